@@ -2,7 +2,7 @@
  * @module Facts about packages on a host: one question about all of them, and a closer look at those that are
  * missing and at what a change would do besides.
  */
-import { lines, tidy } from "../../script/script.ts";
+import { lines, type Script, script, tidy } from "../../script/script.ts";
 import { Unknown } from "../../values/value.ts";
 import {
   AnswerError,
@@ -14,7 +14,7 @@ import {
   type Look,
   type RealNames,
 } from "../reading.ts";
-import type { Inventory, PackageManager } from "./manager.ts";
+import type { Change, Inventory, PackageManager } from "./manager.ts";
 import { managers, withManager } from "./managers.ts";
 import { namesOf } from "./names.ts";
 import { isRemoval, neededChange } from "./needed-change.ts";
@@ -62,8 +62,23 @@ function unknownManager(word: string): Found<PackageFacts> {
   return { state: "unreadable", why };
 }
 
-/** What separates the two parts of an answer. */
-const simulationBegins = /^simulation$/m;
+const simulationPart = /^simulation\n[\s\S]*?^simulated\n/m;
+
+/** After the simulation of the change, if there is one. */
+function askMore(
+  manager: PackageManager,
+  names: readonly string[],
+  available: boolean,
+  change: Change | undefined,
+): Script {
+  const all = manager.askMore(names, available);
+  if (change === undefined || manager.transaction(change).guarded === undefined) return all;
+  return script`if [ -n "$c3x_possible" ]; then
+${manager.askMore(names, false)}
+else
+${all}
+fi`;
+}
 
 const isAllOf = (look: Look, { asksReasons }: PackageManager): boolean =>
   isOfPlan(look) || (look === "act" && asksReasons === true);
@@ -80,19 +95,18 @@ export const missingPackages: Closer<PackageFacts> = {
     return {
       ask: "script",
       script: lines([
-        ...(asked.length === 0 ? [] : [manager.askMore(asked, isOfPlan(look))]),
         ...(change === undefined ? [] : [askSimulation(manager, change)]),
+        ...(asked.length === 0 ? [] : [askMore(manager, asked, isOfPlan(look), change)]),
       ]),
     };
   },
   parse({ stdout }, { manager, ...inventory }) {
     const answer = stdout.toString("utf8");
-    const begins = answer.search(simulationBegins);
-    const more = begins < 0 ? answer : answer.slice(0, begins);
+    const more = answer.replace(simulationPart, "");
     return {
       manager,
+      ...(answer.startsWith("simulation\n") && { simulation: parseSimulation(answer) }),
       ...(more === "" ? inventory : manager.parseMore(more, inventory)),
-      ...(begins < 0 ? {} : { simulation: parseSimulation(answer.slice(begins)) }),
     };
   },
 };

@@ -72,6 +72,16 @@ export interface Transaction {
   readonly simulate: Script;
   /** Does it. `$c3x_removes` is not empty where something that the change does not name goes as well. */
   readonly act: Script;
+  /** Set where the manager checks this change by itself. A simulation that succeeds then also shows that the names are known. */
+  readonly guarded?: Guarded;
+}
+
+/** Saves the runs of `known` and `simulate`, each of which reads all lists of packages. */
+export interface Guarded {
+  /** Does the change only where each name is a package's, nothing is removed, and nothing changes that is held. */
+  readonly act: Script;
+  /** Pattern of `case` for its output where it has refused for one of these reasons. */
+  readonly refused: Script;
 }
 
 export interface PackageManager {

@@ -59,7 +59,8 @@ const tools: Readonly<Record<string, () => void>> = {
   apt() {
     fake(
       "apt-get",
-      `case "$*" in *-s*remove*) ${fixture("apt-remove")} ;; *-s*) ${fixture("apt-install")} ;; *) ${acts()} ;; esac`,
+      `case "$*" in *-s*remove*) ${fixture("apt-remove")} ;; *-s*) ${fixture("apt-install")} ;;
+*--no-remove*x-rival) echo 'E: Packages need to be removed but remove is disabled.' >&2; exit 100 ;; *) ${acts()} ;; esac`,
     );
     fake("apt-cache", `for p in "$@"; do echo "$p:"; done`);
     fake("dpkg", "echo amd64");

@@ -6,7 +6,7 @@
  */
 import { lines, raw, type Script, script } from "../../script/script.ts";
 import { AnswerError } from "../reading.ts";
-import type { Change, PackageManager, Patience } from "./manager.ts";
+import type { Change, Guarded, PackageManager, Patience } from "./manager.ts";
 import { onlyRoot, tryWithLock } from "./with-lock.ts";
 
 /** What happens to a package that a change does not name. */
@@ -67,16 +67,16 @@ BEGIN { split(names, wanted, " ") }
   }
 }'`;
 
-/** A question: what the change would do besides. Writes nothing, and waits for nobody. */
+/** A question: what the change would do besides. Writes nothing, and waits for nobody. Sets `c3x_possible` to `y` or nothing. */
 export const askSimulation = (manager: PackageManager, change: Change): Script => script`echo simulation
 printf 'of\t%s\n' ${change.packages.map(({ name }) => name)}
 (
 ${tryWithLock({ lockTimeout: 0 }, manager.lock)}
 ${simulating(manager, change)}
 c3x_plans=yes
-c3x_list=$(c3x_simulate 2>&1) || { printf '%s\n' "$c3x_list" | sed 's/^/impossible	/'; ${listSimilar(manager, change)}; exit; }
+c3x_list=$(c3x_simulate 2>&1) || { printf '%s\n' "$c3x_list" | sed 's/^/impossible	/'; ${listSimilar(manager, change)}; exit 1; }
 printf '%s\n' "$c3x_list" | c3x_others
-)
+) && c3x_possible=y || c3x_possible=
 echo simulated`;
 
 /**
@@ -125,7 +125,7 @@ export function carryOut(
   { removable, listsAge }: Allowance,
   patience: Patience,
 ): Script {
-  const { known, act } = manager.transaction(change);
+  const { known, act, guarded } = manager.transaction(change);
   const fetches = change.verb === "install" && listsAge !== undefined;
   const may = raw(["''", ...removable.map(pattern)].join(" | "));
   return lines([
@@ -142,6 +142,7 @@ c3x_listed() {
   done
 }
 c3x_attempt() {
+  ${guarded === undefined ? raw("") : tryGuarded(guarded)}
   ${known === undefined ? raw(":") : script`{ ${known}; } || return`}
   c3x_list=$(c3x_simulate) || return
   c3x_list=$(printf '%s\n' "$c3x_list" | c3x_others)
@@ -161,6 +162,11 @@ c3x_attempt() {
     fetches ? withLists(manager, listsAge) : raw("c3x_attempt"),
   ]);
 }
+
+/** Returns from the function around it, unless the manager refuses: the simulation then finds out why, and whether it may. */
+const tryGuarded = ({ act, refused }: Guarded): Script => script`c3x_first=$({ ${act}; } 2>&1) && return
+  c3x_status=$?
+  case $c3x_first in ${refused}) ;; *) printf '%s\n' "$c3x_first" >&2; return "$c3x_status" ;; esac`;
 
 /**
  * Lists that are old are fetched first; where something turns out to be unknown, or not there any more, once more.

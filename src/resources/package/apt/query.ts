@@ -11,9 +11,9 @@ import { viewing } from "./scripts.ts";
 export const askInstalled = (names: readonly string[]): Script =>
   lines([
     script`dpkg --print-architecture`,
-    // What dpkg itself finds half-done, and what it had not finished writing down.
+    // What is half-done, and what dpkg had not finished writing down. `dpkg --audit` would look at the files of every package.
     script`i=whole
-if [ -n "$(dpkg --audit)" ]; then i=interrupted; fi
+if grep -Eqs '^Status: .*(reinstreq| half-| unpacked| triggers-)' /var/lib/dpkg/status; then i=interrupted; fi
 for f in /var/lib/dpkg/updates/[0-9]*; do if [ -e "$f" ]; then i=interrupted; fi; done
 echo "$i"`,
     script`dpkg-query -W -f '\${Package}\t\${Architecture}\t\${db:Status-Want}\t\${db:Status-Status}\t\${Version}\n' -- ${[...new Set(names.flatMap((name) => [name, plainName(name)]))]} 2>/dev/null

@@ -4,7 +4,7 @@
  * Nothing is asked of anybody, and configuration files that somebody changed stay.
  */
 import { raw, type Script, script } from "../../../script/script.ts";
-import type { Change, Lists, Lock, Transaction } from "../manager.ts";
+import type { Change, Lists, Lock, Transaction, Wanted } from "../manager.ts";
 
 /** apt's own `DPkg::Lock::Timeout` covers not all of the locks, and exists from apt 1.9.11 only. */
 export const lock: Lock = {
@@ -19,18 +19,24 @@ export const lock: Lock = {
 
 /**
  * `c3x_view` runs a command that only looks: apt keeps what it knows in files beside its lists, and as root writes them anew
- * where they are older than those. Then an option makes it do without them.
+ * where they are older than those. Then an option makes it do without them. `srcpkgcache.bin` has the lists alone, which take
+ * seconds to read, and outlasts installations.
  */
 export const viewing = raw(`c3x_view() {
-  c3x_kept=/var/cache/apt/pkgcache.bin
-  for f in /var/lib/dpkg/status /var/lib/apt/extended_states /var/lib/apt/lists /etc/apt/sources.list /etc/apt/sources.list.d /etc/apt/sources.list.d/* /etc/apt/preferences.d; do
-    if [ ! -e "$c3x_kept" ] || [ "$f" -nt "$c3x_kept" ]; then c3x_kept=; break; fi
-  done
   c3x_verb=$1
   shift
-  if [ -n "$c3x_kept" ]; then LC_ALL=C "$c3x_verb" "$@"
-  else LC_ALL=C "$c3x_verb" -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= "$@"
+  if ! c3x_is_current pkgcache /var/lib/dpkg/status /var/lib/apt/extended_states; then
+    set -- -o Dir::Cache::pkgcache= "$@"
+    c3x_is_current srcpkgcache || set -- -o Dir::Cache::srcpkgcache= "$@"
   fi
+  LC_ALL=C "$c3x_verb" "$@"
+}
+c3x_is_current() {
+  c3x_kept=/var/cache/apt/$1.bin
+  shift
+  for f in "$@" /var/lib/apt/lists /etc/apt/sources.list /etc/apt/sources.list.d /etc/apt/sources.list.d/* /etc/apt/preferences.d; do
+    [ -e "$c3x_kept" ] && ! [ "$f" -nt "$c3x_kept" ] || return 1
+  done
 }`);
 
 export const functions = script`export DEBIAN_FRONTEND=noninteractive LC_ALL=C
@@ -99,6 +105,14 @@ export function transaction({ verb, packages, overHold }: Change): Transaction {
   const names = packages.map(({ name }) => name);
   return {
     ...(verb === "install" ? { known: known(names) } : {}),
+    ...(verb === "install" &&
+      !overHold &&
+      packages.every(isLiteral) && {
+        guarded: {
+          act: script`c3x_apt --no-remove install -- ${names}`,
+          refused: raw("*'remove is disabled'* | *'Unable to locate'*"),
+        },
+      }),
     // What is held is asked only where apt is allowed to change it.
     simulate: script`c3x_holds=${overHold ? raw('"\n$(apt-mark showhold)\n"') : raw("")}
 c3x_try c3x_view apt-get -s -q -y${flags} ${verb} -- ${words} || return
@@ -107,6 +121,10 @@ printf '%s\n' "$c3x_out" | c3x_simulated`,
 c3x_apt "$@"${flags} ${verb} -- ${words}`,
   };
 }
+
+/** Whether apt can take it for nothing but the name of one package. With `-y` it changes none that is held. */
+const isLiteral = ({ name, version }: Wanted): boolean =>
+  version === undefined && /^[a-z0-9][a-z0-9-]*[a-z0-9]$/.test(name);
 
 /**
  * A name that no package has is reported here: apt would take it for a pattern, and a `+` at its end for a verb. A name that
