@@ -202,10 +202,10 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
    */
   readonly outcome?: (want: PlainObject, answers: readonly CommandAnswer[], prior?: PlainObject) => Effect;
   /**
-   * The service or the like that starts, and so reads all its files, when the found object is made as wanted: a
-   * {@link Renewal.what}. Undefined if nothing starts.
+   * The service or the like that has started, and so read all its files, when the object was made as wanted. It is `wholly`
+   * renewed where a restart could add nothing. Undefined if nothing has started.
    */
-  readonly starts?: (want: PlainObject, found: Found<F>) => string | undefined;
+  readonly starts?: (want: PlainObject, before: F, after: F) => Renewal | undefined;
   /** Whether creating the object also creates its container: the file of a line. Stored for {@link remove}. */
   readonly makesHolder?: (found: Found<F>) => boolean;
   /**

@@ -94,7 +94,10 @@ async function applyLocked(work: Work): Promise<ApplyResponse> {
   if (moved && !anew) await expectAsPlanned(context, kind, session, request);
   reportBegin(work, { found, machine, anew });
   const outcome = await settled(converge({ ...work, request: onThisMachine(request, anew) }, found));
-  const started = outcome.status === "fulfilled" ? kind.starts?.(want, found) : undefined;
+  const started =
+    outcome.status === "fulfilled" && found.state === "present"
+      ? kind.starts?.(want, found.facts, outcome.value.facts)
+      : undefined;
   if (started !== undefined) context.renewals.started(hostOf(session), started, changes);
   return respond(work, { found, machine, anew }, outcome);
 }

@@ -65,7 +65,7 @@ test("but where all else was done before it began", async () => {
 });
 
 describe("a service that a step has started", () => {
-  const web = "service web";
+  const web = { what: "service web", wholly: false };
   /** Begins and ends as a step does that sees that it does not run, and starts it. */
   async function start(renewals: Renewals, meanwhile: () => Promise<void> = done) {
     const before = renewals.changes("a");
@@ -90,6 +90,19 @@ describe("a service that a step has started", () => {
     await renewals.during("a", undefined, done);
     expect(renewals.isFresh("a", restart)).toBe(false);
   });
+
+  test.each([true, false])(
+    "needs no handler if it was started wholly (%s), until the next change",
+    async (wholly) => {
+      const renewals = createRenewals();
+      await renewals.during("a", undefined, done);
+      renewals.started("a", { ...web, wholly }, 0);
+      const superfluous = () => [restart, reload].map((action) => renewals.isSuperfluous("a", action));
+      expect(superfluous()).toEqual([wholly, wholly]);
+      await renewals.during("a", undefined, done);
+      expect(superfluous()).toEqual([false, false]);
+    },
+  );
 
   test("is not where something else was done meanwhile, or since it was seen not to run", async () => {
     const during = createRenewals();

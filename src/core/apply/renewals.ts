@@ -20,7 +20,7 @@ export interface Renewals {
    *
    * @param before the changes there were before it was seen not to run
    */
-  started(host: string, what: string, before: number): void;
+  started(host: string, renewal: Renewal, before: number): void;
   /** Whether it was started by a step, with nothing else done on the host since it was seen not to run. */
   isFresh(host: string, renewal: Renewal | undefined): boolean;
 }
@@ -31,7 +31,7 @@ interface Host {
   /** What has read everything, and the changes that there were when it began to. */
   readonly renewed: Map<string, number>;
   /** What was started, and the changes that there were when it was. */
-  readonly started: Map<string, number>;
+  readonly started: Map<string, Renewal & { readonly changes: number }>;
 }
 
 /** A step is begun and ended once. */
@@ -43,6 +43,11 @@ export function createRenewals(): Renewals {
     const host: Host = hosts.get(name) ?? { changes: 0, renewed: new Map(), started: new Map() };
     hosts.set(name, host);
     return host;
+  };
+  const freshStart = (name: string, { what }: Renewal): Renewal | undefined => {
+    const { changes, started } = at(name);
+    const start = started.get(what);
+    return start?.changes === changes ? start : undefined;
   };
   return {
     async during(name, renewal, work) {
@@ -61,18 +66,15 @@ export function createRenewals(): Renewals {
       return result;
     },
     isSuperfluous(name, renewal) {
-      if (renewal === undefined || renewal.wholly) return false;
+      if (renewal === undefined) return false;
       const { renewed, changes } = at(name);
-      return renewed.get(renewal.what) === changes;
+      return freshStart(name, renewal)?.wholly || (!renewal.wholly && renewed.get(renewal.what) === changes);
     },
     changes: (name) => at(name).changes,
-    started(name, what, before) {
+    started(name, renewal, before) {
       const { changes, started } = at(name);
-      if (changes === before + ofOneStep) started.set(what, changes);
+      if (changes === before + ofOneStep) started.set(renewal.what, { ...renewal, changes });
     },
-    isFresh(name, renewal) {
-      const { changes, started } = at(name);
-      return renewal !== undefined && started.get(renewal.what) === changes;
-    },
+    isFresh: (name, renewal) => renewal !== undefined && freshStart(name, renewal) !== undefined,
   };
 }

@@ -26,6 +26,8 @@ export interface ServiceFacts {
   readonly canEnable: boolean;
   /** Whether it can read its configuration again; absent where that is not known. */
   readonly canReload?: boolean;
+  /** Whether it is known that no socket starts it, so that nothing of it is older than its last start. */
+  readonly hasNoSocket?: true;
   /** Units that its `[Install]` section names instead of its own, where it has nothing but `Also=`. */
   readonly also?: readonly string[];
   /** systemd's word for how its file is installed, `UnitFileState` in systemctl(1): `static`, `generated` … */

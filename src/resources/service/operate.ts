@@ -5,6 +5,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import type { Script } from "../../script/script.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import type { Renewal } from "../kind.ts";
 import type { Operation } from "../operation.ts";
 import type { Found } from "../reading.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
@@ -128,16 +129,23 @@ export function operateService(
 }
 
 /** One that is starting may have read already what was changed meanwhile. */
-export function startsService(want: PlainObject, found: Found<ServiceFacts>): string | undefined {
-  if (found.state !== "present" || found.facts.running || found.facts.starting) return undefined;
-  return want.running === true ? runningService(String(want.name)) : undefined;
+export function startsService(
+  want: PlainObject,
+  before: ServiceFacts,
+  after: ServiceFacts,
+): Renewal | undefined {
+  if (want.running !== true || before.running || before.starting) return undefined;
+  return { what: runningService(String(want.name)), wholly: after.hasNoSocket === true };
 }
+
+/** These wait for the service; the others only change links, and need no channel of their own. */
+const waitingVerbs = ["start", "stop"];
 
 const operation = (verb: string, name: string, script: Script): Operation => ({
   do: "script",
   script,
   purpose: `${verb} the service ${name}`,
-  own: true,
+  own: waitingVerbs.includes(verb),
   work: `service ${name}`,
   advice: `On the host, look at \`systemctl status ${name}\` and \`journalctl -u ${name}\`; without systemd, at its own log.`,
 });

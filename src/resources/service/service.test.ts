@@ -126,12 +126,22 @@ test("a unit's other names are told", () => {
 });
 
 describe("starts", () => {
-  const starts = (want: PlainObject, changes: Partial<ServiceFacts>) =>
-    serviceKind.starts!({ name: "web.service", running: true, ...want }, present(changes));
+  const starts = (want: PlainObject, before: Partial<ServiceFacts>, after: Partial<ServiceFacts> = {}) =>
+    serviceKind.starts!(
+      { name: "web.service", running: true, ...want },
+      { ...facts, ...before },
+      { ...facts, ...after },
+    );
 
   test("what does not run and is to run", () => {
-    expect(starts({}, { running: false })).toBe("service web");
-    expect(starts({ name: "web" }, { running: false })).toBe("service web");
+    const web = { what: "service web", wholly: false };
+    expect(starts({}, { running: false })).toEqual(web);
+    expect(starts({ name: "web" }, { running: false })).toEqual(web);
+  });
+
+  test("wholly, where it has no socket once systemd has read its files", () => {
+    expect(starts({}, { running: false }, { hasNoSocket: true })?.wholly).toBe(true);
+    expect(starts({}, { running: false, hasNoSocket: true })?.wholly).toBe(false);
   });
 
   test.each<[string, PlainObject, Partial<ServiceFacts>]>([

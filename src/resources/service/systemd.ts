@@ -21,6 +21,7 @@ const properties = [
   "Result",
   "InactiveEnterTimestampMonotonic",
   "CanReload",
+  "TriggeredBy",
 ];
 
 /** systemctl changes no links by another name of a unit. */
@@ -81,12 +82,16 @@ for s in \${triggers#*=}; do
 done
 set -- "$@" ${service}`;
 
+/** How often a service is looked at in that second. systemd's default pause before a restart is as long as one interval. */
+const looks = 10;
+
 /**
  * Fails where a service that was just acted on has died: for most types `systemctl` answers before anything of them has
  * run. Looked at for a second, at once done with what is not running; systemd has waited for a oneshot and for a service
  * that reports when it is ready: by a notification, its name on the bus, or by forking a main process (systemd.service(5)).
  * Only a failure counts: what ended well has done what it was to do. One that is started
  * again may be up whenever it is looked at: where only a failure makes systemd do so, the count of restarts shows it.
+ * While the main process lives systemd is not asked again, which costs it milliseconds each time.
  *
  * @param isWatched shell condition; where it is false the service is looked at once
  */
@@ -118,9 +123,10 @@ while :; do
     *) break ;;
   esac
   case $now in *ActiveState=inactive*) break ;; esac
-  ${isWatched} && [ "$n" -lt 10 ] || break
-  n=$((n + 1))
-  sleep 0.1
+  ${isWatched} && [ "$n" -lt ${looks} ] || break
+  main=\${now#*MainPID=}
+  main=\${main%%[!0-9]*}
+  while n=$((n + 1)); sleep ${1 / looks}; [ -e "/proc/\${main:-0}" ]; do [ "$n" -lt ${looks} ] || break 2; done
 done`;
 
 export const systemd: InitSystem = {
@@ -194,6 +200,9 @@ function factsOf(show: Properties, linked: ReturnType<typeof linkedNames>, name:
     ...(fileState === "masked-runtime" ? { maskedUntilBoot: true as const } : {}),
     ...(fileState === "" ? {} : { fileState }),
     ...(show.has("CanReload") ? { canReload: show.get("CanReload") === "yes" } : {}),
+    ...(show.get("TriggeredBy")?.includes(".socket") === false && id?.endsWith(".service")
+      ? { hasNoSocket: true as const }
+      : {}),
     canEnable:
       !["static", "transient", "alias"].includes(fileState) &&
       // By a link to it under another name it counts as indirect, too.

@@ -77,10 +77,7 @@ handler "restart" {
       running: ifManaged("running"),
     };
   },
-  starts: (want, found) =>
-    found.state === "present" && found.facts.unit
-      ? startsService(want, { state: "present", facts: found.facts.unit })
-      : undefined,
+  starts: (want, before, after) => before.unit && after.unit && startsService(want, before.unit, after.unit),
   exclusive: (object) => `${unitDirectory}/${fileName(object)}`,
   ...converging({
     noun: "unit",
