@@ -33,6 +33,8 @@ export interface PutOperation extends PutRequest {
   readonly content: Buffer | LocalContent;
   /** Whether it may run at the same time as adjacent operations that are `concurrent` too. Default false. */
   readonly concurrent?: boolean;
+  /** Whether nothing was found at the path: such files are cheaper to write together. Only a hint; default false. */
+  readonly isNew?: boolean;
 }
 
 /** The bytes of a file on the controller. */

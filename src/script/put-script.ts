@@ -5,8 +5,8 @@ import { createHash, randomBytes } from "node:crypto";
 import { capabilities } from "./capabilities.ts";
 import type { PutRequest } from "./put-request.ts";
 import type { Script } from "./script.ts";
-import { raw, script } from "./script.ts";
-import { sweepHere, temporaryName } from "./temporary-files.ts";
+import { lines, raw, script } from "./script.ts";
+import { sweep, sweepFunction, temporaryName } from "./temporary-files.ts";
 import { goTo, walk } from "./walk/go.ts";
 import { held } from "./walk/held.ts";
 
@@ -18,16 +18,22 @@ export const damagedStatus = 72;
 export const invalidStatus = 73;
 
 /** Permission bits of a new file for which none are asked; whatever the host's umask is. */
-const newFileMode = 0o644;
+export const newFileMode = 0o644;
 
 /** What must arrive: the bytes, or their SHA-256. */
 type Expected = Buffer | { readonly sha256: string };
+
+/** The definitions that {@link putCommands} needs. */
+export const putFunctions = lines([walk, held, sweepFunction]);
+
+export const putScript: typeof putCommands = (request, source, run) =>
+  lines([putFunctions, putCommands(request, source, run)]);
 
 /**
  * @param source shell command that writes the content to its standard output
  * @param run names this process among those that write
  */
-export function putScript(
+export function putCommands(
   request: PutRequest & { readonly content: Expected },
   source: Script,
   run: string,
@@ -47,7 +53,7 @@ sum=$(c3x_sum exec <"$held") || refuse 'the host has none of sha256sum, shasum, 
  * @param produce writes the content to the path `$held`, which only the acting user can read. If it fails, the old file stays.
  */
 export const produceFile = (request: PutRequest, produce: Script): Script =>
-  script`(${replaceFile(
+  script`(${putFunctions}${replaceFile(
     request,
     script`${write(raw(":"), temporaryName(request.path))}
 ( ${produce}
@@ -61,8 +67,6 @@ function replaceFile(request: PutRequest, fill: Script): Script {
 old= old_mode= old_owner= like_mode= like_owner= temp=
 refuse() { printf '%s\n' "$1" >&2; exit ${refusedStatus}; }
 c3x_refuse() { refuse "it $1"; }
-${walk}
-${held}
 ${inPlace ? capabilities : raw("")}
 trap '[ -z "$temp" ] || rm -f -- "$temp"; c3x_unmake' EXIT
 trap 'exit 1' HUP INT TERM PIPE
@@ -71,7 +75,7 @@ name=./$c3x_name
 ${lookAtOld}
 ${inPlace ? refuseInPlace : raw("")}
 umask 077
-${sweepHere([path])}
+${sweep([path])}
 ${fill}
 ${validate === undefined ? raw("") : script`[ -z "$c3x_shared" ] || { ${validateCopy(validate)}; }`}
 ${strangers(owner)}
@@ -93,9 +97,9 @@ ${inPlace ? overwriteOr(request, renameTemporary) : renameTemporary}
 `;
 }
 
-const octal = (mode: number): string => mode.toString(8).padStart(4, "0");
+export const octal = (mode: number): string => mode.toString(8).padStart(4, "0");
 
-const hashOf = (content: Expected): string =>
+export const hashOf = (content: Expected): string =>
   Buffer.isBuffer(content) ? createHash("sha256").update(content).digest("hex") : content.sha256;
 
 /** What is there, without following a link: one is replaced. Set-id bits that somebody else put there are not kept. */
@@ -219,13 +223,17 @@ const attributes = raw(`if [ -n "$old" ] && [ -z "$c3x_shared" ]; then
 }" | setfattr --restore=-; } 2>/dev/null || :
 fi`);
 
+/** A condition. */
+export const hasSelinux = raw(
+  "command -v selinuxenabled >/dev/null 2>&1 && selinuxenabled || [ -e /sys/fs/selinux/enforce ]",
+);
+
 /**
  * The label of the file it replaces, or what the policy has for a new one of that name: selinuxenabled(8), chcon(1),
  * matchpathcon(8). Some file systems have no labels; where there are some, one that cannot be kept would let nobody use
  * the file.
  */
-const keepLabel =
-  raw(`if command -v selinuxenabled >/dev/null 2>&1 && selinuxenabled || [ -e /sys/fs/selinux/enforce ]; then
+const keepLabel = script`if ${hasSelinux}; then
   messages=
   if [ -n "$old" ]; then messages=$(chcon --reference="$name" -- "$held" 2>&1)
   elif context=$(matchpathcon -n "$c3x_reached/$c3x_name" 2>/dev/null); then messages=$(chcon -- "$context" "$held" 2>&1)
@@ -233,7 +241,7 @@ const keepLabel =
     *'not supported'*) ;;
     *) refuse "it cannot be given its SELinux label: $messages" ;;
   esac
-fi`);
+fi`;
 
 /**
  * A link to a directory would swallow the file: GNU and BSD have options against that. Where there are none, the path is

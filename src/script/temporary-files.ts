@@ -65,13 +65,12 @@ c3x_sweep_links() {
 }`);
 
 /**
- * Removes what earlier writes left behind in the working directory. After {@link walk}.
+ * Removes what earlier writes left behind in the working directory. After {@link walk} and {@link sweepFunction}.
  *
  * @param paths whose temporary files are removed whatever their age
  */
-export const sweepHere = (paths: readonly string[]): Script =>
-  script`${sweepFunction}
-c3x_sweep ${paths.map(temporaryFamily).join(" ")}`;
+export const sweep = (paths: readonly string[]): Script =>
+  script`c3x_sweep ${paths.map(temporaryFamily).join(" ")}`;
 
 /** Removes what earlier writes left behind in a directory, for whatever path. Prints nothing and never fails. */
 export const sweepIn = (directory: string): Script => sweepDirectories([[directory, ""]]);

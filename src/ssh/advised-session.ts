@@ -24,6 +24,7 @@ export function advisedSession(session: HostSession, advice: string): HostSessio
     act: (...request) => advised(session.act(...request)),
     run: (...request) => advised(session.run(...request)),
     put: (...request) => advised(session.put(...request)),
+    putNew: (...request) => advised(session.putNew(...request)),
     leftRunning: (...request) => advised(session.leftRunning(...request)),
   };
 }

@@ -3,7 +3,7 @@
  */
 
 import { deferred } from "./deferred.ts";
-import { checkPut, putJob } from "./files/put-file.ts";
+import { putError, putJob, putNewJob, putResult } from "./files/put-file.ts";
 import { HostError, SilentHost, TerminalWanted, withStarted } from "./host-error.ts";
 import type { Login } from "./login/login.ts";
 import { createRenewableLink, newServer, type Server } from "./login/renewable-link.ts";
@@ -203,7 +203,12 @@ export function createHostSession(
       const ownChannel = job.stdin !== undefined || request.validate !== undefined;
       const work = ownChannel ? runOn(job, "facts") : queue.act(job.script, request.link);
       if (!ownChannel) onQueued?.();
-      checkPut(login, request, await work);
+      const answer = await work;
+      if (answer.status !== 0) throw putError(login, request, answer);
+    },
+    async putNew(files, chainLink) {
+      refuseWhenClosed();
+      return putResult(login, files, await queue.act(putNewJob(login, files), chainLink));
     },
     async reset() {
       time.reset();
@@ -229,5 +234,6 @@ export function createHostSession(
     run: counted(session.run),
     leftRunning: counted(session.leftRunning),
     put: counted(session.put),
+    putNew: counted(session.putNew),
   };
 }

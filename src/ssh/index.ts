@@ -10,6 +10,7 @@ export type { LoginWarning } from "./transport/transport.ts";
 export { type GivenLogin, resolveLogin } from "./login/resolve-login.ts";
 export type {
   Access,
+  NewFilePut,
   Runner,
   RunRequest,
   Session,

@@ -4,6 +4,7 @@
 
 import type { PutRequest } from "../script/put-request.ts";
 import type { Script } from "../script/script.ts";
+import type { HostError } from "./host-error.ts";
 import type { Login } from "./login/login.ts";
 import type { ChainLink } from "./shell/chain.ts";
 import type { Authenticated } from "./transport/transport.ts";
@@ -82,6 +83,18 @@ export interface FilePut extends PutRequest {
   readonly written?: Written;
 }
 
+/** A file that is expected not to be there yet, with content that `travelsInline`. */
+export interface NewFilePut extends Omit<PutRequest, "validate"> {
+  readonly content: Buffer;
+}
+
+export interface PutResult {
+  /** How many of the files, from the first, are in place. */
+  readonly placed: number;
+  /** Why the host refused the next one, with code `write`; those after it were not begun. Absent: all are in place. */
+  readonly error?: HostError;
+}
+
 /**
  * One login on one host. Connects when first asked for something; everything asked for in the same tick travels
  * together, and equal questions travel once.
@@ -121,6 +134,12 @@ export interface Session {
    *   file is in place or refused; never where the file is sent by a channel of its own
    */
   put(request: FilePut, onQueued?: () => void): Promise<void>;
+  /**
+   * As {@link put} for each file in order, up to the first that is refused: in one request, and with fewer processes.
+   * @param link as in {@link act}
+   * @throws HostError as {@link act}
+   */
+  putNew(files: readonly NewFilePut[], link?: ChainLink): Promise<PutResult>;
   /**
    * Ends the connection, if there is one, and forgets a login that failed: the next request connects anew. For a host
    * that was rebooted. What still waits fails with code `closed`.

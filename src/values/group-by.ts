@@ -13,3 +13,17 @@ export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Readon
   }
   return groups;
 }
+
+/** Splits the items where one does not join the group before it. */
+export function adjacentGroups<T>(
+  items: Iterable<T>,
+  joins: (group: readonly [T, ...T[]], next: T) => boolean,
+): readonly (readonly [T, ...T[]])[] {
+  const groups: [T, ...T[]][] = [];
+  for (const item of items) {
+    const open = groups.at(-1);
+    if (open !== undefined && joins(open, item)) open.push(item);
+    else groups.push([item]);
+  }
+  return groups;
+}

@@ -53,6 +53,10 @@ export function simulatedHosts(
         if (!Buffer.isBuffer(bytes)) throw new Error("a simulated host takes no streams");
         files.set(path, describe(bytes, mode));
       },
+      async putNew(all) {
+        for (const { path, content: bytes, mode } of all) files.set(path, describe(bytes, mode));
+        return { placed: all.length };
+      },
       reset: async () => undefined,
     };
   };

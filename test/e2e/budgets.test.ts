@@ -43,7 +43,7 @@ systemctl restart ssh`),
     expect(status, output).toBe(0);
   }
 
-  /** Processes include the login's shell and every subshell; kilobytes are those that the host receives. */
+  /** Processes include the login's shell and every subshell; kilobytes are those that the host receives. @returns the programs that ran */
   async function expectAtMost(
     budget: Readonly<Record<"roundTrips" | "processes" | "kilobytes", number>>,
     ...args: readonly string[]
@@ -51,16 +51,17 @@ systemctl restart ssh`),
     await must(": >/run/trace; : >/run/input");
     await run(...args, "-log=log");
     const trace = await must("cat /run/trace; rm /run/trace");
-    const programs = trace.match(/(?<=execve\(")[^"]*/g)!.join(" ");
-    expect(programs).toContain("sha256sum");
+    const programs = trace.match(/(?<=execve\(")[^"]*/g)!;
+    expect(programs.join(" ")).toContain("sha256sum");
     const cost = {
       roundTrips: roundTrips(join(directory, "log")),
       processes: 1 + trace.match(/^\d+ +(?:clone3?|v?fork)\(/gm)!.length,
       kilobytes: Number(await must("wc -c </run/input")) / 1000,
     };
     expect(cost.roundTrips).toBeLessThanOrEqual(budget.roundTrips);
-    expect(cost.processes, programs).toBeLessThanOrEqual(budget.processes);
+    expect(cost.processes, programs.join(" ")).toBeLessThanOrEqual(budget.processes);
     expect(cost.kilobytes).toBeLessThanOrEqual(budget.kilobytes);
+    return programs;
   }
 
   test("a plan with nothing to do, of 60 steps of 20 kinds", async () => {
@@ -78,7 +79,25 @@ systemctl restart ssh`),
       ...stepsOf({ line: (n) => ({ path: "/srv/d1/lines", line: `line ${n}`, create: true }) }, upTo(5)),
       ...stepsOf({ link: (n) => ({ path: `/srv/d1/l${n}`, target: "lines" }) }, upTo(2)),
     ]);
-    await expectAtMost({ roundTrips: 8, processes: 245, kilobytes: 185 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 4, processes: 85, kilobytes: 132 }, "apply", "-auto-approve");
+  });
+
+  test("a first apply of a package and a service with its handler", async () => {
+    configure([
+      ...stepsOf({ package: () => ({ name: "tree" }) }, [0]),
+      'step "config" {\nfile {\npath = "/etc/lab-web/config"\ncontent = "a"\n}\nnotify = [handler.web]\n}\n',
+      ...stepsOf({ service: () => ({ name: "lab-web", running: true, enabled: true }) }, [0]),
+      'handler "web" {\nservice {\nname = "lab-web"\naction = "restart"\n}\n}\n',
+    ]);
+    const programs = await expectAtMost(
+      { roundTrips: 15, processes: 165, kilobytes: 72 },
+      "apply",
+      "-auto-approve",
+    );
+    const runs = (name: string) => programs.filter((path) => path.endsWith(`/${name}`)).length;
+    // apt reads all its lists each time: to simulate in the plan, to fetch them, and to install.
+    expect([runs("apt-get"), runs("apt-cache")]).toEqual([3, 0]);
+    expect(runs("systemctl")).toBeLessThanOrEqual(10);
   });
 
   test("a first apply of a tree of 10 directories with a file each", async () => {
@@ -87,6 +106,6 @@ systemctl restart ssh`),
       writeFileSync(join(directory, `site/${n}/f`), "text");
     }
     configure(stepsOf({ tree: () => ({ path: "/srv/site", source: join(directory, "site") }) }, [0]));
-    await expectAtMost({ roundTrips: 12, processes: 175, kilobytes: 85 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 7, processes: 113, kilobytes: 80 }, "apply", "-auto-approve");
   });
 });

@@ -142,12 +142,9 @@ cat >/usr/local/bin/mv <<'END'
 case $* in *second) touch /run/waits; while [ -e /run/waits ]; do sleep 0.1; done ;; esac
 END
 chmod +x /usr/local/bin/mv`);
-    configure(
-      steps(
-        "file",
-        ...["first", "second", "third", "old"].map((name) => ({ path: `/srv/k/${name}`, content: "x" })),
-      ),
-    );
+    // New files that follow each other are one request, which the host finishes; `old` ends that.
+    const names = ["first", "second", "third", "old", "last"];
+    configure(steps("file", ...names.map((name) => ({ path: `/srv/k/${name}`, content: "y" }))));
     const child = spawn(process.execPath, [program.file, "apply", "-auto-approve"], {
       cwd: directory,
       stdio: "ignore",
@@ -158,7 +155,7 @@ chmod +x /usr/local/bin/mv`);
     await must(
       "while grep -qs '^sshd.*deploy@' /proc/[0-9]*/cmdline; do sleep 0.1; done; rm /run/waits /usr/local/bin/mv",
     );
-    expect(await must("ls -A /srv/k")).toBe("first\nold\nsecond\n");
+    await expect.poll(() => must("ls -A /srv/k")).toBe("first\nold\nsecond\nthird\n");
     const { status, output } = await program.run(directory, ["destroy", "-auto-approve"]);
     expect(status, output).toBe(0);
     expect(await must("ls -A /srv/k")).toBe("old\n");

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../src/compiler/source/load.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
@@ -21,7 +21,7 @@ import { journalPath } from "../../src/engine/state/store.ts";
 import { kinds } from "../../src/resources/index.ts";
 import type { Kind } from "../../src/resources/kind.ts";
 import { linkKind } from "../../src/resources/link/link.ts";
-import { HostError } from "../../src/ssh/index.ts";
+import { HostError, type Login, type Session } from "../../src/ssh/index.ts";
 import { localSessions } from "../engines/local-sessions.ts";
 
 let directory: string;
@@ -39,6 +39,8 @@ const file = (path: string, more = "") => at("file", path, `content = "x\\n"\n${
 const line = (path: string, text: string, more = "") =>
   at("line", path, `line = "${text}"\ncreate = true\n${more}`);
 const link = (path: string, target: string) => at("link", path, `target = "${target}"`);
+const replace = (path: string, from: string, to: string) =>
+  at("replace", path, `regexp = "${from}"\nreplacement = "${to}"`);
 const failing = (path: string) => file(path, 'owner = "no-such-user"');
 const times = (count: number, step: (i: number) => string) =>
   Array.from({ length: count }, (_, i) => step(i));
@@ -65,7 +67,25 @@ function configure(steps: readonly string[], { hosts = ["a"], settings = "", bef
 async function apply(steps: readonly string[], options: Options = {}) {
   configure(steps, options);
   const sessions = localSessions();
-  const { series, ...plain } = createProvider({ sessions, kinds: options.kinds ?? kinds });
+  /** Names of the files of each request that writes some. */
+  const writes: string[] = [];
+  const note = (files: readonly { readonly path: string }[]) =>
+    void writes.push(files.map(({ path }) => basename(path)).join(" "));
+  const noting = new Map<Session, Session>();
+  const session = (login: Login): Session => {
+    const own = sessions.session(login);
+    if (!noting.has(own))
+      noting.set(own, {
+        ...own,
+        put: (request, onQueued) => note([request]) ?? own.put(request, onQueued),
+        putNew: (files, link) => note(files) ?? own.putNew(files, link),
+      });
+    return noting.get(own)!;
+  };
+  const { series, ...plain } = createProvider({
+    sessions: { ...sessions, session },
+    kinds: options.kinds ?? kinds,
+  });
   /** Numbers of the instances that went together. */
   const together: number[] = [];
   const counting: Provider["series"] = {
@@ -100,7 +120,7 @@ async function apply(steps: readonly string[], options: Options = {}) {
   const outcome = await run.apply();
   await run.close();
   await sessions.close();
-  return { ...outcome, events, together };
+  return { ...outcome, events, together, writes };
 }
 
 /** All that an apply leaves behind, without what is random. */
@@ -109,7 +129,10 @@ async function traces(steps: readonly string[], options: Options) {
   const state = JSON.parse(readFileSync(statePath(), "utf8"), (key, value) =>
     key === "revision" ? "" : value,
   );
-  const files = onHost("find . -printf '%p %y %m %l\\n' | sort; grep -r '' . | sort -s -t: -k1,1");
+  const files = onHost("find . -printf '%p %y %m %l\\n' | sort; grep -r '' . | sort -s -t: -k1,1").replace(
+    /\.[\w-]{35}~/g,
+    "~",
+  );
   expect(existsSync(journalPath(statePath()))).toBe(false);
   for (const path of [statePath(), join(directory, "a")]) rmSync(path, { recursive: true });
   return { together, left: { events, failed, notDone, files, resources: state.resources } };
@@ -126,6 +149,14 @@ test.each<[string, readonly string[], readonly number[], string?]>([
     [line("f", "1"), line("g", "1"), line("f", "2"), line("f", "3", 'insert_before = "^2"')],
     [4],
   ],
+  [
+    "edits that follow each other",
+    [line("f", "1"), line("f", "0"), line("f", "2"), file("g")],
+    [4],
+    "echo 0 >f; chmod 640 f",
+  ],
+  ["an edit with a backup of the one before", [line("f", "1"), line("f", "2", "backup = true")], [2]],
+  ["new files that follow each other", [file("f", 'mode = "0600"'), file("g"), file("d/h"), file("i")], [4]],
   ["a line that an earlier step writes", [file("f"), line("f", "x", "backup = true")], [2]],
   ["one file under two names", [line("d/f", "1"), line("l/f", "2")], [2], "mkdir d; ln -s d l"],
   [
@@ -146,6 +177,12 @@ test.each<[string, readonly string[], readonly number[], string?]>([
     [1],
     "mkdir d e; ln -s d l",
   ],
+  [
+    "an edit that undoes an earlier one",
+    [line("f", "a"), replace("f", "a", "b"), line("f", "c")],
+    [3],
+    ": >f",
+  ],
   ["a failure", [file("f"), failing("g"), file("same"), line("h", "1")], [4], "echo x >same"],
   ["a failed edit that later ones build on", [file("f"), line("d/g", "1"), line("d/g", "2")], [3]],
   ["a refusal", [file("f"), file("g"), at("line", "none", 'line = "1"'), file("h")], [2]],
@@ -160,6 +197,14 @@ test.each<[string, readonly string[], readonly number[], string?]>([
   const { left, together } = await traces(steps, { before });
   expect(left).toEqual(expected.left);
   expect(together).toEqual(sizes);
+});
+
+test.each([
+  ["edits of one file", [line("f", "1"), line("f", "2"), line("f", "3")], ["f"]],
+  ["edits with another file between them", [line("f", "1"), line("g", "1"), line("f", "2")], ["f", "g", "f"]],
+  ["new files", [file("f"), file("g"), link("l", "f"), file("h")], ["f g", "h"]],
+])("requests that write: %s", async (_, steps, expected) => {
+  expect((await apply(steps)).writes).toEqual(expected);
 });
 
 test("a failure does not stop the other instances of its step", async () => {

@@ -8,27 +8,25 @@ import type {
   CommandAnswer,
   CommandOperation,
   Operation,
-  PutOperation,
   ScriptOperation,
 } from "../../resources/operation.ts";
-import {
-  type Chain,
-  type ChainLink,
-  HostError,
-  newChain,
-  notWritten,
-  type RunRequest,
-  type Session,
-} from "../../ssh/index.ts";
+import { type Chain, HostError, newChain, type RunRequest, type Session } from "../../ssh/index.ts";
 import { renewLogins } from "../access/renew-logins.ts";
 import { runTrial } from "../access/trial.ts";
 import { Failure } from "../context.ts";
 import { writtenUnless } from "../hosts/ask-host.ts";
 import { operationFailed } from "../hosts/failure-reason.ts";
 import { isNotPermitted, notPermitted } from "../hosts/not-permitted.ts";
-import { concurrentGroups, isChained } from "../series/operation-groups.ts";
+import { withSmallContents } from "../series/chain.ts";
+import {
+  concurrentGroups,
+  isChained,
+  isConcurrent,
+  isSmallNewFile,
+  requestGroups,
+} from "../series/operation-groups.ts";
 import { resultOf } from "../settled.ts";
-import { localContent } from "./local-content.ts";
+import { put, putNew, type Queueing } from "./put.ts";
 import { waitFor } from "./wait-for.ts";
 
 export interface Progress {
@@ -71,23 +69,41 @@ export async function perform(
     const onQueued =
       group.length === 1 && answers.length === operations.length - 1 ? onLastQueued : undefined;
     const chain = isChained(group[0]) ? newChain() : undefined;
-    const sent = group.map((one) => performOne(session, one, progress, { onQueued, link: chain?.() }));
-    answers.push(...(await allAnswers(sent, progress)));
+    const ready = isConcurrent(group[0]) ? await withSmallContents(group) : group;
+    const [sent] = performAtOnce(session, [{ operations: ready, progress }], chain, onQueued);
+    answers.push(...(await sent!));
   }
   return answers;
 }
 
-/** As {@link perform}, but queues all of them at once, as the next links of the chain. They must be `chainable`. */
-export const performChained = (
+/** The operations of one step. */
+interface Job {
+  readonly operations: readonly Operation[];
+  readonly progress: Progress;
+}
+
+/**
+ * As {@link perform} for each job, but queues all operations at once.
+ *
+ * @param chain gets them as its next links; they must then be `chainable`
+ */
+export function performAtOnce(
   session: Session,
-  operations: readonly Operation[],
-  progress: Progress,
-  chain: Chain,
-): Promise<readonly CommandAnswer[]> =>
-  allAnswers(
-    operations.map((one) => performOne(session, one, progress, { link: chain() })),
-    progress,
+  jobs: readonly Job[],
+  chain: Chain | undefined,
+  onQueued?: () => void,
+): readonly Promise<readonly CommandAnswer[]>[] {
+  const all = jobs.flatMap(({ operations, progress }) =>
+    operations.map((operation) => ({ operation, progress })),
   );
+  const sent = requestGroups(all).flatMap((group): readonly Promise<CommandAnswer | undefined>[] => {
+    const link = chain?.();
+    return group.length === 1
+      ? [performOne(session, group[0]!.operation, group[0]!.progress, { onQueued, link })]
+      : putNew(session, group.map(({ operation }) => operation).filter(isSmallNewFile), link);
+  });
+  return jobs.map(({ operations, progress }) => allAnswers(sent.splice(0, operations.length), progress));
+}
 
 /** All are waited for, so that nothing is still being written when a failure is reported. */
 async function allAnswers(
@@ -97,12 +113,6 @@ async function allAnswers(
   const results = await Promise.allSettled(sent);
   progress.done += results.filter(({ status }) => status === "fulfilled").length;
   return results.map((result) => resultOf(result) ?? success);
-}
-
-/** How an operation is ordered with other requests to the fact shell. */
-interface Queueing {
-  readonly onQueued?: (() => void) | undefined;
-  readonly link?: ChainLink | undefined;
 }
 
 const success: CommandAnswer = { status: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
@@ -150,32 +160,6 @@ function noting(
   }
   return answer;
 }
-
-async function put(
-  session: Session,
-  { content, ...request }: PutOperation,
-  isQuiet: boolean,
-  { onQueued, link }: Queueing,
-): Promise<void> {
-  const written = isQuiet ? { written: notWritten } : {};
-  try {
-    const bytes = Buffer.isBuffer(content) ? content : await localContent(content);
-    await session.put({ ...request, ...written, ...(link && { link }), content: bytes }, onQueued);
-  } catch (error) {
-    if (isQuiet && error instanceof HostError && error.code === "invalid") throw quietly(error, request.path);
-    throw error;
-  }
-}
-
-/** The error without the validation's text and output, which may have parts of the content. */
-const quietly = ({ code, host, started }: HostError, path: string): HostError =>
-  new HostError(
-    code,
-    host,
-    `the new content of ${path} on ${host} did not pass its validation, and the file was left as it is`,
-    "What the validation said is not shown: a part of the configuration is sensitive.",
-    started,
-  );
 
 async function runScript(
   session: Session,

@@ -14,6 +14,10 @@ export async function chainable(operations: readonly Operation[]): Promise<reado
   return all.every((operation) => operation !== undefined) ? all : undefined;
 }
 
+/** The operations, with the local files read that can be sent in the fact shell. @throws Failure as {@link chainable} */
+export const withSmallContents = (operations: readonly Operation[]): Promise<readonly Operation[]> =>
+  Promise.all(operations.map(async (operation) => (await inFactShell(operation)) ?? operation));
+
 async function inFactShell(operation: Operation): Promise<Operation | undefined> {
   if (operation.do === "script") return operation.own ? undefined : operation;
   if (operation.do !== "put" || operation.validate !== undefined) return undefined;

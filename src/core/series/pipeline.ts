@@ -3,57 +3,74 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { CommandAnswer } from "../../resources/operation.ts";
 import { resolvedKey } from "../../resources/series.ts";
-import { ChainBroken, newChain } from "../../ssh/index.ts";
+import { ChainBroken, HostError, newChain } from "../../ssh/index.ts";
 import { type After, afterOperations, asFound, readAgain } from "../apply/converge.ts";
-import { performChained } from "../apply/perform.ts";
+import { performAtOnce } from "../apply/perform.ts";
 import { settled } from "../settled.ts";
 import type { Member } from "./members.ts";
+import { type Write, writesOf } from "./writes.ts";
 
 /** What became of a member; undefined: it was not begun. */
 export type Outcome = PromiseSettledResult<After> | undefined;
 
 /** Yields one outcome for each member, in order, as the answers come. */
 export async function* pipeline(members: readonly Member[]): AsyncIterable<Outcome> {
-  const results = await send(members);
+  const results = await send(await writesOf(members));
   let isBroken = false;
-  for (const [i, { work, operations }] of members.entries()) {
-    const result = await results[i]!;
-    const isSkipped =
-      result.status === "rejected"
-        ? result.reason instanceof ChainBroken && work.progress.done === 0
-        : isBroken && operations.length === 0;
-    isBroken ||= result.status === "rejected";
-    yield isSkipped ? undefined : result;
+  for (const member of members) {
+    const { work, want, found } = member;
+    const result = await results.get(member);
+    if (result !== undefined) {
+      isBroken ||= result.status === "rejected";
+      const isSkipped = result.status === "rejected" && result.reason instanceof ChainBroken;
+      yield isSkipped && work.progress.done === 0 ? undefined : result;
+    } else if (isBroken || found.state !== "present") yield undefined;
+    else yield settled(Promise.resolve().then(() => asFound(work, want, found.facts)));
   }
 }
 
-async function send(members: readonly Member[]): Promise<readonly Promise<PromiseSettledResult<After>>[]> {
+async function send(
+  writes: readonly Write[],
+): Promise<ReadonlyMap<Member, Promise<PromiseSettledResult<After>>>> {
   const chain = newChain();
-  const results: Promise<PromiseSettledResult<After>>[] = [];
-  const apply = async (member: Member): Promise<After> => {
-    const { work, want, operations, found } = member;
-    if (operations.length === 0 && found.state === "present") return asFound(work, want, found.facts);
-    const performed = performChained(work.session, operations, work.progress, chain);
-    const after = readAgain(work, want);
-    await Promise.allSettled([performed, after]);
-    return afterOperations(work, want, await performed, await after);
-  };
-  for (const group of verifiedTogether(members)) {
-    results.push(...group.map((member) => settled(apply(member))));
+  const results = new Map<Member, Promise<PromiseSettledResult<After>>>();
+  for (const group of verifiedTogether(writes)) {
+    const jobs = group.map(({ members: [first], operations }) => ({ ...first.work, operations }));
+    for (const [i, performed] of performAtOnce(jobs[0]!.session, jobs, chain).entries()) {
+      const [first, ...others] = group[i]!.members;
+      results.set(first, settled(verify(first, performed)));
+      for (const other of others) results.set(other, settled(verify(other, along(other, performed))));
+    }
     // The reads of one turn are queued in the next, as one question.
     await nextTurn();
   }
   return results;
 }
 
-/** One read verifies many steps, but a file is read before a later step writes it again. */
-function verifiedTogether(members: readonly Member[]): readonly (readonly Member[])[] {
-  const groups: Map<string, Member>[] = [];
-  for (const member of members) {
-    const key = resolvedKey(member);
+async function verify({ work, want }: Member, performed: Promise<readonly CommandAnswer[]>): Promise<After> {
+  const after = readAgain(work, want);
+  await Promise.allSettled([performed, after]);
+  return afterOperations(work, want, await performed, await after);
+}
+
+/** For a member whose edit an earlier one writes. A write that is refused is the failure of that one alone. */
+async function along({ work }: Member, performed: Promise<readonly CommandAnswer[]>) {
+  const answers = await performed.catch((error: unknown) => {
+    throw error instanceof HostError && error.started ? error : new ChainBroken(work.session.login.host);
+  });
+  work.progress.done++;
+  return answers;
+}
+
+/** One read verifies many steps, but a file is read before a later write replaces it. */
+function verifiedTogether(writes: readonly Write[]): readonly (readonly Write[])[] {
+  const groups: Map<string, Write>[] = [];
+  for (const write of writes) {
+    const key = resolvedKey(write.members[0]);
     if (groups.at(-1)?.has(key) ?? true) groups.push(new Map());
-    groups.at(-1)!.set(key, member);
+    groups.at(-1)!.set(key, write);
   }
   return groups.map((group) => [...group.values()]);
 }

@@ -35,6 +35,10 @@ export function scriptedSession(replies: readonly Reply[] = []): ScriptedSession
     put: async ({ path, content }: FilePut) => {
       await answer(`put ${path} ${Buffer.isBuffer(content) ? content : `${content.size} bytes`}`);
     },
+    putNew: async (files) => {
+      await answer(`put ${files.map(({ path }) => path).join(" ")}`);
+      return { placed: files.length };
+    },
     reset: async () => {
       log.push("reset");
     },

@@ -176,6 +176,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
       access: noAccess,
       leftRunning: async () => undefined,
       put: async () => undefined,
+      putNew: async (files) => ({ placed: files.length }),
       reset: async () => undefined,
     };
   };

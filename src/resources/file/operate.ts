@@ -22,7 +22,7 @@ export function operateFile(want: PlainObject, found: Found<FileFacts>): readonl
   const wanted = contentOf(want);
   if (wanted === undefined) return leaveContent(path, want, found);
   const put = putContent(wanted.content, writeOptionsOf(want));
-  if (found.state === "absent") return [{ ...put, parents: true }];
+  if (found.state === "absent") return [{ ...put, parents: true, isNew: true }];
   const { facts } = found;
   const problem = otherThing(path, want, facts);
   if (problem !== undefined) return [refuse(problem)];

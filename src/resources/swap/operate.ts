@@ -3,7 +3,7 @@
  */
 
 import { type Script, script } from "../../script/script.ts";
-import { sweepHere, temporaryName } from "../../script/temporary-files.ts";
+import { sweep, sweepFunction, temporaryName } from "../../script/temporary-files.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type FstabEntry, writeFstab } from "../mount/fstab.ts";
 import { differingSettings, type View } from "../observed-settings.ts";
@@ -65,7 +65,8 @@ const writeEntry = ({ fstab, entries }: SwapFacts, entry: FstabEntry | undefined
   );
 
 /** The file must have no holes, and on Btrfs no copy-on-write (`chattr +C`, only possible while it is empty). */
-const createFile = (path: string, bytes: number, isInUse: boolean): Script => script`${sweepHere([path])}
+const createFile = (path: string, bytes: number, isInUse: boolean): Script => script`${sweepFunction}
+${sweep([path])}
 new=./${temporaryName(path)}
 trap 'rm -f -- "$new"' EXIT
 trap 'exit 1' HUP INT TERM PIPE

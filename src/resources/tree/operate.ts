@@ -101,7 +101,7 @@ function write(
   if (entry.type === "directory")
     return [found === undefined ? makeDirectory(want) : setDirectory(want, metadataChange(want, found)!)];
   const content = { localPath: `${String(tree.source)}/${name}`, sha256: entry.sha256 };
-  return [{ ...putContent(content, writeOptionsOf(want)), concurrent: true }];
+  return [{ ...putContent(content, writeOptionsOf(want)), concurrent: true, isNew: found === undefined }];
 }
 
 /** From inside the tree, following no link. A directory that has anything else in it stays. */

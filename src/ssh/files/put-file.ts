@@ -2,12 +2,13 @@
  * @module Writing a whole file: how its bytes are sent, and what a refusal of the host means.
  */
 import { randomBytes } from "node:crypto";
+import { putNewScript } from "../../script/put-new-script.ts";
 import { damagedStatus, invalidStatus, putScript, refusedStatus } from "../../script/put-script.ts";
 import type { Script } from "../../script/script.ts";
 import { raw } from "../../script/script.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { Answer, FilePut } from "../session.ts";
+import type { Answer, FilePut, NewFilePut, PutResult } from "../session.ts";
 
 /** Content that travels inside the script, so that it needs no channel of its own. */
 const inlineContent = 32 * 1024;
@@ -29,15 +30,14 @@ export interface PutJob {
   readonly afterInput?: number;
 }
 
+function checkPath({ host }: Login, { path }: FilePut): void {
+  if (!path.startsWith("/") || path.endsWith("/") || path.includes("\0"))
+    throw new HostError("write", host, `${JSON.stringify(path)} is not the absolute path of a file`);
+}
+
 /** @throws HostError with code `write` when the path can be no file's */
 export function putJob(login: Login, request: FilePut): PutJob {
-  if (!request.path.startsWith("/") || request.path.endsWith("/") || request.path.includes("\0")) {
-    throw new HostError(
-      "write",
-      login.host,
-      `${JSON.stringify(request.path)} is not the absolute path of a file`,
-    );
-  }
+  checkPath(login, request);
   const { content } = request;
   const inline = Buffer.isBuffer(content) ? inlineSource(content) : undefined;
   if (inline) return { script: putScript(request, inline, run).text };
@@ -51,12 +51,27 @@ export function putJob(login: Login, request: FilePut): PutJob {
   };
 }
 
-/** @throws HostError with code `write` or `invalid` */
-export function checkPut(login: Login, request: FilePut, answer: Answer): void {
-  if (answer.status === 0) return;
+/** @throws HostError as {@link putJob} */
+export function putNewJob(login: Login, files: readonly NewFilePut[]): string {
+  for (const file of files) checkPath(login, file);
+  return putNewScript(
+    files.map((file) => ({ ...file, source: inlineSource(file.content)! })),
+    run,
+  ).text;
+}
+
+/** @param answer of the script of {@link putNewJob} */
+export function putResult(login: Login, files: readonly NewFilePut[], answer: Answer): PutResult {
+  if (answer.status === 0) return { placed: files.length };
+  const placed = Math.min(answer.stdout.length, files.length - 1);
+  return { placed, error: putError(login, files[placed]!, answer) };
+}
+
+/** @returns with code `write` or `invalid` */
+export function putError(login: Login, request: FilePut, answer: Answer): HostError {
   const reported = (answer.merged ? answer.stdout : answer.stderr).toString("utf8").trim();
   if (answer.status === invalidStatus) {
-    throw new HostError(
+    return new HostError(
       "invalid",
       login.host,
       `the new content of ${request.path} on ${login.host} did not pass ${request.validate}, and the file was left as it is`,
@@ -68,7 +83,7 @@ export function checkPut(login: Login, request: FilePut, answer: Answer): void {
       ? "the bytes that arrived are not the ones that were sent"
       : reasonOf(answer, reported);
   const busy = /busy/i.test(reason);
-  throw new HostError(
+  return new HostError(
     "write",
     login.host,
     `cannot write ${request.path} on ${login.host}: ${busy ? `it is a mount point of its own and cannot be replaced (${reason})` : reason}`,

@@ -35,6 +35,7 @@ function traced(
     act: work,
     run: work,
     put: work,
+    putNew: work,
     access: noAccess,
     leftRunning: work,
     rest: async () => false,

@@ -97,6 +97,14 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
         () => session.put(request, onQueued),
         () => ({}),
       ),
+    putNew: (files, link) =>
+      follow(
+        "file",
+        files.map(putText).join("\n"),
+        {},
+        () => session.putNew(files, link),
+        ({ error }) => (error === undefined ? {} : { status: 1, stderr: Buffer.from(inWords(error)) }),
+      ),
     leftRunning: (requests) =>
       follow(
         "facts",

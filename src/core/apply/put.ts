@@ -1,0 +1,59 @@
+/**
+ * @module Carries out the operations that write files.
+ */
+import type { PutOperation } from "../../resources/operation.ts";
+import {
+  ChainBroken,
+  type ChainLink,
+  HostError,
+  type NewFilePut,
+  notWritten,
+  type Session,
+} from "../../ssh/index.ts";
+import { localContent } from "./local-content.ts";
+
+/** How an operation is ordered with other requests to the fact shell. */
+export interface Queueing {
+  readonly onQueued?: (() => void) | undefined;
+  readonly link?: ChainLink | undefined;
+}
+
+export async function put(
+  session: Session,
+  { content, ...request }: PutOperation,
+  isQuiet: boolean,
+  { onQueued, link }: Queueing,
+): Promise<void> {
+  const written = isQuiet ? { written: notWritten } : {};
+  try {
+    const bytes = Buffer.isBuffer(content) ? content : await localContent(content);
+    await session.put({ ...request, ...written, ...(link && { link }), content: bytes }, onQueued);
+  } catch (error) {
+    if (isQuiet && error instanceof HostError && error.code === "invalid") throw quietly(error, request.path);
+    throw error;
+  }
+}
+
+/** The error without the validation's text and output, which may have parts of the content. */
+const quietly = ({ code, host, started }: HostError, path: string): HostError =>
+  new HostError(
+    code,
+    host,
+    `the new content of ${path} on ${host} did not pass its validation, and the file was left as it is`,
+    "What the validation said is not shown: a part of the configuration is sensitive.",
+    started,
+  );
+
+/** @returns for each file what {@link put} would; those after one that is refused reject with `ChainBroken` */
+export function putNew(
+  session: Session,
+  files: readonly NewFilePut[],
+  link: ChainLink | undefined,
+): readonly Promise<undefined>[] {
+  const result = session.putNew(files, link);
+  return files.map(async (_, i) => {
+    const { placed, error } = await result;
+    if (i >= placed) throw i === placed ? error : new ChainBroken(session.login.host);
+    return undefined;
+  });
+}
