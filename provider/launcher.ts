@@ -16,5 +16,5 @@ process.on("SIGINT", () => undefined);
 
 const provider = runCached(__filename, bundleSource, cacheOfUser(bundleSha256));
 process.on("exit", (status) => {
-  if (status === 0 && !provider.wasCached) provider.save();
+  if (status === 0) provider.save();
 });

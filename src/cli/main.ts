@@ -23,8 +23,8 @@ async function main(argv: readonly string[]): Promise<void> {
     const { requireCached } = await import("../v8/code-cache.ts");
     const commands = requireCached<typeof import("./cli.ts")>(join(__dirname, "conn3x-commands.cjs"));
     process.exitCode = await commands.exports.runCli(argv);
-    // An apply has called most of the functions that any command calls.
-    if (!commands.wasCached && process.exitCode === 0 && argv.includes("apply")) commands.save();
+    // Applies call most of the functions that any command calls.
+    if (process.exitCode === 0 && argv.includes("apply")) commands.save();
   } catch (error) {
     reportDefect(error);
     process.exitCode = 1;

@@ -60,7 +60,9 @@ function removeOldest(directory: string): void {
 
 /** @param prepare returns whether the file may be written */
 function cacheFile(path: string, identity: string, prepare: () => boolean): CacheFile {
-  const stamp = Buffer.from(`${process.version} ${process.arch} ${identity}\n`);
+  // V8 copies a cache that does not begin at a multiple of eight bytes.
+  const line = `${process.version} ${process.arch} ${identity}\n`;
+  const stamp = Buffer.from(line.padEnd(8 * Math.ceil(line.length / 8)));
   return {
     read() {
       const bytes = readPrivate(path);

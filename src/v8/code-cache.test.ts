@@ -31,6 +31,17 @@ test("a cache is used until its module is replaced, also by one of the same leng
   expect(requireCached(file)).toMatchObject({ exports: 2, wasCached: false });
 });
 
+test("four runs add to a cache, and later ones leave it alone", () => {
+  const file = cachedModule();
+  const rewrites = [2, 3, 4, 5, 6].map(() => {
+    const before = statSync(`${file}.cache`).ino;
+    requireCached(file).save();
+    return statSync(`${file}.cache`).ino !== before;
+  });
+  expect(rewrites).toEqual([true, true, true, false, false]);
+  expect(requireCached(file)).toMatchObject({ exports: 1, wasCached: true });
+});
+
 test("a link instead of the cache is not followed", () => {
   const file = cachedModule();
   renameSync(`${file}.cache`, `${file}.other`);

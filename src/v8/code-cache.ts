@@ -15,9 +15,17 @@ export interface CachedModule<Exports> {
   readonly exports: Exports;
   /** Whether V8 accepted a cache. */
   readonly wasCached: boolean;
-  /** Writes the cache, with every function that has run so far. For the end of the process: it restores V8's flags. */
+  /**
+   * Adds the functions that have run to the cache, unless that is complete. For the end of the process: it restores V8's flags.
+   */
   save(): void;
 }
+
+/**
+ * Runs that add to a cache; their number so far is its last byte. One is not enough: a first apply reads no state, and the first
+ * start of a provider is only asked for its schema.
+ */
+const contributingRuns = 4;
 
 /**
  * The cache lies beside the module if that belongs to this user, else in the user's cache directory.
@@ -36,17 +44,21 @@ export function requireCached<Exports>(file: string): CachedModule<Exports> {
 /** @param source of a CommonJS module, which takes `file` for its location */
 export function runCached<Exports>(file: string, source: string, cache?: CacheFile): CachedModule<Exports> {
   const wrapped = `(function (module, exports, require, __filename, __dirname) {${source}\n})`;
-  const script = new Script(wrapped, { filename: file, cachedData: cache?.read() });
+  const cached = cache?.read();
+  const script = new Script(wrapped, { filename: file, cachedData: cached?.subarray(0, -1) });
   const loaded = { exports: {} as Exports };
   script.runInThisContext()(loaded, loaded.exports, createRequire(file), file, dirname(file));
   const wasCached = script.cachedDataRejected === false;
-  if (!wasCached) keepBytecode();
+  const runs = wasCached ? cached!.at(-1)! : 0;
+  const isComplete = runs >= contributingRuns;
+  if (!isComplete) keepBytecode();
   return {
     exports: loaded.exports,
     wasCached,
     save() {
+      if (isComplete) return;
       restoreFlags();
-      cache?.write(() => script.createCachedData());
+      cache?.write(() => Buffer.concat([script.createCachedData(), Buffer.of(runs + 1)]));
     },
   };
 }
