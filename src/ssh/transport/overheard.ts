@@ -39,10 +39,25 @@ export function overhearGreeting(stream: Duplex, reported: (text: string) => voi
 
 type Handler = (protocol: unknown, ...values: readonly unknown[]) => void;
 
+const handlersOf = (client: Client): Record<string, Handler> | undefined =>
+  (client as unknown as { _protocol?: { _handlers?: Record<string, Handler> } })._protocol?._handlers;
+
+/**
+ * `ssh2` has OpenSSH's sshd sign with every host key that it announces, and verifies each: for `UpdateHostKeys`, which nothing
+ * here does. It refuses a request that it does not know.
+ *
+ * @param client has begun to connect
+ */
+export function ignoreAnnouncedKeys(client: Client): void {
+  const handlers = handlersOf(client);
+  const handle = handlers?.GLOBAL_REQUEST;
+  if (handle !== undefined)
+    handlers!.GLOBAL_REQUEST = (protocol, _name, wantsReply) => handle(protocol, "", wantsReply);
+}
+
 /** Listens to messages of the protocol. @param client has begun to connect */
 export function overhear(client: Client, heard: Overheard): void {
-  const { _protocol } = client as unknown as { _protocol?: { _handlers?: Record<string, Handler> } };
-  const handlers = _protocol?._handlers;
+  const handlers = handlersOf(client);
   if (handlers === undefined) return;
   const before = (name: string, listen: (...values: readonly unknown[]) => void): void => {
     const handle = handlers[name];

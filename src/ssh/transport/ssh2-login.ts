@@ -16,7 +16,7 @@ import { HostError } from "../host-error.ts";
 import { milliseconds } from "../milliseconds.ts";
 import { printable } from "../printable.ts";
 import { type Negotiated, offeredAlgorithms, weaknessesOf } from "./offered-algorithms.ts";
-import { overhear, overhearGreeting } from "./overheard.ts";
+import { ignoreAnnouncedKeys, overhear, overhearGreeting } from "./overheard.ts";
 import { type Ssh2Connection, type Wire, wrapClient } from "./ssh2-connection.ts";
 import { closedEarly, explain, type Progress, passwordExpired, tooSlow } from "./ssh2-errors.ts";
 import type { Ssh2Error } from "./ssh2-reason.ts";
@@ -116,6 +116,7 @@ export async function logIn(login: ReachedLogin, attempt: Attempt): Promise<Ssh2
       sock: opened.stream,
       authHandler: handlerBy(authentication, policy, progress, attempt.report, outcome.reject),
     });
+    ignoreAnnouncedKeys(client);
     progress.traffic = watchTraffic(opened.stream, (why) => onExcess(why));
     listen(client, opened, progress, () =>
       outcome.reject(passwordExpired(login, `${progress.banner}\n${progress.reported}`)),
