@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { conn3x } from "../bench/peers/conn3x.ts";
 import { runContest, type Setup } from "../bench/peers/contest.ts";
-import { floor } from "../bench/peers/floor.ts";
+import { floors } from "../bench/peers/floor.ts";
 import type { Tool } from "../bench/peers/tool.ts";
 import { describeLab, labHosts } from "../lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";
@@ -14,8 +14,8 @@ describeLab("a contest", () => {
   const stage = labHosts(2);
 
   async function measured(tool: Tool, scenarios: Setup["scenarios"]): Promise<readonly string[]> {
-    const bare = floor(join(import.meta.dirname, "../../node_modules/ssh2"));
-    const contest = { lab: stage.lab, tools: [tool], floor: bare, rounds: 1, patience: Infinity };
+    const bare = floors(join(import.meta.dirname, "../../node_modules/ssh2"));
+    const contest = { lab: stage.lab, tools: [tool], floors: bare, rounds: 1, patience: Infinity };
     const runs: string[] = [];
     for await (const sample of runContest(contest, { delay: 10, scenarios }, stage.hosts)) {
       expect(Math.min(sample.controller, sample.hosts, sample.memory)).toBeGreaterThan(0);
@@ -27,6 +27,7 @@ describeLab("a contest", () => {
   test("takes Conn3x through the scenarios", async () => {
     expect(await measured(conn3x(program.file), ["no-op", "edit", "drift"])).toEqual([
       "Conn3x first",
+      "floor first",
       "Conn3x no-op",
       "floor no-op",
       "Conn3x edit",

@@ -9,6 +9,7 @@ import type { Lab } from "../../lab/lab.ts";
 import { delayingRelay } from "../../lab/relay.ts";
 import { sleep } from "../../lab/run.ts";
 import { type Cost, costOf } from "./cost.ts";
+import type { Floors } from "./floor.ts";
 import { type Scenario, type ScenarioName, scenarios } from "./scenarios.ts";
 import type { Fleet, Tool } from "./tool.ts";
 import { verify } from "./workload.ts";
@@ -29,8 +30,8 @@ export interface Contest {
   readonly lab: Lab;
   /** The first is ours. */
   readonly tools: readonly Tool[];
-  /** Runs after each of our runs with nothing to change. */
-  readonly floor: Tool;
+  /** Each runs after our runs in its scenario. */
+  readonly floors: Floors;
   readonly rounds: number;
   /** Seconds of one setup after which a tool gets no further turn. */
   readonly patience: number;
@@ -98,8 +99,8 @@ async function* takeTurn(stage: Stage, tool: Tool): AsyncGenerator<Sample> {
   try {
     for (const scenario of ["first" as const, ...setup.scenarios]) {
       if ("releases" in scenarios[scenario]) release++;
-      const hasFloor = scenario === "no-op" && tool === contest.tools[0];
-      for (const one of hasFloor ? [tool, contest.floor] : [tool]) {
+      const floor = tool === contest.tools[0] ? contest.floors[scenario] : undefined;
+      for (const one of floor ? [tool, floor] : [tool]) {
         const cost = await verifiedRun(stage, one, scenarios[scenario], directory, release);
         yield { size: stage.hosts.length, delay: setup.delay, scenario, tool: one.name, ...cost };
       }

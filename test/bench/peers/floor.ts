@@ -1,12 +1,20 @@
 /**
- * @module The floor: a bare `ssh2` program that logs in to each host and runs one script with the workload's checks. It checks
- * no host key, and has no configuration and no state to read.
+ * @module The floor: a bare `ssh2` program that logs in to each host and runs one script, with the workload's checks or with its
+ * changes. It checks no host key, and has no configuration and no state to read.
  */
+import type { ScenarioName } from "./scenarios.ts";
 import type { Tool } from "./tool.ts";
-import { checks } from "./workload.ts";
+import { changes, checks } from "./workload.ts";
+
+export type Floors = Readonly<Partial<Record<ScenarioName, Tool>>>;
 
 /** @param ssh2 directory of that package */
-export const floor = (ssh2: string): Tool => ({
+export const floors = (ssh2: string): Floors => ({
+  first: floor(ssh2, changes),
+  "no-op": floor(ssh2, checks),
+});
+
+const floor = (ssh2: string, script: (release: number) => string): Tool => ({
   name: "floor",
   files: ({ hosts, keyFile }, release) => ({
     "floor.cjs": `const { Client } = require(${JSON.stringify(ssh2)});
@@ -16,9 +24,9 @@ for (const { address, port } of ${JSON.stringify(hosts)}) {
   client.on("ready", () =>
     client.exec("exec sudo -n -H /bin/sh", (error, channel) => {
       if (error) throw error;
-      channel.resume().end(${JSON.stringify(checks(release))});
+      channel.resume().end(${JSON.stringify(script(release))});
       channel.on("close", (status) => {
-        if (status !== 0) throw new Error("a check failed on " + address);
+        if (status !== 0) throw new Error("the script failed on " + address);
         client.end();
       });
     }),

@@ -11,7 +11,7 @@ import { must } from "../../lab/run.ts";
 import { budgetSetups, judgeBudgets } from "./budget.ts";
 import { conn3x } from "./conn3x.ts";
 import { type Contest, runContest, type Sample, type SizedSetup } from "./contest.ts";
-import { floor } from "./floor.ts";
+import { floors } from "./floor.ts";
 import { installPeer, peerNames } from "./install.ts";
 import { formatResults, type Results, withResults } from "./results.ts";
 import { type ScenarioName, scenarios } from "./scenarios.ts";
@@ -87,6 +87,12 @@ export async function budgetBench(): Promise<void> {
   judgeBudgets(await collect([], budgetSetups, { rounds: 5, patience: Infinity }));
 }
 
+/** Fills our code cache, as pip has compiled the peers' modules. */
+async function warmUp({ lab, tools }: Contest): Promise<void> {
+  const alone = { lab, tools: tools.slice(0, 1), floors: {}, rounds: 2, patience: Infinity };
+  for await (const _ of runContest(alone, { delay: 0, scenarios: ["no-op"] }, await lab.up(["web1"])));
+}
+
 async function collect(
   peers: readonly Tool[],
   setups: readonly SizedSetup[],
@@ -94,9 +100,10 @@ async function collect(
 ): Promise<readonly Sample[]> {
   const lab = await openLab({ name: "bench", peers: peers.length > 0, log: console.error });
   const tools = [conn3x(inCheckout("dist/conn3x.cjs")), ...peers];
-  const contest = { lab, tools, floor: floor(inCheckout("node_modules/ssh2")), ...length };
+  const contest = { lab, tools, floors: floors(inCheckout("node_modules/ssh2")), ...length };
   const samples: Sample[] = [];
   try {
+    await warmUp(contest);
     for (const setup of setups) {
       const hosts = await lab.up(Array.from({ length: setup.size }, (_, n) => `web${n + 1}`));
       for await (const sample of runContest(contest, setup, hosts)) {

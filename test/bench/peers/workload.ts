@@ -41,6 +41,21 @@ export function checks(release: number): string {
   ].join("\n");
 }
 
+/** A script that makes all changes on a host that was {@link reset}, without looking before or after. */
+export function changes(release: number): string {
+  const { directories, files, lines, linesFile, link, service } = workload;
+  return [
+    "set -e",
+    `DEBIAN_FRONTEND=noninteractive apt-get -qy install ${workload.package} </dev/null`,
+    `mkdir ${directories.join(" ")}`,
+    ...files.map((path) => `echo '${contentOf(path, release)}' >${path}`),
+    `chmod 640 ${files.join(" ")}`,
+    ...lines.map(({ line }) => `echo ${line} >>${linesFile}`),
+    `ln -s ${link.target} ${link.path}`,
+    `systemctl -q enable --now ${service}`,
+  ].join("\n");
+}
+
 /**
  * Checks the end state, and that the service serves this release.
  * @returns whether the service was started since the last call
