@@ -6,9 +6,9 @@ import { setFlagsFromString } from "node:v8";
 /**
  * V8 lets garbage grow to several times the memory in use before it collects: measured with 20,000 instances, 130 MB
  * in use and 540 MB taken. With this it collects after a growth by so many percent; each time takes some 30 ms, mostly
- * on another thread.
+ * on another thread. It is as large as the budget of 10 KB for each instance allows (`npm run bench`).
  */
-const growth = 60;
+const growth = 50;
 
 /** Call once, when the process starts. */
 export const keepHeapSmall = (): void => setFlagsFromString(`--heap-growing-percent=${growth}`);

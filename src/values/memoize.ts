@@ -13,3 +13,19 @@ export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) =
     return result;
   };
 }
+
+/** For texts, of which few recur many times. All results are dropped when there are `most`. */
+export function memoizeRecent<V extends object>(
+  most: number,
+  compute: (text: string) => V,
+): (text: string) => V {
+  const results = new Map<string, V>();
+  return (text) => {
+    const known = results.get(text);
+    if (known !== undefined) return known;
+    if (results.size >= most) results.clear();
+    const result = compute(text);
+    results.set(text, result);
+    return result;
+  };
+}

@@ -42,5 +42,6 @@ function nameOf(host: string, kind: AnyStep, object: PlainObject, names: RealNam
   const isObject = Object.values(kind.schema.attributes).some(({ identity }) => identity);
   if (!isObject) return undefined;
   const id = typeof object.id === "string" ? object.id : kind.id.of(object);
-  return `${host} ${kind.type} ${JSON.stringify(realId(id, names))}`;
+  // Joined, it is one string: a template would keep its five parts for each of thousands of objects.
+  return [host, kind.type, JSON.stringify(realId(id, names))].join(" ");
 }

@@ -9,6 +9,7 @@ import type { ResourceSchema } from "../../schema/schema.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { fromJson, type Json, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import { isJsonObject } from "../../values/json/json-text.ts";
+import { memoizeRecent } from "../../values/memoize.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 
 export interface PrivateData {
@@ -51,7 +52,7 @@ export const noPrivateData: PrivateData = {
   secrets: new Map(),
 };
 
-/** Bytes for whoever stores the instance. */
+/** Bytes for whoever stores the instance, who must not change them. */
 export function encodePrivate(schema: ResourceSchema, data: PrivateData): Uint8Array {
   const json: Record<string, Json> = {};
   if (data.existedBefore !== undefined) json.existed_before = data.existedBefore;
@@ -72,9 +73,11 @@ export function encodePrivate(schema: ResourceSchema, data: PrivateData): Uint8A
       [...data.applied].map(([name, value]) => [name, toJson(value, schema.attributes[name]!.type)]),
     );
   }
-  // A copy: a small Buffer keeps the 8 KB of the pool that it was cut from.
-  return Object.keys(json).length === 0 ? new Uint8Array() : new Uint8Array(Buffer.from(jsonText(json)));
+  return bytesOf(Object.keys(json).length === 0 ? "" : jsonText(json));
 }
+
+/** Shared by instances with the same data, as most on a host are. A copy: a small Buffer keeps the 8 KB of its pool. */
+const bytesOf = memoizeRecent(1000, (text) => new Uint8Array(Buffer.from(text)));
 
 /** Data in an unknown form counts as none: it only serves to describe drift. */
 export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): PrivateData {

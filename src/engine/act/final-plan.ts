@@ -8,6 +8,7 @@ import type { PropertyChange } from "../../revision/decision.ts";
 import { sensitiveIn } from "../../schema/sensitive-parts.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import type { MarkedPath } from "../../values/marks.ts";
+import { unpack } from "../../values/packed.ts";
 import { formatPath } from "../../values/path.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
@@ -17,7 +18,9 @@ import type { Self } from "../evaluate/names/self.ts";
 import type { World } from "../evaluate/names/world.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
 
-export interface FinalPlan extends Pick<PlannedInstance, "config" | "marks" | "planned" | "plannedPrivate"> {
+export interface FinalPlan extends Pick<PlannedInstance, "marks" | "planned" | "plannedPrivate"> {
+  /** Without marks. */
+  readonly config: Value;
   /** Edits with the values of now. Those that were unknown while planning are always among them. */
   readonly edits: readonly PropertyChange[];
   /** An update that turned out to change nothing. */
@@ -35,8 +38,9 @@ export async function finalPlan(
   world: World,
   provider: Provider,
 ): Promise<FinalPlanResult> {
-  const { config, decision } = instance;
-  if (isWhollyKnown(config)) return { kind: "plan", plan: unchangedPlan(instance), diagnostics: [] };
+  const { decision } = instance;
+  const plan = unchangedPlan(instance);
+  if (isWhollyKnown(plan.config)) return { kind: "plan", plan, diagnostics: [] };
   const known = knownConfig(instance, self, world, provider);
   if (known.kind === "failed") return known;
   const response = await planAgain(instance, known, provider);
@@ -69,7 +73,14 @@ export function unchangedPlan({
   marks,
   decision,
 }: PlannedInstance): FinalPlan {
-  return { config, planned, plannedPrivate, marks, edits: decision.edits, nothingLeft: false };
+  return {
+    config: unpack(config),
+    planned,
+    plannedPrivate,
+    marks,
+    edits: decision.edits,
+    nothingLeft: false,
+  };
 }
 
 interface KnownConfig {

@@ -4,6 +4,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { pack } from "../../values/packed.ts";
 import { at } from "../../values/path.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/walk.ts";
@@ -122,7 +123,8 @@ export function conclude(acting: Acting, making: Making, response: ApplyResponse
   if (old !== undefined) acting.replaced.set(instance, old);
   const object = markedObject(type, response.state, plan.marks);
   if (!holds(acting, instance, self, object, ended)) return;
-  acting.values.set(resource, key, object);
+  // Nothing refers to most results.
+  acting.values.set(resource, key, pack(object));
   reportAll(acting, about(instance, problems));
   if (!isSpared && decision.action === "replace") acting.counter.replaced(instance);
   else acting.counter.count(updates || isSpared ? "updated" : "created");

@@ -8,6 +8,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { fieldsOf } from "../../revision/proposal.ts";
 import { changedSincePlan } from "../../revision/since-plan.ts";
 import { valuesEqual } from "../../values/equal.ts";
+import { unpack } from "../../values/packed.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import { hostWindow } from "../decide/host-window.ts";
@@ -34,20 +35,17 @@ export async function preflight(
   const surprises = await Promise.all(
     changing.map((instance) =>
       window.run(instance.subject.host, async () =>
-        instance.existing === undefined
-          ? isWhollyKnown(instance.config) && lookForOthers(instance, provider)
-          : lookAgain(instance, provider),
+        instance.existing === undefined ? lookForOthers(instance, provider) : lookAgain(instance, provider),
       ),
     ),
   );
-  return surprises.filter((surprise) => surprise !== undefined && surprise !== false);
+  return surprises.filter((surprise) => surprise !== undefined);
 }
 
 /** Reads an instance that is stored, with the login that is configured now. */
-export function readAgain(
-  { existing, type, config }: PlannedInstance,
-  provider: Provider,
-): Promise<ReadResponse> {
+export function readAgain(instance: PlannedInstance, provider: Provider): Promise<ReadResponse> {
+  const { existing, type } = instance;
+  const config = unpack(instance.config);
   const login = isNull(config) ? existing!.login : (config.data as ReadonlyMap<string, Value>).get("ssh");
   return provider.readResource({
     type: type.name,
@@ -75,7 +73,9 @@ async function lookAgain(instance: PlannedInstance, provider: Provider): Promise
 
 /** Whether something that the plan did not show is where the object is to be made. */
 async function lookForOthers(instance: PlannedInstance, provider: Provider): Promise<Surprise | undefined> {
-  const { type, config, decision, subject, planned } = instance;
+  const { type, decision, subject, planned } = instance;
+  const config = unpack(instance.config);
+  if (!isWhollyKnown(config)) return undefined;
   const wasThere = decision.found === "different";
   if (wasThere && decision.removing === undefined) return undefined;
   const { found, removing } = await provider.lookForExisting({ type: type.name, config, planned });

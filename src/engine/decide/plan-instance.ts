@@ -8,6 +8,7 @@ import type { Decision, DependencyChange, Reason } from "../../revision/decision
 import { sensitiveIn } from "../../schema/sensitive-parts.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { containsHidden, type MarkedPath, unmarkDeep } from "../../values/marks.ts";
+import { pack } from "../../values/packed.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { LoadedResource, LoadedType } from "../evaluate/load.ts";
 import type { Self } from "../evaluate/names/self.ts";
@@ -138,7 +139,7 @@ function plannedFrom(
     priorPrivate: privateBefore(existing, begun),
     unsettled,
     self,
-    config: unchanged ?? config,
+    config: unchanged ?? pack(config),
     planned,
     plannedPrivate: final.private,
     marks: withMarksOfSchema(marks, type, planned),

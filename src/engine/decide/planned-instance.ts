@@ -7,6 +7,7 @@ import type { Decision } from "../../revision/decision.ts";
 import { withFollowing } from "../../schema/sensitive-parts.ts";
 import { type InstanceKey, instanceAddress, resourceNameOf } from "../../values/address.ts";
 import { type MarkedPath, markPaths, withMarks } from "../../values/marks.ts";
+import type { Packed } from "../../values/packed.ts";
 import { formatPath, type Path, within } from "../../values/path.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
@@ -37,7 +38,7 @@ export interface PlannedInstance {
   readonly unsettled: boolean;
   readonly self: Self;
   /** Without marks; null for a delete. */
-  readonly config: Value;
+  readonly config: Packed;
   /** Without marks; null for a delete. */
   readonly planned: Value;
   readonly plannedPrivate: Uint8Array;

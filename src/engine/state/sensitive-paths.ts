@@ -9,25 +9,15 @@ import { isConversionError } from "../../values/convert.ts";
 import { fromJson, type Json, parseJson, typeFromJson } from "../../values/json/json.ts";
 import { isJsonArray, isJsonObject } from "../../values/json/json-text.ts";
 import type { MarkedPath } from "../../values/marks.ts";
+import { memoizeRecent } from "../../values/memoize.ts";
 import type { Path, PathStep } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import { jsonString } from "./json-layout.ts";
 
 const sensitive: MarkedPath["marks"] = new Set(["sensitive"]);
 
-/** Few texts are written into all instances of a resource: those read last. */
-const known = new Map<string, readonly MarkedPath[]>();
-const mostKnown = 100;
-
 /** Skips paths that are not understood: a newer version may write more of them. */
-export function readSensitivePaths(text: string): readonly MarkedPath[] {
-  const before = known.get(text);
-  if (before !== undefined) return before;
-  const paths = readPaths(text);
-  if (known.size >= mostKnown) known.clear();
-  known.set(text, paths);
-  return paths;
-}
+export const readSensitivePaths = memoizeRecent(100, readPaths);
 
 function readPaths(text: string): readonly MarkedPath[] {
   const json = parseJson(text);

@@ -26,16 +26,20 @@ export function valueText(value: Value, type: Type): string {
   if (isElements(data))
     return `[${data.map((element, i) => valueText(element, elementType(type, i, element))).join(",")}]`;
   if (!isEntries(data)) throw new RangeError("an unknown value cannot be stored");
+  let head = "";
   const parts = ["{"];
   for (const [name, label] of value.type.kind === "object"
     ? attributeLabels(value.type.attributes)
     : labels([...data.keys()])) {
     const inner = data.get(name)!;
     const wanted = memberType(type, name, inner);
-    parts.push(label, name === "ssh" && wanted === inner.type ? loginText(inner) : valueText(inner, wanted));
+    parts.push(label);
+    // `+` refers to the text of the login, which is half of the whole; `join` would copy it.
+    if (name === "ssh" && wanted === inner.type) head = parts.splice(0).join("") + loginText(inner);
+    else parts.push(valueText(inner, wanted));
   }
   parts.push("}");
-  return parts.join("");
+  return head + parts.join("");
 }
 
 /** Names in order, each with what stands before its value. */

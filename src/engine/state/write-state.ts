@@ -116,7 +116,8 @@ export function instanceLine(instance: StateInstance): string {
   if (instance.tainted) parts.push('"status":"tainted"');
   if (instance.deposed !== undefined) parts.push(`"deposed":${jsonString(instance.deposed)}`);
   parts.push(`"schema_version":${instance.schemaVersion}`);
-  parts.push(`"attributes":${escapeLikeGo(oneLine(instance.attributes))}`);
+  // Searching the stored text itself would make V8 copy its shared parts into it for good: see `valueText`.
+  parts.push(escapeLikeGo(oneLine(`"attributes":${instance.attributes}`)));
   parts.push(`"sensitive_attributes":${oneLine(instance.sensitivePaths)}`);
   if (instance.private.length > 0) {
     parts.push(`"private":"${Buffer.from(instance.private).toString("base64")}"`);

@@ -4,6 +4,7 @@
  */
 import { instanceAddress } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
+import { unpack } from "../../../values/packed.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
 import type { PlannedInstance } from "../../decide/planned-instance.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
@@ -87,7 +88,7 @@ function familyOf(
   if (role !== "step" || runOnce || runOn || retries || ignoreErrors) return undefined;
   if (lifecycle.preconditions.length + lifecycle.postconditions.length > 0) return undefined;
   const of = ({ type, config, planned, decision }: PlannedInstance) =>
-    isWhollyKnown(config) && !decision.createFirst ? series!.familyOf(type.name, planned) : undefined;
+    isWhollyKnown(unpack(config)) && !decision.createFirst ? series!.familyOf(type.name, planned) : undefined;
   const family = of(instances[0]!);
   return family !== undefined && instances.every((one) => of(one) === family) ? family : undefined;
 }

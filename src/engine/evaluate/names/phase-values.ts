@@ -2,6 +2,7 @@
  * @module What is known of resources in one phase: while planning their planned objects, while applying what is there.
  */
 import type { InstanceKey } from "../../../values/address.ts";
+import { type Packed, unpack } from "../../../values/packed.ts";
 import type { Type } from "../../../values/type.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
@@ -13,7 +14,7 @@ interface Known {
   readonly keys: ReadonlySet<InstanceKey>;
   /** Stands in for an instance that has no value yet. */
   readonly pending: Value;
-  readonly instances: Map<InstanceKey, Value>;
+  readonly instances: Map<InstanceKey, Packed>;
   /** Made when somebody asks for all instances at once. */
   whole: Value | undefined;
   /** By host, the instances there by their own keys. Made when somebody asks for those of a host. */
@@ -35,7 +36,7 @@ export class PhaseValues implements ResourceValues {
     });
   }
 
-  set(address: string, key: InstanceKey, value: Value): void {
+  set(address: string, key: InstanceKey, value: Packed): void {
     const known = this.#resources.get(address)!;
     known.instances.set(key, value);
     known.whole = undefined;
@@ -53,7 +54,7 @@ export class PhaseValues implements ResourceValues {
   instance(address: string, key: InstanceKey): Value | undefined {
     const known = this.#resources.get(address);
     if (known === undefined || !known.keys.has(key)) return undefined;
-    return known.instances.get(key) ?? known.pending;
+    return valueAt(known, key);
   }
 
   whole(address: string): Value {
@@ -77,8 +78,16 @@ export class PhaseValues implements ResourceValues {
   }
 }
 
-function wholeOf({ expansion, keys, instances, pending }: Known): Value {
-  const values = [...keys].map((key) => [key, instances.get(key) ?? pending] as const);
+function valueAt({ instances, pending }: Known, key: InstanceKey): Value {
+  const kept = instances.get(key) ?? pending;
+  const value = unpack(kept);
+  if (value !== kept) instances.set(key, value);
+  return value;
+}
+
+function wholeOf(known: Known): Value {
+  const { expansion, keys } = known;
+  const values = [...keys].map((key) => [key, valueAt(known, key)] as const);
   if (expansion.kind === "single") return values[0]![1];
   if (expansion.kind === "count") return tupleValue(values.map(([, value]) => value));
   return objectValue(new Map(values.map(([key, value]) => [String(key), value])));
@@ -94,10 +103,8 @@ function byHost(known: Known): ReadonlyMap<string, Value> {
 }
 
 /** The instances of a step with own keys: host, own key and value. */
-const ownKeysOf = ({ expansion, keys, instances, pending }: Known) =>
-  [...keys].flatMap((key) => {
-    const { host, own } = hostKeyOf(expansion, key) ?? {};
-    return host === undefined || own === undefined
-      ? []
-      : [{ host, own, value: instances.get(key) ?? pending }];
+const ownKeysOf = (known: Known) =>
+  [...known.keys].flatMap((key) => {
+    const { host, own } = hostKeyOf(known.expansion, key) ?? {};
+    return host === undefined || own === undefined ? [] : [{ host, own, value: valueAt(known, key) }];
   });
