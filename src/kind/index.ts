@@ -37,6 +37,7 @@ export type {
   LocalFiles,
   Need,
   Renewal,
+  Start,
   StepKind,
 } from "../resources/kind.ts";
 export { AnswerError, type Closer, type Facts, type Found, type Look } from "../resources/reading.ts";

@@ -202,10 +202,12 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
    */
   readonly outcome?: (want: PlainObject, answers: readonly CommandAnswer[], prior?: PlainObject) => Effect;
   /**
-   * The service or the like that has started, and so read all its files, when the object was made as wanted. It is `wholly`
-   * renewed where a restart could add nothing. Undefined if nothing has started.
+   * The service or the like that has started, and so read all its files, when the object was made as wanted. Undefined if
+   * nothing has started.
+   *
+   * @param before what `operate` was given, like `prior`
    */
-  readonly starts?: (want: PlainObject, before: F, after: F) => Renewal | undefined;
+  readonly starts?: (want: PlainObject, before: Found<F>, after: F, prior?: PlainObject) => Start | undefined;
   /** Whether creating the object also creates its container: the file of a line. Stored for {@link remove}. */
   readonly makesHolder?: (found: Found<F>) => boolean;
   /**
@@ -260,6 +262,12 @@ export interface Renewal {
   readonly wholly: boolean;
 }
 
+/** What a step has started from nothing. */
+export interface Start extends Pick<Renewal, "what"> {
+  /** Whether a restart could add nothing: no part of it, such as a socket, was running before. */
+  readonly isComplete: boolean;
+}
+
 /** A kind that runs something when it is created, and has nothing on the host to read (C9, C10). */
 export interface ActionKind extends AnyKind {
   readonly role: "action";
@@ -267,15 +275,12 @@ export interface ActionKind extends AnyKind {
   readonly renewal?: (want: PlainObject) => Renewal;
   /** The check for a planned run; undefined if there is nothing to check, or its settings are not known yet. */
   readonly planCheck?: (want: PlainObject) => HostLook | undefined;
-  /**
-   * @param isFresh whether the same run has started what it is about from nothing, and has done nothing else on the host
-   *   since
-   */
-  readonly run: (want: PlainObject, isFresh?: boolean) => readonly Operation[];
+  /** @param fresh set where the same run has started what it is about, and has done nothing else on the host since */
+  readonly run: (want: PlainObject, fresh?: Start) => readonly Operation[];
   /** The same where it ends by only watching the result: the next handler of the kind need not wait for that. */
   readonly runInParts?: (
     want: PlainObject,
-    isFresh: boolean,
+    fresh: Start | undefined,
   ) => Readonly<Record<"run" | "watch", readonly Operation[]>> | undefined;
 }
 

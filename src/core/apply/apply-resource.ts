@@ -73,10 +73,10 @@ async function runAction(
   const host = hostOf(session);
   expectNoRefusal(context.writes.refusal(host));
   const renewal = kind.renewal?.(want);
-  const isFresh = renewals.isFresh(host, renewal);
+  const fresh = renewals.fresh(host, renewal);
   const { run, watch } = renewals.isSuperfluous(host, renewal)
     ? { run: [], watch: [] }
-    : ((onWatching && kind.runInParts?.(want, isFresh)) ?? { run: kind.run(want, isFresh), watch: [] });
+    : ((onWatching && kind.runInParts?.(want, fresh)) ?? { run: kind.run(want, fresh), watch: [] });
   await outwaitLeftRunning(session, run, { instance, stopping, note: (warning) => notes.push(warning) });
   beginWriting(context, session);
   const progress = { done: 0, stopping, isQuiet: sensitive, instance };

@@ -93,10 +93,11 @@ async function applyLocked(work: Work): Promise<ApplyResponse> {
   const anew = moved && isNotThere(privateAfter(kind, request), machine, found);
   if (moved && !anew) await expectAsPlanned(context, kind, session, request);
   reportBegin(work, { found, machine, anew });
-  const outcome = await settled(converge({ ...work, request: onThisMachine(request, anew) }, found));
+  const here = onThisMachine(request, anew);
+  const outcome = await settled(converge({ ...work, request: here }, found));
   const started =
-    outcome.status === "fulfilled" && found.state === "present"
-      ? kind.starts?.(want, found.facts, outcome.value.facts)
+    outcome.status === "fulfilled"
+      ? kind.starts?.(want, found, outcome.value.facts, storedOf(kind, here))
       : undefined;
   if (started !== undefined) context.renewals.started(hostOf(session), started, changes);
   return respond(work, { found, machine, anew }, outcome);

@@ -65,7 +65,7 @@ test("but where all else was done before it began", async () => {
 });
 
 describe("a service that a step has started", () => {
-  const web = { what: "service web", wholly: false };
+  const web = { what: "service web", isComplete: true };
   /** Begins and ends as a step does that sees that it does not run, and starts it. */
   async function start(renewals: Renewals, meanwhile: () => Promise<void> = done) {
     const before = renewals.changes("a");
@@ -76,49 +76,36 @@ describe("a service that a step has started", () => {
   test("is fresh until something else is done on its host", async () => {
     const renewals = createRenewals();
     await renewals.during("a", undefined, done);
-    expect(renewals.isFresh("a", restart)).toBe(false);
+    expect(renewals.fresh("a", restart)).toBeUndefined();
     await start(renewals);
-    expect(renewals.isFresh("a", restart)).toBe(true);
-    expect(renewals.isFresh("a", reload)).toBe(true);
-    expect(renewals.isFresh("b", restart)).toBe(false);
-    expect(renewals.isFresh("a", { ...restart, what: "service other" })).toBe(false);
-    expect(renewals.isFresh("a", undefined)).toBe(false);
+    expect(renewals.fresh("a", restart)).toBe(web);
+    expect(renewals.fresh("a", reload)).toBe(web);
+    expect(renewals.fresh("b", restart)).toBeUndefined();
+    expect(renewals.fresh("a", { ...restart, what: "service other" })).toBeUndefined();
+    expect(renewals.fresh("a", undefined)).toBeUndefined();
     await renewals.during("a", { what: "service other", wholly: true }, done);
-    expect(renewals.isFresh("a", restart)).toBe(true);
+    expect(renewals.fresh("a", restart)).toBe(web);
     await renewals.during("b", undefined, done);
-    expect(renewals.isFresh("a", restart)).toBe(true);
+    expect(renewals.fresh("a", restart)).toBe(web);
     await renewals.during("a", undefined, done);
-    expect(renewals.isFresh("a", restart)).toBe(false);
+    expect(renewals.fresh("a", restart)).toBeUndefined();
   });
-
-  test.each([true, false])(
-    "needs no handler if it was started wholly (%s), until the next change",
-    async (wholly) => {
-      const renewals = createRenewals();
-      await renewals.during("a", undefined, done);
-      renewals.started("a", { ...web, wholly }, 0);
-      const superfluous = () => [restart, reload].map((action) => renewals.isSuperfluous("a", action));
-      expect(superfluous()).toEqual([wholly, wholly]);
-      await renewals.during("a", undefined, done);
-      expect(superfluous()).toEqual([false, false]);
-    },
-  );
 
   test("is not where something else was done meanwhile, or since it was seen not to run", async () => {
     const during = createRenewals();
     await start(during, () => during.during("a", undefined, done));
-    expect(during.isFresh("a", restart)).toBe(false);
+    expect(during.fresh("a", restart)).toBeUndefined();
     const between = createRenewals();
     const before = between.changes("a");
     await between.during("a", undefined, done);
     await between.during("a", undefined, done);
     between.started("a", web, before);
-    expect(between.isFresh("a", restart)).toBe(false);
+    expect(between.fresh("a", restart)).toBeUndefined();
   });
 
   test("is not where nothing was started: another has", async () => {
     const renewals = createRenewals();
     renewals.started("a", web, renewals.changes("a"));
-    expect(renewals.isFresh("a", restart)).toBe(false);
+    expect(renewals.fresh("a", restart)).toBeUndefined();
   });
 });

@@ -2,7 +2,7 @@
  * @module Tracks services that this run has just started or restarted, so that redundant handlers are skipped: a reload after
  * either, and a restart after a start. Any later change on the host ends that.
  */
-import type { Renewal } from "../../resources/kind.ts";
+import type { Renewal, Start } from "../../resources/kind.ts";
 
 export interface Renewals {
   /**
@@ -20,9 +20,9 @@ export interface Renewals {
    *
    * @param before the changes there were before it was seen not to run
    */
-  started(host: string, renewal: Renewal, before: number): void;
-  /** Whether it was started by a step, with nothing else done on the host since it was seen not to run. */
-  isFresh(host: string, renewal: Renewal | undefined): boolean;
+  started(host: string, start: Start, before: number): void;
+  /** Its start by a step, if nothing else was done on the host since it was seen not to run. */
+  fresh(host: string, renewal: Renewal | undefined): Start | undefined;
 }
 
 interface Host {
@@ -31,7 +31,7 @@ interface Host {
   /** What has read everything, and the changes that there were when it began to. */
   readonly renewed: Map<string, number>;
   /** What was started, and the changes that there were when it was. */
-  readonly started: Map<string, Renewal & { readonly changes: number }>;
+  readonly started: Map<string, { readonly start: Start; readonly changes: number }>;
 }
 
 /** A step is begun and ended once. */
@@ -43,11 +43,6 @@ export function createRenewals(): Renewals {
     const host: Host = hosts.get(name) ?? { changes: 0, renewed: new Map(), started: new Map() };
     hosts.set(name, host);
     return host;
-  };
-  const freshStart = (name: string, { what }: Renewal): Renewal | undefined => {
-    const { changes, started } = at(name);
-    const start = started.get(what);
-    return start?.changes === changes ? start : undefined;
   };
   return {
     async during(name, renewal, work) {
@@ -66,15 +61,19 @@ export function createRenewals(): Renewals {
       return result;
     },
     isSuperfluous(name, renewal) {
-      if (renewal === undefined) return false;
+      if (renewal === undefined || renewal.wholly) return false;
       const { renewed, changes } = at(name);
-      return freshStart(name, renewal)?.wholly || (!renewal.wholly && renewed.get(renewal.what) === changes);
+      return renewed.get(renewal.what) === changes;
     },
     changes: (name) => at(name).changes,
-    started(name, renewal, before) {
+    started(name, start, before) {
       const { changes, started } = at(name);
-      if (changes === before + ofOneStep) started.set(renewal.what, { ...renewal, changes });
+      if (changes === before + ofOneStep) started.set(start.what, { start, changes });
     },
-    isFresh: (name, renewal) => renewal !== undefined && freshStart(name, renewal) !== undefined,
+    fresh(name, renewal) {
+      const { changes, started } = at(name);
+      const last = renewal && started.get(renewal.what);
+      return last?.changes === changes ? last.start : undefined;
+    },
   };
 }

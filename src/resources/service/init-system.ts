@@ -58,6 +58,8 @@ export interface InitSystem {
    * started had not been running.
    */
   readonly settle?: (unit: string) => Script;
+  /** What is left of {@link settle} for one that {@link ServiceFacts.hasNoSocket}: a look, which fails where it has died. */
+  readonly stillRuns?: (unit: string) => Script;
   /** {@link restart} and {@link settle} without watching that the service stays up, and that by itself. */
   readonly inParts?: Readonly<Record<"restart" | "settle" | "watch", (unit: string) => Script>>;
   readonly enable: (unit: string) => Script;

@@ -5,7 +5,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import type { Script } from "../../script/script.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import type { Renewal } from "../kind.ts";
+import type { Start } from "../kind.ts";
 import type { Operation } from "../operation.ts";
 import type { Found } from "../reading.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
@@ -119,33 +119,35 @@ export function operateService(
     if (want.enabled === true) add("enable", system.enable);
     else add("disable", system.disable);
   }
-  // What was started once has done its work; what is starting is waited for by starting it.
-  const isDone = facts.idle === true && prior?.running === true;
-  if (want.running === true && ((differs("running") && !isDone) || facts.starting === true)) {
+  // What is starting is waited for by starting it.
+  if (want.running === true && ((differs("running") && !isDone(facts, prior)) || facts.starting === true)) {
     add("start", system.start);
   } else if (want.running === false && differs("running")) add("stop", system.stop);
   if (differs("masked") && want.masked === true) add("mask", system.mask);
   return operations;
 }
 
+/** What was started once has done its work. */
+const isDone = (facts: ServiceFacts, prior: PlainObject | undefined): boolean =>
+  facts.idle === true && prior?.running === true;
+
 /** One that is starting may have read already what was changed meanwhile. */
 export function startsService(
   want: PlainObject,
-  before: ServiceFacts,
+  before: Found<ServiceFacts>,
   after: ServiceFacts,
-): Renewal | undefined {
-  if (want.running !== true || before.running || before.starting) return undefined;
-  return { what: runningService(String(want.name)), wholly: after.hasNoSocket === true };
+  prior?: PlainObject,
+): Start | undefined {
+  if (want.running !== true || before.state !== "present") return undefined;
+  if (before.facts.running || before.facts.starting || isDone(before.facts, prior)) return undefined;
+  return { what: runningService(String(want.name)), isComplete: after.hasNoSocket === true };
 }
-
-/** These wait for the service; the others only change links, and need no channel of their own. */
-const waitingVerbs = ["start", "stop"];
 
 const operation = (verb: string, name: string, script: Script): Operation => ({
   do: "script",
   script,
   purpose: `${verb} the service ${name}`,
-  own: waitingVerbs.includes(verb),
+  own: true,
   work: `service ${name}`,
   advice: `On the host, look at \`systemctl status ${name}\` and \`journalctl -u ${name}\`; without systemd, at its own log.`,
 });

@@ -127,21 +127,39 @@ test("a unit's other names are told", () => {
 
 describe("starts", () => {
   const starts = (want: PlainObject, before: Partial<ServiceFacts>, after: Partial<ServiceFacts> = {}) =>
-    serviceKind.starts!(
-      { name: "web.service", running: true, ...want },
-      { ...facts, ...before },
-      { ...facts, ...after },
-    );
+    serviceKind.starts!({ name: "web.service", running: true, ...want }, present(before), {
+      ...facts,
+      ...after,
+    });
 
   test("what does not run and is to run", () => {
-    const web = { what: "service web", wholly: false };
+    const web = { what: "service web", isComplete: false };
     expect(starts({}, { running: false })).toEqual(web);
     expect(starts({ name: "web" }, { running: false })).toEqual(web);
   });
 
-  test("wholly, where it has no socket once systemd has read its files", () => {
-    expect(starts({}, { running: false }, { hasNoSocket: true })?.wholly).toBe(true);
-    expect(starts({}, { running: false, hasNoSocket: true })?.wholly).toBe(false);
+  test("completely, where it has no socket once systemd has read its files", () => {
+    expect(starts({}, { running: false }, { hasNoSocket: true })?.isComplete).toBe(true);
+    expect(starts({}, { running: false, hasNoSocket: true })?.isComplete).toBe(false);
+  });
+
+  test("a oneshot only the first time", () => {
+    const idle = { running: false, idle: true } as const;
+    expect(starts({}, idle)).toBeDefined();
+    expect(
+      serviceKind.starts!(want({ running: true }), present(idle), facts, { running: true }),
+    ).toBeUndefined();
+  });
+
+  test.each([
+    ["Id=web.service\nTriggeredBy=", true],
+    ["Id=web.service\nTriggeredBy=web.timer", true],
+    ["Id=web.service\nTriggeredBy=web.timer web.socket", undefined],
+    ["Id=web.service", undefined],
+    ["Id=web.socket\nTriggeredBy=", undefined],
+  ])("that it has no socket, by %j: %s", (shown, expected) => {
+    const [found] = parse(Buffer.from(`systemd\nlinks\n\nLoadState=loaded\n${shown}\n`), ["web"]);
+    expect(found?.state === "present" && found.facts.hasNoSocket).toBe(expected);
   });
 
   test.each<[string, PlainObject, Partial<ServiceFacts>]>([

@@ -82,7 +82,7 @@ for s in \${triggers#*=}; do
 done
 set -- "$@" ${service}`;
 
-/** How often a service is looked at in that second. systemd's default pause before a restart is as long as one interval. */
+/** How often a service is looked at in the second after an action. systemd's default pause before a restart is as long as one interval. */
 const looks = 10;
 
 /**
@@ -151,6 +151,7 @@ ${staysUp(unit)}`,
   // The step that started it has watched it already.
   settle: (unit) => script`${settle(unit)} || exit
 ${staysUp(unit, hasSockets)}`,
+  stillRuns: (unit) => staysUp(unit, raw("false")),
   inParts: { restart, settle, watch: staysUp },
   // One that there is not is not running either: systemctl itself says so, rather than nothing being done.
   reload: (unit) => script`${current(unit)}

@@ -4,8 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { showValues } from "../../schema/schema.ts";
+import type { Start } from "../kind.ts";
 import { initSystems } from "../service/init-systems.ts";
 import { serviceActionKind } from "./service-action.ts";
+
+const started: Start = { what: "service web", isComplete: false };
 
 describe("run", () => {
   test("reloads only what runs", () => {
@@ -27,7 +30,7 @@ describe("on a host with systemd", () => {
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
   /** Runs an action where `systemctl show` tells one of `states` after another, the last one for ever. */
-  function act(action: string, states: readonly string[], more = "", load = "loaded", isFresh = false) {
+  function act(action: string, states: readonly string[], more = "", load = "loaded", fresh?: Start) {
     const said = states.map((state, i) => `${i + 1}) echo '${state.replaceAll(" ", "\n")}' ;;`);
     const last = states.at(-1)!.replaceAll(" ", "\n");
     const systemctl = `#!/bin/sh
@@ -42,7 +45,7 @@ esac`;
     writeFileSync(join(root, "systemctl"), systemctl, { mode: 0o755 });
     // No unit file is newer than what the manager has read.
     writeFileSync(join(root, "find"), "#!/bin/sh\n", { mode: 0o755 });
-    const [operation] = serviceActionKind.run({ name: "web", action }, isFresh);
+    const [operation] = serviceActionKind.run({ name: "web", action }, fresh);
     if (operation?.do !== "script") throw new Error("not a script");
     const env = { PATH: `${root}:${process.env.PATH}` };
     const { status, stderr } = spawnSync("/bin/sh", [], {
@@ -59,8 +62,21 @@ esac`;
       done: done.split("\n").filter((verb) => verb !== "" && verb !== "reset-failed"),
     };
   }
-  const fresh = (action: string, state: string, more?: string) => act(action, [state], more, "loaded", true);
+  const fresh = (action: string, state: string, more?: string) =>
+    act(action, [state], more, "loaded", started);
   const up = "Type=simple Result=success ActiveState=active SubState=running Restart=on-failure NRestarts=0";
+
+  test.each(["restart", "reload"])("a %s after a complete start is one look", (action) => {
+    const look = (state: string) => act(action, [state], "", "loaded", { ...started, isComplete: true });
+    expect(look(up)).toMatchObject({ status: 0, asked: 1, done: [] });
+    expect(look("Type=simple Result=exit-code ActiveState=failed")).toMatchObject({ status: 1, done: [] });
+  });
+
+  test("systemd is asked once while the main process lives, and again when it is gone", () => {
+    expect(act("restart", [`${up} MainPID=${process.pid}`])).toMatchObject({ status: 0, asked: 1 });
+    const gone = `${up} MainPID=${spawnSync("true").pid}`;
+    expect(act("restart", [gone, "Type=simple ActiveState=failed"])).toMatchObject({ status: 1, asked: 2 });
+  });
 
   test.each([
     ["failed", "Type=simple Result=exit-code ActiveState=failed SubState=failed"],
@@ -135,7 +151,7 @@ esac`;
 describe("a service that the run has just started", () => {
   test("is left alone where systemd knows that it had not been running, and restarted elsewhere", () => {
     const [restart] = serviceActionKind.run({ name: "web", action: "restart" });
-    const [settle] = serviceActionKind.run({ name: "web", action: "restart" }, true);
+    const [settle] = serviceActionKind.run({ name: "web", action: "restart" }, started);
     const text = (operation: typeof restart) => (operation?.do === "script" ? operation.script.text : "");
     expect(text(restart)).toContain("systemctl restart");
     expect(text(settle)).not.toContain("systemctl restart");

@@ -9,8 +9,8 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagn
 import { type Script, script } from "../../script/script.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { type ActionKind, type HostLook, hostLook } from "../kind.ts";
-import type { Operation } from "../operation.ts";
+import { type ActionKind, type HostLook, hostLook, type Start } from "../kind.ts";
+import type { Operation, ScriptOperation } from "../operation.ts";
 import type { Found } from "../reading.ts";
 import { serviceFacts } from "../service/facts.ts";
 import type { InitSystem, ServiceFacts } from "../service/init-system.ts";
@@ -76,25 +76,31 @@ const cannotReload = (name: string): Diagnostic =>
 
 const verbOf = ({ action }: PlainObject) => (action === "reload" ? "reload" : "restart");
 
-const wholeAction = (init: InitSystem, want: PlainObject, isFresh: boolean) =>
-  (isFresh ? init.settle : undefined) ?? init[verbOf(want)];
+const nothing = () => script`:`;
 
-function runAction(want: PlainObject, isFresh = false): readonly Operation[] {
-  return [operation(want, (init) => wholeAction(init, want, isFresh))];
+const wholeAction = (init: InitSystem, want: PlainObject, fresh: Start | undefined) =>
+  (fresh ? init.settle : undefined) ?? init[verbOf(want)];
+
+function runAction(want: PlainObject, fresh?: Start): readonly Operation[] {
+  if (fresh?.isComplete) return [{ ...operation(want, (init) => init.stillRuns ?? nothing), own: false }];
+  return [operation(want, (init) => wholeAction(init, want, fresh))];
 }
 
 /** Not a reload: whether there is anything to watch after that is only known on the host. */
-function runInParts(want: PlainObject, isFresh: boolean) {
-  if (verbOf(want) === "reload") return undefined;
-  const verb = isFresh ? "settle" : "restart";
+function runInParts(want: PlainObject, fresh: Start | undefined) {
+  if (verbOf(want) === "reload" || fresh?.isComplete) return undefined;
+  const verb = fresh ? "settle" : "restart";
   return {
-    run: [operation(want, (init) => init.inParts?.[verb] ?? wholeAction(init, want, isFresh))],
-    watch: [operation(want, (init) => init.inParts?.watch ?? (() => script`:`))],
+    run: [operation(want, (init) => init.inParts?.[verb] ?? wholeAction(init, want, fresh))],
+    watch: [operation(want, (init) => init.inParts?.watch ?? nothing)],
   };
 }
 
 /** The init system is found out by the script itself: an action asks nothing before it acts. */
-function operation(want: PlainObject, scriptOf: (init: InitSystem) => (unit: string) => Script): Operation {
+function operation(
+  want: PlainObject,
+  scriptOf: (init: InitSystem) => (unit: string) => Script,
+): ScriptOperation {
   const unit = String(want.name);
   return {
     do: "script",

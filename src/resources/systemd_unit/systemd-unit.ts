@@ -77,7 +77,10 @@ handler "restart" {
       running: ifManaged("running"),
     };
   },
-  starts: (want, before, after) => before.unit && after.unit && startsService(want, before.unit, after.unit),
+  starts: (want, before, after, prior) =>
+    before.state === "present" && before.facts.unit && after.unit
+      ? startsService(want, { state: "present", facts: before.facts.unit }, after.unit, prior)
+      : undefined,
   exclusive: (object) => `${unitDirectory}/${fileName(object)}`,
   ...converging({
     noun: "unit",
