@@ -80,7 +80,7 @@ export interface Transaction {
 export interface Guarded {
   /** Does the change only where each name is a package's, nothing is removed, and nothing changes that is held. */
   readonly act: Script;
-  /** Pattern of `case` for its output where it has refused for one of these reasons. */
+  /** Pattern of `case` for its output where it has refused for a name or a removal, and done nothing. */
   readonly refused: Script;
 }
 

@@ -2,7 +2,7 @@
  * @module One change of packages as a script: what it would do besides is found out first, by a simulation, and it is
  * refused where more would go than may.
  *
- * The same simulation answers a plan, so that a plan and its apply cannot see it differently.
+ * The same simulation answers a plan. An apply leaves it out where the manager itself refuses to remove anything.
  */
 import { lines, raw, type Script, script } from "../../script/script.ts";
 import { AnswerError } from "../reading.ts";

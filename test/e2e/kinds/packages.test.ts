@@ -4,7 +4,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
@@ -78,6 +78,23 @@ ${steps.join("")}}
     must(
       "find /var/lib/apt /var/lib/dpkg /var/cache/apt /etc -newer /tmp/mark ! -type l 2>/dev/null || true",
     );
+
+  test.each([
+    ["is current", "apt-cache gencaches"],
+    ["is older than dpkg's status", "apt-cache gencaches; sleep 1; touch /var/lib/dpkg/status"],
+    ["is older than the sources", "apt-cache gencaches; sleep 1; touch /etc/apt/sources.list.d/*"],
+    [
+      "is of other architectures",
+      "apt-cache gencaches; sleep 1; dpkg --add-architecture i386; touch /var/lib/dpkg/status",
+    ],
+    ["is missing", "rm /var/cache/apt/*.bin"],
+  ])("a plan writes nothing where apt's cache %s", async (_, prepare) => {
+    write(pack("new", 'name = "conn3x-demo"'));
+    onTestFinished(async () => void (await must("dpkg --remove-architecture i386")));
+    await must(`${prepare}; touch /tmp/mark; sleep 0.1`);
+    expect((await plan()).output).toContain("conn3x-lib");
+    expect(await written()).toBe("");
+  });
 
   for (const engine of engines)
     test(`removing a library is refused with what would go (${nameOf(engine)})`, {

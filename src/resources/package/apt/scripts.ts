@@ -34,7 +34,7 @@ export const viewing = raw(`c3x_view() {
 c3x_is_current() {
   c3x_kept=/var/cache/apt/$1.bin
   shift
-  for f in "$@" /var/lib/apt/lists /etc/apt/sources.list /etc/apt/sources.list.d /etc/apt/sources.list.d/* /etc/apt/preferences.d; do
+  for f in "$@" /var/lib/apt/lists /var/lib/dpkg/arch /etc/apt/*.conf /etc/apt/*.list /etc/apt/*.d /etc/apt/*.d/*; do
     [ -e "$c3x_kept" ] && ! [ "$f" -nt "$c3x_kept" ] || return 1
   done
 }`);
@@ -110,7 +110,7 @@ export function transaction({ verb, packages, overHold }: Change): Transaction {
       packages.every(isLiteral) && {
         guarded: {
           act: script`c3x_apt --no-remove install -- ${names}`,
-          refused: raw("*'remove is disabled'* | *'Unable to locate'*"),
+          refused: raw("*'E: Packages need to be removed but'* | *'E: Unable to locate package'*"),
         },
       }),
     // What is held is asked only where apt is allowed to change it.
