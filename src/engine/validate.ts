@@ -12,6 +12,7 @@ import { isUnknown } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import { attemptsOf } from "./act/attempts.ts";
 import { reporter } from "./decide/instance-reporter.ts";
+import { type Share, sharedValues, withSharedLogin } from "./decide/objects/shared-values.ts";
 import { evaluateNamedValues, evaluateOutputs } from "./decide/outputs.ts";
 import type { ConfiguredObject } from "./decide/plan-instance.ts";
 import { configuredObject } from "./decide/plan-instance.ts";
@@ -156,6 +157,7 @@ function validateResources(
   isMeant: IsMeant = () => true,
 ): readonly Holder[] {
   const holders: Holder[] = [];
+  const share = sharedValues();
   for (const resource of loaded.resources.values()) {
     const expansion = expansionOf(resource, validating.world, validating.problems);
     // A resource without instances is validated through one stand-in, and references to it stay unknown.
@@ -163,7 +165,7 @@ function validateResources(
       values.declare(resource.resource.address, expansion, resource.type.objectType);
     for (const instance of instancesOf(expansion))
       if (isMeant(resource.resource.address, instance.key, instance.expansion))
-        holders.push(...validateInstance(resource, instance, validating));
+        holders.push(...validateInstance(resource, instance, validating, share));
   }
   return holders;
 }
@@ -255,6 +257,7 @@ function validateInstance(
   loaded: LoadedResource,
   { key, self, expansion }: Instance,
   { world, provider, problems, validated, visit }: Validating,
+  share: Share,
 ): readonly Holder[] {
   const { resource, type } = loaded;
   const subject = subjectOf(resource, resource.address, key, expansion);
@@ -268,7 +271,9 @@ function validateInstance(
   const configured = configuredObject({ loaded, self, refreshed: undefined }, world, accesses, goOn);
   if (configured === undefined) return [];
   visit?.(loaded, subject, key, configured);
-  const { config, marks } = configured;
+  const { marks } = configured;
+  // A login that instances share is checked once.
+  const config = withSharedLogin(configured.config, subject.host, share);
   const isData = resource.mode === "data";
   const invalid = isData
     ? provider.validateDataConfig(type.name, config)
@@ -278,7 +283,7 @@ function validateInstance(
   if (self === anySelf || isData) return [];
   const isFinal =
     accesses.length === 0 && loaded.lifecycle.ignoreChanges.length === 0 && isWhollyKnown(config);
-  if (isFinal && invalid.length === 0) validated?.set(subject.address, configured);
+  if (isFinal && invalid.length === 0) validated?.set(subject.address, { config, marks });
   const planned = identified(type, config, marks);
   return planned === undefined ? [] : [{ type, planned, marks, subject, loaded }];
 }
