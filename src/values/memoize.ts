@@ -15,7 +15,7 @@ export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) =
 }
 
 /** For texts, of which few recur many times. All results are dropped when there are `most`. */
-export function memoizeRecent<V extends object>(
+export function memoizeByText<V extends object>(
   most: number,
   compute: (text: string) => V,
 ): (text: string) => V {

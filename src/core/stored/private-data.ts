@@ -9,7 +9,7 @@ import type { ResourceSchema } from "../../schema/schema.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { fromJson, type Json, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import { isJsonObject } from "../../values/json/json-text.ts";
-import { memoizeRecent } from "../../values/memoize.ts";
+import { memoizeByText } from "../../values/memoize.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 
 export interface PrivateData {
@@ -77,7 +77,7 @@ export function encodePrivate(schema: ResourceSchema, data: PrivateData): Uint8A
 }
 
 /** Shared by instances with the same data, as most on a host are. A copy: a small Buffer keeps the 8 KB of its pool. */
-const bytesOf = memoizeRecent(1000, (text) => new Uint8Array(Buffer.from(text)));
+const bytesOf = memoizeByText(1000, (text) => new Uint8Array(Buffer.from(text)));
 
 /** Data in an unknown form counts as none: it only serves to describe drift. */
 export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): PrivateData {

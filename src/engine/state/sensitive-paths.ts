@@ -9,7 +9,7 @@ import { isConversionError } from "../../values/convert.ts";
 import { fromJson, type Json, parseJson, typeFromJson } from "../../values/json/json.ts";
 import { isJsonArray, isJsonObject } from "../../values/json/json-text.ts";
 import type { MarkedPath } from "../../values/marks.ts";
-import { memoizeRecent } from "../../values/memoize.ts";
+import { memoizeByText } from "../../values/memoize.ts";
 import type { Path, PathStep } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import { jsonString } from "./json-layout.ts";
@@ -17,7 +17,7 @@ import { jsonString } from "./json-layout.ts";
 const sensitive: MarkedPath["marks"] = new Set(["sensitive"]);
 
 /** Skips paths that are not understood: a newer version may write more of them. */
-export const readSensitivePaths = memoizeRecent(100, readPaths);
+export const readSensitivePaths = memoizeByText(100, readPaths);
 
 function readPaths(text: string): readonly MarkedPath[] {
   const json = parseJson(text);
