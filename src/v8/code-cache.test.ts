@@ -42,6 +42,18 @@ test("four runs add to a cache, and later ones leave it alone", () => {
   expect(requireCached(file)).toMatchObject({ exports: 1, wasCached: true });
 });
 
+test("what a later run calls is added", () => {
+  const file = cachedModule();
+  const statements = 20_000;
+  writeFileSync(file, `module.exports = () => { let a = 0; ${"a++;".repeat(statements)} return a; }`);
+  requireCached(file).save();
+  expect(statSync(`${file}.cache`).size).toBeLessThan(statements);
+  const later = requireCached<() => number>(file);
+  later.exports();
+  later.save();
+  expect(statSync(`${file}.cache`).size).toBeGreaterThan(statements);
+});
+
 test("a link instead of the cache is not followed", () => {
   const file = cachedModule();
   renameSync(`${file}.cache`, `${file}.other`);
