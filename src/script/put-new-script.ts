@@ -55,10 +55,13 @@ ${lines(named.map(alone))}`;
 }
 
 /**
- * `sync -d` is refused by versions that would ignore the names and sync all file systems (coreutils before 8.24). The shell
+ * `sync -d` is refused by coreutils before 8.24, which would ignore the names and sync all file systems. It need not write modes
+ * and owners; a journal has them before the rename, and without one a power failure leaves a private file, as drift. The shell
  * itself writes here, and must outlive a limit on the size of files.
  */
 function together(files: readonly Named[], run: string): Script {
+  // Without a colon, GNU chown may take `john.doe` for a user and a group.
+  if (files.some(({ owner, group }) => owner?.includes(".") && group === undefined)) return raw(":");
   const directories = groupBy(files, ({ path }) => posix.dirname(plainPath(path)));
   const sums = files.map(({ content, temporary }) => `${hashOf(content)}  $${temporary.text}`);
   const all = temporaries(files);

@@ -137,7 +137,7 @@ export interface Session {
   /**
    * As {@link put} for each file in order, up to the first that is refused: in one request, and with fewer processes.
    * @param link as in {@link act}
-   * @throws HostError as {@link act}
+   * @throws HostError as {@link act}, and with code `write` when it was killed on the host
    */
   putNew(files: readonly NewFilePut[], link?: ChainLink): Promise<PutResult>;
   /**

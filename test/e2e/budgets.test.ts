@@ -72,6 +72,17 @@ systemctl restart ssh`),
     await expectAtMost({ roundTrips: 1, processes: 25, kilobytes: 52 }, "plan", "-detailed-exitcode");
   });
 
+  test("a login does not make sshd sign with the host keys that it announces", async () => {
+    await must("echo LogLevel DEBUG1 >/etc/ssh/sshd_config.d/log.conf; systemctl restart ssh");
+    configure(stepsOf({ directory: () => ({ path: "/srv" }) }, [0]));
+    await run("plan");
+    const log = await must(
+      "rm /etc/ssh/sshd_config.d/log.conf; systemctl restart ssh; journalctl --sync; journalctl -q -o cat -t sshd",
+    );
+    expect(log).toContain("server_input_channel_open");
+    expect(log).not.toContain("hostkeys-prove");
+  });
+
   test("a first apply of 21 steps about files, with its plan", async () => {
     configure([
       ...stepsOf({ directory: (n) => ({ path: `/srv/d${n}` }) }, upTo(2)),
@@ -79,7 +90,7 @@ systemctl restart ssh`),
       ...stepsOf({ line: (n) => ({ path: "/srv/d1/lines", line: `line ${n}`, create: true }) }, upTo(5)),
       ...stepsOf({ link: (n) => ({ path: `/srv/d1/l${n}`, target: "lines" }) }, upTo(2)),
     ]);
-    await expectAtMost({ roundTrips: 4, processes: 85, kilobytes: 132 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 5, processes: 85, kilobytes: 132 }, "apply", "-auto-approve");
   });
 
   test("a first apply of a package and a service with its handler", async () => {
@@ -90,14 +101,14 @@ systemctl restart ssh`),
       'handler "web" {\nservice {\nname = "lab-web"\naction = "restart"\n}\n}\n',
     ]);
     const programs = await expectAtMost(
-      { roundTrips: 15, processes: 165, kilobytes: 72 },
+      { roundTrips: 18, processes: 168, kilobytes: 75 },
       "apply",
       "-auto-approve",
     );
     const runs = (name: string) => programs.filter((path) => path.endsWith(`/${name}`)).length;
     // apt reads all its lists each time: to simulate in the plan, to fetch them, and to install.
     expect([runs("apt-get"), runs("apt-cache")]).toEqual([3, 0]);
-    expect(runs("systemctl")).toBeLessThanOrEqual(10);
+    expect(runs("systemctl")).toBeLessThanOrEqual(11);
   });
 
   test("a first apply of a tree of 10 directories with a file each", async () => {
@@ -106,6 +117,6 @@ systemctl restart ssh`),
       writeFileSync(join(directory, `site/${n}/f`), "text");
     }
     configure(stepsOf({ tree: () => ({ path: "/srv/site", source: join(directory, "site") }) }, [0]));
-    await expectAtMost({ roundTrips: 7, processes: 113, kilobytes: 80 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 8, processes: 113, kilobytes: 80 }, "apply", "-auto-approve");
   });
 });

@@ -134,6 +134,27 @@ command { run = "touch /run/third" }
     expect(applied).toMatchObject({ done: ["s", "second"], failed: ["first"] });
   });
 
+  test.each([
+    ["one file", ["a"]],
+    ["several", ["a", "b", "c"]],
+  ])("what the host writes after the connection is lost is ours: %s", async (_, names) => {
+    await must(`mkdir /srv/l
+cat >/usr/local/bin/mv <<'END'
+#!/bin/sh
+kill -9 $(grep -ls '^sshd.*deploy@' /proc/[0-9]*/cmdline | cut -d/ -f3) 2>/dev/null
+while ! [ -e /run/go-on ]; do sleep 0.1; done
+exec /bin/mv "$@"
+END
+chmod +x /usr/local/bin/mv`);
+    configure(steps("file", ...names.map((name) => ({ path: `/srv/l/${name}`, content: "x" }))));
+    expect((await program.run(directory, ["apply", "-auto-approve"])).status).toBe(1);
+    await must("sed -i /^kill/d /usr/local/bin/mv; touch /run/go-on");
+    await expect.poll(() => must("ls -A /srv/l")).toBe(`${names.join("\n")}\n`);
+    const { status, output } = await program.run(directory, ["destroy", "-auto-approve"]);
+    expect(status, output).toBe(0);
+    await must("rmdir /srv/l && rm /run/go-on /usr/local/bin/mv");
+  });
+
   test("killed in the middle: what was written is ours, and what was there before is not", async () => {
     await must(`mkdir /srv/k; printf x >/srv/k/old
 cat >/usr/local/bin/mv <<'END'

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { loadConfiguration } from "../../src/compiler/source/load.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
@@ -232,6 +232,22 @@ test("all steps of a transaction are recorded when the host is lost before it is
   });
   expect(onHost("echo *")).toBe("l m\n");
   expect([failed.length, notDone]).toEqual([2, []]);
+  expect(JSON.parse(readFileSync(statePath(), "utf8")).resources).toMatchObject([
+    { name: "c__s0", instances: [{ status: "tainted" }] },
+    { name: "c__s1", instances: [{ status: "tainted" }] },
+  ]);
+});
+
+test.each([
+  ["new files", [file("f"), file("g"), file("h")], "g", "$PPID $(ps -o ppid= $PPID)", "f g\n"],
+  ["edits of one file", [line("f", "1"), line("f", "2")], "f", "$PPID", "f\n"],
+])("%s are recorded when their writer is killed after a rename", async (_, steps, last, killed, left) => {
+  const mv = `#!/bin/sh\nPATH=\${PATH#*:} mv "$@"\ncase $* in */${last}) kill -9 ${killed} ;; esac\n`;
+  writeFileSync(join(directory, "mv"), mv, { mode: 0o755 });
+  vi.stubEnv("PATH", `${directory}:${process.env.PATH}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { failed } = await apply(steps);
+  expect([failed.length, onHost("echo *")]).toEqual([steps.length, left]);
   expect(JSON.parse(readFileSync(statePath(), "utf8")).resources).toMatchObject([
     { name: "c__s0", instances: [{ status: "tainted" }] },
     { name: "c__s1", instances: [{ status: "tainted" }] },

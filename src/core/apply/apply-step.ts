@@ -37,7 +37,7 @@ import {
   storedOf,
   type Work,
 } from "./converge.ts";
-import { applyDiagnostic, hasTouchedHost } from "./host-safety.ts";
+import { applyDiagnostic, hasTouchedHost, mayGoOn } from "./host-safety.ts";
 
 export async function applyStep(
   context: Context,
@@ -141,7 +141,7 @@ export async function failedStep(work: Work, error: unknown, before?: Before): P
   if (!hasTouchedHost(kind, error, progress)) return failure;
   if (!isMaking(onThisMachine(request, before?.anew))) return unsettled(kind, request, failure);
   const data = privateOf(work, before);
-  return data.existedBefore === false && (await isThere(work))
+  return data.existedBefore === false && (mayGoOn(error) || (await isThere(work)))
     ? partial(context, kind, request, data, failure)
     : failure;
 }

@@ -6,18 +6,29 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { HostError } from "../../ssh/index.ts";
 import { diagnosticOf } from "../context.ts";
 import type { AnyStep } from "../read/ours.ts";
-import type { Progress } from "./perform.ts";
+
+/** How far the operations of a step have come. */
+export interface Done {
+  /** How many were carried out completely. */
+  done: number;
+  /** Whether a command was begun, whatever came of it. */
+  beganCommand?: boolean;
+}
 
 /** Whether a step that ended with this error may have changed its host. A plug-in's script may have failed halfway. */
 export const hasTouchedHost = (
   { program }: AnyStep,
   error: unknown,
-  { done, beganCommand = false }: Progress,
+  { done, beganCommand = false }: Done,
 ): boolean =>
   done > 0 || (error instanceof HostError ? error.started : program !== undefined && beganCommand);
 
+/** Whether the host may still be carrying out what ended with this error: what is missing now may yet be made. */
+export const mayGoOn = (error: unknown): boolean =>
+  error instanceof HostError && error.started && ["lost", "closed", "timeout"].includes(error.code);
+
 /** Like `diagnosticOf`, for what ended the apply of a step. */
-export function applyDiagnostic(kind: AnyStep, error: unknown, progress: Progress): Diagnostic {
+export function applyDiagnostic(kind: AnyStep, error: unknown, progress: Done): Diagnostic {
   const diagnostic = diagnosticOf(error);
   const adding = (host: string) => ({ ...diagnostic, detail: `${diagnostic.detail}\n\n${host}` });
   const isFault = error instanceof ForeignFault;

@@ -10,7 +10,7 @@ import type {
   Operation,
   ScriptOperation,
 } from "../../resources/operation.ts";
-import { type Chain, HostError, newChain, type RunRequest, type Session } from "../../ssh/index.ts";
+import { type Chain, newChain, type RunRequest, type Session } from "../../ssh/index.ts";
 import { renewLogins } from "../access/renew-logins.ts";
 import { runTrial } from "../access/trial.ts";
 import { Failure } from "../context.ts";
@@ -18,22 +18,13 @@ import { writtenUnless } from "../hosts/ask-host.ts";
 import { operationFailed } from "../hosts/failure-reason.ts";
 import { isNotPermitted, notPermitted } from "../hosts/not-permitted.ts";
 import { withSmallContents } from "../series/chain.ts";
-import {
-  concurrentGroups,
-  isChained,
-  isConcurrent,
-  isSmallNewFile,
-  requestGroups,
-} from "../series/operation-groups.ts";
+import { concurrentGroups, isChained, isConcurrent, requestsOf } from "../series/operation-groups.ts";
 import { resultOf } from "../settled.ts";
+import { type Done, mayGoOn } from "./host-safety.ts";
 import { put, putNew, type Queueing } from "./put.ts";
 import { waitFor } from "./wait-for.ts";
 
-export interface Progress {
-  /** How many operations were carried out completely. */
-  done: number;
-  /** Whether a command was begun, whatever came of it. */
-  beganCommand?: boolean;
+export interface Progress extends Done {
   /** Aborted when the run is asked to end: then nothing is waited for. */
   readonly stopping?: AbortSignal;
   /** Whether output of the host is left out of messages, because it may be sensitive. Default false. */
@@ -96,11 +87,11 @@ export function performAtOnce(
   const all = jobs.flatMap(({ operations, progress }) =>
     operations.map((operation) => ({ operation, progress })),
   );
-  const sent = requestGroups(all).flatMap((group): readonly Promise<CommandAnswer | undefined>[] => {
+  const sent = requestsOf(all).flatMap((request): readonly Promise<CommandAnswer | undefined>[] => {
     const link = chain?.();
-    return group.length === 1
-      ? [performOne(session, group[0]!.operation, group[0]!.progress, { onQueued, link })]
-      : putNew(session, group.map(({ operation }) => operation).filter(isSmallNewFile), link);
+    return "files" in request
+      ? putNew(session, request.files, link)
+      : [performOne(session, request.operation, request.progress, { onQueued, link })];
   });
   return jobs.map(({ operations, progress }) => allAnswers(sent.splice(0, operations.length), progress));
 }
@@ -186,14 +177,10 @@ async function runScript(
     }
     return answer;
   } catch (error) {
-    if (endsConnection && error instanceof HostError && isGoneAway(error)) return success;
+    if (endsConnection && mayGoOn(error)) return success;
     throw error;
   }
 }
-
-/** The error for an operation that had begun when the connection was lost. */
-const isGoneAway = ({ started, code }: HostError): boolean =>
-  started && ["lost", "closed", "timeout"].includes(code);
 
 async function runCommand(
   session: Session,

@@ -2,7 +2,7 @@
  * @module Which operations are sent without waiting for each other, and which in one request.
  */
 import type { Operation, PutOperation } from "../../resources/operation.ts";
-import { travelsInline } from "../../ssh/index.ts";
+import { type NewFilePut, travelsInline } from "../../ssh/index.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 
 /** Operations that share a round trip. */
@@ -20,22 +20,23 @@ export const concurrentGroups = (operations: readonly Operation[]): readonly (re
       group.length < mostConcurrent && [isChained, isConcurrent].some((is) => is(next) && is(group[0])),
   );
 
-export const isSmallNewFile = (one: Operation): one is PutOperation & { readonly content: Buffer } =>
+const isSmallNewFile = (one: Operation): one is PutOperation & NewFilePut =>
   one.do === "put" &&
   one.isNew === true &&
   one.validate === undefined &&
   Buffer.isBuffer(one.content) &&
   travelsInline(one.content);
 
-/** Groups of more than one are small new files. */
-export function requestGroups<T extends { readonly operation: Operation }>(
+/** For each request to the host either one of them, or several small new files. */
+export function requestsOf<T extends { readonly operation: Operation }>(
   all: readonly T[],
-): readonly (readonly T[])[] {
-  const bytes = new Map(
-    all.map((one) => [one, isSmallNewFile(one.operation) ? one.operation.content.length : Infinity]),
-  );
+): readonly (T | { readonly files: readonly NewFilePut[] })[] {
+  const sized = all.map((one) => {
+    const file = isSmallNewFile(one.operation) ? one.operation : undefined;
+    return { one, file, bytes: file?.content.length ?? Infinity };
+  });
   return adjacentGroups(
-    all,
-    (group, next) => [...group, next].reduce((sum, one) => sum + bytes.get(one)!, 0) <= mostInRequest,
-  );
+    sized,
+    (group, next) => group.reduce((sum, { bytes }) => sum + bytes, next.bytes) <= mostInRequest,
+  ).map((group) => (group.length === 1 ? group[0].one : { files: group.map(({ file }) => file!) }));
 }

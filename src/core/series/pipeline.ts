@@ -37,8 +37,12 @@ async function send(
   const chain = newChain();
   const results = new Map<Member, Promise<PromiseSettledResult<After>>>();
   for (const group of verifiedTogether(writes)) {
-    const jobs = group.map(({ members: [first], operations }) => ({ ...first.work, operations }));
-    for (const [i, performed] of performAtOnce(jobs[0]!.session, jobs, chain).entries()) {
+    const jobs = group.map(({ members: [first], operations }) => ({
+      operations,
+      progress: first.work.progress,
+    }));
+    const { session } = group[0]!.members[0].work;
+    for (const [i, performed] of performAtOnce(session, jobs, chain).entries()) {
       const [first, ...others] = group[i]!.members;
       results.set(first, settled(verify(first, performed)));
       for (const other of others) results.set(other, settled(verify(other, along(other, performed))));

@@ -60,9 +60,16 @@ export function putNewJob(login: Login, files: readonly NewFilePut[]): string {
   ).text;
 }
 
-/** @param answer of the script of {@link putNewJob} */
+/**
+ * @param answer of the script of {@link putNewJob}
+ * @throws HostError when a signal has ended it: any of the files may be in place
+ */
 export function putResult(login: Login, files: readonly NewFilePut[], answer: Answer): PutResult {
   if (answer.status === 0) return { placed: files.length };
+  if (wasKilled(answer)) {
+    const message = `writing ${files.length} files on ${login.host} was ended by signal ${answer.status - 128}`;
+    throw new HostError("write", login.host, message, "", true);
+  }
   const placed = Math.min(answer.stdout.length, files.length - 1);
   return { placed, error: putError(login, files[placed]!, answer) };
 }
@@ -88,9 +95,12 @@ export function putError(login: Login, request: FilePut, answer: Answer): HostEr
     login.host,
     `cannot write ${request.path} on ${login.host}: ${busy ? `it is a mount point of its own and cannot be replaced (${reason})` : reason}`,
     busy && !request.inPlace ? "With unsafe_write = true it is written over." : "",
-    false,
+    wasKilled(answer),
   );
 }
+
+/** It may have been after the rename. */
+const wasKilled = ({ status }: Answer): boolean => status > 128;
 
 /** The system's words after the last colon: "mv: cannot move 'a' to 'b': Read-only file system". */
 function reasonOf(answer: Answer, reported: string): string {

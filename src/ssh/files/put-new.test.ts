@@ -78,6 +78,7 @@ test.each<[string, readonly Given[], number, string?]>([
   ["missing parents", ["a", { path: "d/e/f", parents: true }, "x/f", "b"], 2],
   ["a directory of everybody", ["a", "d/f"], 2, "mkdir -m 777 d"],
   ["a link that anybody could change", ["a", "d/l/f", "b"], 1, "mkdir -m 777 d; ln -s .. d/l"],
+  ["an owner that looks like a user and a group", ["a", { path: "b", owner: `${uid}.${gid}` }], 1],
   ["no such owner", ["a", { path: "b", owner: "no-such-user" }, "c"], 1],
 ])("%s", async (_, given, placed, before = "") => {
   reset(before);

@@ -103,7 +103,7 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
         files.map(putText).join("\n"),
         {},
         () => session.putNew(files, link),
-        ({ error }) => (error === undefined ? {} : { status: 1, stderr: Buffer.from(inWords(error)) }),
+        ({ error }) => (error === undefined ? {} : { stderr: Buffer.from(inWords(error)) }),
       ),
     leftRunning: (requests) =>
       follow(
