@@ -19,7 +19,7 @@ export const budgetSetups: readonly SizedSetup[] = [{ ...farHost, delay: 0 }, fa
 /** Times are about a fifth above what was measured, round trips a tenth. */
 const budgets = [
   { scenario: "no-op", controller: 4, hosts: 1, trips: 11 },
-  { scenario: "first", controller: 8.5, hosts: 14, trips: 36 },
+  { scenario: "first", controller: 6.8, hosts: 10.2, trips: 31 },
 ] as const;
 
 /** @param samples of Conn3x and the floor in {@link budgetSetups} */
