@@ -39,8 +39,8 @@ function checkPath({ host }: Login, { path }: FilePut): void {
 export function putJob(login: Login, request: FilePut): PutJob {
   checkPath(login, request);
   const { content } = request;
-  const inline = Buffer.isBuffer(content) ? inlineSource(content) : undefined;
-  if (inline) return { script: putScript(request, inline, run).text };
+  if (Buffer.isBuffer(content) && travelsInline(content))
+    return { script: putScript(request, inlineSource(content), run).text };
   const size = Buffer.isBuffer(content) ? content.length : content.size;
   return {
     script: putScript(request, raw("cat"), run).text,
@@ -55,7 +55,7 @@ export function putJob(login: Login, request: FilePut): PutJob {
 export function putNewJob(login: Login, files: readonly NewFilePut[]): string {
   for (const file of files) checkPath(login, file);
   return putNewScript(
-    files.map((file) => ({ ...file, source: inlineSource(file.content)! })),
+    files.map((file) => ({ ...file, source: inlineSource(file.content) })),
     run,
   ).text;
 }
@@ -110,15 +110,16 @@ function reasonOf(answer: Answer, reported: string): string {
 }
 
 /** Whether the content is sent inside the script. */
-export const travelsInline = (content: Buffer): boolean => inlineSource(content) !== undefined;
+export const travelsInline = (content: Buffer): boolean =>
+  content.length <= inlineContent &&
+  content.reduce((length, byte) => length + encoded[byte]!.length, 0) <= inlineText;
 
-/** `printf`, a builtin of dash, bash and busybox, with everything unusual in octal; nothing when that grows too long. */
-function inlineSource(content: Buffer): Script | undefined {
-  if (content.length > inlineContent) return undefined;
+/** `printf`, a builtin of dash, bash and busybox, with everything unusual in octal. */
+function inlineSource(content: Buffer): Script {
   let text = "";
   for (const byte of content) text += encoded[byte];
   // A format that starts with "-" would be read as options.
-  return text.length > inlineText ? undefined : raw(`printf '${text.replace(/^-/, "\\055")}'`);
+  return raw(`printf '${text.replace(/^-/, "\\055")}'`);
 }
 
 /** Always three digits, so that a digit may follow. */
