@@ -1,7 +1,7 @@
 /**
  * @module Operations that are sent without waiting for each other. The host runs each only if all before it have succeeded.
  */
-import type { Operation } from "../../resources/operation.ts";
+import type { Operation, PutOperation } from "../../resources/operation.ts";
 import { travelsInline } from "../../ssh/index.ts";
 import { smallLocalContent } from "../apply/local-content.ts";
 
@@ -10,19 +10,27 @@ import { smallLocalContent } from "../apply/local-content.ts";
  * @throws Failure when a local file cannot be read, or has changed
  */
 export async function chainable(operations: readonly Operation[]): Promise<readonly Operation[] | undefined> {
-  const all = await Promise.all(operations.map(inFactShell));
-  return all.every((operation) => operation !== undefined) ? all : undefined;
+  const all = await withSmallContents(operations);
+  return all.every((one) => (one.do === "script" ? !one.own : isInlinePut(one))) ? all : undefined;
 }
 
-/** The operations, with the local files read that can be sent in the fact shell. @throws Failure as {@link chainable} */
+/**
+ * The operations, with those local files read that are not streamed.
+ *
+ * @throws Failure as {@link chainable}
+ */
 export const withSmallContents = (operations: readonly Operation[]): Promise<readonly Operation[]> =>
-  Promise.all(operations.map(async (operation) => (await inFactShell(operation)) ?? operation));
+  Promise.all(
+    operations.map(async (one) =>
+      one.do !== "put" || Buffer.isBuffer(one.content)
+        ? one
+        : { ...one, content: (await smallLocalContent(one.content)) ?? one.content },
+    ),
+  );
 
-async function inFactShell(operation: Operation): Promise<Operation | undefined> {
-  if (operation.do === "script") return operation.own ? undefined : operation;
-  if (operation.do !== "put" || operation.validate !== undefined) return undefined;
-  const content = Buffer.isBuffer(operation.content)
-    ? operation.content
-    : await smallLocalContent(operation.content);
-  return content !== undefined && travelsInline(content) ? { ...operation, content } : undefined;
-}
+/** Whether it is a put that runs in the fact shell. */
+export const isInlinePut = (one: Operation): one is PutOperation & { readonly content: Buffer } =>
+  one.do === "put" &&
+  one.validate === undefined &&
+  Buffer.isBuffer(one.content) &&
+  travelsInline(one.content);

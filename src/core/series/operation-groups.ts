@@ -1,9 +1,10 @@
 /**
  * @module Which operations are sent without waiting for each other, and which in one request.
  */
-import type { Operation, PutOperation } from "../../resources/operation.ts";
-import { type NewFilePut, travelsInline } from "../../ssh/index.ts";
+import type { Operation } from "../../resources/operation.ts";
+import type { NewFilePut } from "../../ssh/index.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
+import { isInlinePut } from "./chain.ts";
 
 /** Operations that share a round trip. */
 const mostConcurrent = 16;
@@ -20,19 +21,12 @@ export const concurrentGroups = (operations: readonly Operation[]): readonly (re
       group.length < mostConcurrent && [isChained, isConcurrent].some((is) => is(next) && is(group[0])),
   );
 
-const isSmallNewFile = (one: Operation): one is PutOperation & NewFilePut =>
-  one.do === "put" &&
-  one.isNew === true &&
-  one.validate === undefined &&
-  Buffer.isBuffer(one.content) &&
-  travelsInline(one.content);
-
 /** For each request to the host either one of them, or several small new files. */
 export function requestsOf<T extends { readonly operation: Operation }>(
   all: readonly T[],
 ): readonly (T | { readonly files: readonly NewFilePut[] })[] {
   const sized = all.map((one) => {
-    const file = isSmallNewFile(one.operation) ? one.operation : undefined;
+    const file = isInlinePut(one.operation) && one.operation.isNew ? one.operation : undefined;
     return { one, file, bytes: file?.content.length ?? Infinity };
   });
   return adjacentGroups(
