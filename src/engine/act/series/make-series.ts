@@ -6,7 +6,7 @@ import type { SeriesListener } from "../../../core/index.ts";
 import { defect } from "../../../diagnostics/defect.ts";
 import type { PlannedInstance } from "../../decide/planned-instance.ts";
 import { type Acting, fail, recordBegin, recordUpdate, started, stopped } from "../acting.ts";
-import { unchangedPlan } from "../final-plan.ts";
+import { type FinalPlan, unchangedPlan } from "../final-plan.ts";
 import { applyRequest, conclude, currentSelf } from "../make-instance.ts";
 import type { SeriesWork } from "../work.ts";
 
@@ -52,6 +52,7 @@ function mayBegin(acting: Acting, instances: readonly PlannedInstance[]): readon
 async function makeTogether(acting: Acting, instances: readonly PlannedInstance[]) {
   const left: PlannedInstance[] = [];
   if (instances.length < 2) return { sent: 0, left };
+  const plans = instances.map(unchangedPlan);
   let withdrawals: readonly (() => void)[] = [];
   let endFirst: ReturnType<typeof started> | undefined;
   let answered = 0;
@@ -64,20 +65,20 @@ async function makeTogether(acting: Acting, instances: readonly PlannedInstance[
       left.push(instance);
     } else {
       // That a later one has begun is only known with its answer.
-      const making = { instance, self: currentSelf(acting, instance), plan: unchangedPlan(instance) };
+      const making = { instance, self: currentSelf(acting, instance), plan: plans[i]! };
       conclude(acting, { ...making, ended: i === 0 ? endFirst! : start(instance) }, response);
     }
     answered++;
   };
   const begin = async (count: number): Promise<boolean> => {
-    withdrawals = instances.slice(0, count).map((one) => journal(acting, one));
+    withdrawals = instances.slice(0, count).map((one, i) => journal(acting, one, plans[i]!));
     await acting.store.durable();
     if (stopped(acting) === undefined) endFirst = start(instances[0]!);
     else for (const i of withdrawals.keys()) ended(i, undefined);
     return endFirst !== undefined;
   };
   try {
-    const requests = instances.map((one) => applyRequest(acting, one, unchangedPlan(one)));
+    const requests = instances.map((one, i) => applyRequest(acting, one, plans[i]!));
     await acting.provider.series!.apply(requests, { begin, ended });
   } catch (error) {
     // Their entries stay in the journal, as after a kill.
@@ -87,11 +88,11 @@ async function makeTogether(acting: Acting, instances: readonly PlannedInstance[
 }
 
 /** Records that the instance begins. @returns takes that back, unless an earlier run has left the same entry */
-function journal(acting: Acting, instance: PlannedInstance): () => void {
+function journal(acting: Acting, instance: PlannedInstance, plan: FinalPlan): () => void {
   const { store } = acting;
   const { resource, key, decision } = instance;
   const wasOpen = store.begun.has(resource, key) || store.begun.isUpdating(resource, key);
-  (decision.action === "update" ? recordUpdate : recordBegin)(acting, instance, unchangedPlan(instance));
+  (decision.action === "update" ? recordUpdate : recordBegin)(acting, instance, plan);
   return () => {
     if (!wasOpen) store.settle(resource, key);
   };
