@@ -42,6 +42,8 @@ const offered = [
   "nftables iptables ufw firewalld podman crun netavark docker.io lvm2 xfsprogs btrfs-progs dosfstools",
   "apparmor policycoreutils selinux-utils flatpak python3-venv postgresql mariadb-server strace",
   "dnf zypper rpm createrepo-c pacman-package-manager makepkg",
+  // The coreutils that Ubuntu uses by default. They differ from GNU's in ways that scripts must tolerate.
+  "rust-coreutils",
   // The services of the ready-made circuits.
   "redis-server chrony unattended-upgrades prometheus-node-exporter restic haproxy",
 ].flatMap((line) => line.split(" "));
