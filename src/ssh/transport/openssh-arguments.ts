@@ -22,13 +22,17 @@ export function opensshArguments(login: Login, reached: ReachedLogin, made: Made
   const isSet = (name: keyof Login): boolean => login[name] !== undefined && !login.defaulted?.includes(name);
   const option = (name: string, value: string | number): string[] => ["-o", `${name}=${value}`];
   const ownAgent = made.agentSocket;
+  const configuredFile = isSet("knownHostsFile") ? login.knownHostsFile : undefined;
+  // Without checking, ssh would record the unverified key, and later strict logins would trust it.
+  const knownHostsFile =
+    isSet("hostKeyChecking") && login.hostKeyChecking === "off" ? "/dev/null" : configuredFile;
   return [
     ...(login.sshConfigFile === undefined
       ? []
       : ["-F", login.sshConfigFile.toLowerCase() === "none" ? "none" : expandHome(login.sshConfigFile)]),
     ...identity(login, ownAgent, option),
     ...(made.hostKey?.flatMap((line) => ["-o", line]) ??
-      (isSet("knownHostsFile") ? option("UserKnownHostsFile", path(login.knownHostsFile!)) : [])),
+      (knownHostsFile === undefined ? [] : option("UserKnownHostsFile", path(knownHostsFile)))),
     ...(isSet("port") ? ["-p", String(login.port)] : []),
     ...(isSet("user") ? ["-l", login.user] : []),
     ...option(

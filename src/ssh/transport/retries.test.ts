@@ -52,6 +52,8 @@ it.each(["ssh2", "openssh"] as const)("%s: as many attempts as the login allows"
         ...host.login,
         port,
         hostKeyChecking: "off",
+        sshConfigFile: "none",
+        knownHostsFile: "/dev/null",
         hostKey: undefined,
         connectTimeout: 8,
         ...more,
