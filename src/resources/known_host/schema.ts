@@ -2,6 +2,7 @@
  * @module Settings of `conn3x_known_host`.
  */
 import { bool, string } from "../../schema/schema.ts";
+import { canonicalHostName } from "../../script/known-hosts-name.ts";
 import { badKeys } from "../openssh/public-key.ts";
 import { locationSettings } from "../openssh/ssh-file.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";
@@ -13,6 +14,9 @@ export const systemFile = "/etc/ssh/ssh_known_hosts";
 function badName(name: string): string | undefined {
   if (/^[^:[]+:\d+$|\]:22$/.test(name))
     return 'must be written as ssh looks it up: "[host]:2222" with a port, and the name alone for port 22';
+  const canonical = canonicalHostName(name);
+  if (canonical !== name.toLowerCase())
+    return `must be written as "${canonical}", because ssh looks up an address in its canonical form`;
   return /^[\w.:%*?[\]-]+$/.test(name) ? undefined : "must be one host name, address or pattern";
 }
 

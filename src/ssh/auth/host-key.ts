@@ -2,17 +2,19 @@
  * @module Whether a host key is accepted: the login's own `hostKey`, else its `known_hosts` file.
  */
 
-import { createHmac, randomBytes } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { appendFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { systemErrorAdvice } from "../../diagnostics/system-error.ts";
 import { makeDirectory } from "../../files/make-directory.ts";
-import { fingerprint, keyType } from "../../script/ssh-keys.ts";
+import { canonicalHostName } from "../../script/known-hosts-name.ts";
+import { fingerprint, hashHostName, keyType } from "../../script/ssh-keys.ts";
 import type { ReachedLogin } from "../config/reached-login.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { readText } from "../read-text.ts";
 import { systemReason } from "../system-reason.ts";
+import { certificateKeys } from "./certificate.ts";
 import type { KnownKey } from "./known-hosts.ts";
 import {
   certifying,
@@ -22,7 +24,7 @@ import {
   lookupName,
   parseKnownHosts,
 } from "./known-hosts.ts";
-import { readRevokedKeys } from "./revoked-keys.ts";
+import { type RevokedKey, readRevokedKeys } from "./revoked-keys.ts";
 import { rsaBits } from "./rsa-size.ts";
 
 /** What one connection attempt needs to know about host keys. */
@@ -40,6 +42,13 @@ export interface HostKeyPolicy {
    * @throws HostError with code `login_settings`
    */
   recorded(): Promise<void>;
+  /**
+   * Returns an error if the key or the authority of the host's certificate is revoked. It is only set if the host's key would
+   * be accepted as new and a revoked key applies to the host, because fetching the certificate costs a connection.
+   *
+   * @param certificate in SSH wire format
+   */
+  readonly checkCertificate?: (certificate: Buffer) => HostError | undefined;
 }
 
 /**
@@ -57,10 +66,8 @@ export function keyTypeRounds(login: Login): readonly (readonly string[])[] {
 
 /** Reads what is known about the login's host. A key that is too small is refused, also if it is known. */
 export async function hostKeyPolicy(login: ReachedLogin): Promise<HostKeyPolicy> {
-  const [policy, revokedKeys] = await Promise.all([
-    policyOf(login),
-    readRevokedKeys(login, login.revokedKeysFiles),
-  ]);
+  const revokedKeys = await readRevokedKeys(login, login.revokedKeysFiles);
+  const policy = await policyOf(login, revokedKeys);
   const judge = (key: Buffer): HostError | undefined => {
     const by = revokedKeys.find((one) => one.key.equals(key));
     return by === undefined ? (tooSmall(login, key) ?? policy.judge(key)) : revoked(login, key, by);
@@ -68,17 +75,27 @@ export async function hostKeyPolicy(login: ReachedLogin): Promise<HostKeyPolicy>
   return { ...policy, judge };
 }
 
-async function policyOf(login: ReachedLogin): Promise<HostKeyPolicy> {
+async function policyOf(login: ReachedLogin, revokedKeys: readonly RevokedKey[]): Promise<HostKeyPolicy> {
   if (login.hostKey !== undefined) return pinned(login, login.hostKey);
   if (login.hostKeyChecking === "off") return { preferred: [], judge: () => undefined, recorded };
   const files = login.knownHostsFiles;
-  const name = login.hostKeyAlias ?? lookupName(login.address, login.port);
+  const name =
+    login.hostKeyAlias === undefined
+      ? lookupName(login.address, login.port)
+      : canonicalHostName(login.hostKeyAlias);
   const known = await Promise.all(files.map((path) => readKnownHosts(login, path)));
   const keys = known.flatMap((all) => keysOfHost(all, name));
   let accepted: Buffer | undefined;
   let recording = Promise.resolve();
+  const preferred = knownTypes(keys, name);
+  const revocations = [...revokedKeys, ...keys.filter(({ marker }) => marker === "revoked")];
+  const acceptsNewKey = login.hostKeyChecking === "accept-new" && preferred.length === 0;
   return {
-    preferred: knownTypes(keys, name),
+    preferred,
+    ...(acceptsNewKey &&
+      revocations.length > 0 && {
+        checkCertificate: (certificate) => revokedCertificate(login, certificate, revocations),
+      }),
     judge(key) {
       // Asked again whenever keys are exchanged anew.
       if (accepted?.equals(key)) return undefined;
@@ -177,6 +194,23 @@ function revoked(login: Login, key: Buffer, by: Pick<KnownKey, "file" | "line">)
   );
 }
 
+function revokedCertificate(
+  login: Login,
+  certificate: Buffer,
+  revocations: readonly RevokedKey[],
+): HostError | undefined {
+  const keys = certificateKeys(certificate);
+  const revocation =
+    keys && revocations.find(({ key }) => key.equals(keys.authority) || key.equals(keys.subject));
+  if (revocation === undefined) return undefined;
+  return new HostError(
+    "host_key_changed",
+    login.host,
+    `the host certificate of ${login.host} is revoked: ${revocation.file} line ${revocation.line} revokes its key or authority ${fingerprint(revocation.key)}`,
+    "The key was not recorded. Verify the key on the host itself and set host_key, or replace the host's certificate.",
+  );
+}
+
 function unknown(login: ReachedLogin, name: string, key: Buffer, keys: readonly KnownKey[]): HostError {
   const file = login.knownHostsFiles[0];
   const authority = certifying(keys, name);
@@ -204,7 +238,7 @@ async function record(login: ReachedLogin, name: string, key: Buffer): Promise<v
   if (file === undefined) return;
   const text = await readIfThere(login, file);
   const glue = text === "" || text.endsWith("\n") ? "" : "\n";
-  const names = login.hashKnownHosts ? hashed(name) : name;
+  const names = login.hashKnownHosts ? hashHostName(name, randomBytes(20)) : name;
   try {
     makeDirectory(dirname(file), 0o700);
     await appendFile(file, `${glue}${names} ${keyType(key)} ${key.toString("base64")}\n`, { mode: 0o600 });
@@ -216,12 +250,6 @@ async function record(login: ReachedLogin, name: string, key: Buffer): Promise<v
       systemErrorAdvice(error),
     );
   }
-}
-
-/** A name that can be recognised and not read: sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT". */
-function hashed(name: string): string {
-  const salt = randomBytes(20);
-  return `|1|${salt.toString("base64")}|${createHmac("sha1", salt).update(name).digest("base64")}`;
 }
 
 /** By path. A file has a line for each host of a fleet, and is parsed again only when its text has changed. */

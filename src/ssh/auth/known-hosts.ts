@@ -2,8 +2,10 @@
  * @module `known_hosts` files as OpenSSH reads them (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"), and what a host key counts
  * as against them. Pure.
  */
+import { canonicalHostName } from "../../script/known-hosts-name.ts";
 import { isHashOf, keyType } from "../../script/ssh-keys.ts";
 import { matchesPatterns } from "../config/patterns.ts";
+import { plainKey } from "./certificate.ts";
 
 /** One line of the file that holds a key. */
 export interface KnownKey {
@@ -11,8 +13,8 @@ export interface KnownKey {
   /** From 1. */
   readonly line: number;
   readonly marker?: "revoked" | "cert-authority";
-  /** The field of names and patterns, as written. */
-  readonly hosts: string;
+  /** A hashed name, or the line's names and patterns in their canonical spelling. */
+  readonly hosts: string | readonly string[];
   readonly type: string;
   /** The key in SSH wire form (RFC 4253, 6.6). */
   readonly key: Buffer;
@@ -36,13 +38,25 @@ export function parseKnownHosts(text: string, file: string): readonly KnownKey[]
     if (!hosts || !type || !encoded) return [];
     const key = Buffer.from(encoded, "base64");
     if (keyType(key) !== type) return [];
-    return [{ file, line: index + 1, ...(marker && { marker }), hosts, type, key }];
+    return [
+      {
+        file,
+        line: index + 1,
+        ...(marker && { marker }),
+        hosts: hosts.startsWith("|1|") ? hosts : hosts.split(",").map(canonicalPattern),
+        type,
+        key: marker === "revoked" ? plainKey(key) : key,
+      },
+    ];
   });
 }
 
+const canonicalPattern = (pattern: string): string =>
+  pattern.startsWith("!") ? `!${canonicalHostName(pattern.slice(1))}` : canonicalHostName(pattern);
+
 /** The name a host is looked up by: bare for port 22, else `[name]:port`. */
 export function lookupName(address: string, port: number): string {
-  const name = address.toLowerCase();
+  const name = canonicalHostName(address);
   return port === 22 ? name : `[${name}]:${port}`;
 }
 
@@ -75,7 +89,6 @@ export function certifying(keys: readonly KnownKey[], name: string): KnownKey | 
 }
 
 /** A hashed name, or a comma list of patterns of which none may be a matching `!` one. */
-function matchesName(hosts: string, name: string): boolean {
-  if (hosts.startsWith("|1|")) return isHashOf(hosts, name);
-  return matchesPatterns(hosts.toLowerCase().split(","), name);
+function matchesName(hosts: KnownKey["hosts"], name: string): boolean {
+  return typeof hosts === "string" ? isHashOf(hosts, name) : matchesPatterns(hosts, name);
 }

@@ -8,6 +8,7 @@ import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { readText } from "../read-text.ts";
 import { systemReason } from "../system-reason.ts";
+import { plainKey } from "./certificate.ts";
 
 /** A key that a file revokes. */
 export interface RevokedKey {
@@ -32,7 +33,7 @@ function parseRevokedKeys(text: string, file: string): readonly RevokedKey[] {
   return text.split("\n").flatMap((raw, index) => {
     const [type, encoded] = raw.trim().split(/[ \t]+/);
     const key = Buffer.from(encoded ?? "", "base64");
-    return type !== "" && keyType(key) === type ? [{ file, line: index + 1, key }] : [];
+    return type !== "" && keyType(key) === type ? [{ file, line: index + 1, key: plainKey(key) }] : [];
   });
 }
 

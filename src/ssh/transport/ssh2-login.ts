@@ -15,10 +15,18 @@ import { deferred } from "../deferred.ts";
 import { HostError } from "../host-error.ts";
 import { milliseconds } from "../milliseconds.ts";
 import { printable } from "../printable.ts";
+import { probeHostCertificate } from "./certificate-probe.ts";
 import { type Negotiated, offeredAlgorithms, weaknessesOf } from "./offered-algorithms.ts";
 import { ignoreAnnouncedKeys, overhear, overhearGreeting } from "./overheard.ts";
 import { type Ssh2Connection, type Wire, wrapClient } from "./ssh2-connection.ts";
-import { closedEarly, explain, type Progress, passwordExpired, tooSlow } from "./ssh2-errors.ts";
+import {
+  closedEarly,
+  DroppedEarly,
+  explain,
+  type Progress,
+  passwordExpired,
+  tooSlow,
+} from "./ssh2-errors.ts";
 import type { Ssh2Error } from "./ssh2-reason.ts";
 import { type Traffic, watchTraffic } from "./traffic.ts";
 import type { Authenticated } from "./transport.ts";
@@ -122,9 +130,11 @@ export async function logIn(login: ReachedLogin, attempt: Attempt): Promise<Ssh2
       outcome.reject(passwordExpired(login, `${progress.banner}\n${progress.reported}`)),
     );
   };
-  attempt
-    .open(stop.signal)
-    .then(begin, (error) => (error instanceof HostError ? outcome.reject(error) : fail(error as Ssh2Error)));
+  openChecked(attempt.open, policy, algorithms, stop.signal).then(begin, (error) =>
+    error instanceof HostError || error instanceof DroppedEarly
+      ? outcome.reject(error)
+      : fail(error as Ssh2Error),
+  );
 
   try {
     await outcome.promise;
@@ -145,6 +155,26 @@ export async function logIn(login: ReachedLogin, attempt: Attempt): Promise<Ssh2
     clearTimeout(timer);
     signal.removeEventListener("abort", abort);
   }
+}
+
+/** Opens the stream for a login, after checking the host's certificate on another stream if the policy requires that. */
+async function openChecked(
+  open: OpenStream,
+  { checkCertificate }: HostKeyPolicy,
+  algorithms: ssh2.Algorithms,
+  signal: AbortSignal,
+): Promise<Stream> {
+  if (checkCertificate !== undefined) {
+    const probe = await open(signal);
+    const certificate = await probeHostCertificate(probe.stream, algorithms, signal).catch((error) => {
+      // A failed proxy command is not retried: the login fails in the same way and reports the command's output.
+      if (probe.complaint?.() === undefined) throw error;
+      return undefined;
+    });
+    const refusal = certificate && checkCertificate(certificate);
+    if (refusal !== undefined) throw refusal;
+  }
+  return open(signal);
 }
 
 function authenticatedBy(

@@ -21,6 +21,7 @@ export const contract: KindContract = {
   invalid: [
     [{ name: "git:2222" }, "name"],
     [{ name: "a,b" }, "name"],
+    [{ name: "fd00:0::2" }, "name"],
     [{ key: null }, "key"],
     [{ key: `@revoked git ${one}` }, "key"],
     [{ name: "*.lan", hash: true }, "hash"],
