@@ -39,7 +39,7 @@ test.each([
   ["0777", "0777", ["world-writable"]],
 ])("the complete plan counts: mode %s while planning, %s in the end", async (early, final, expected) => {
   const text = (mode: string) => circuitWith(open().replace("0777", mode));
-  const analyzers = await openAnalyzers(sourceOf(text(final)), ["security"]);
+  const analyzers = await openAnalyzers(sourceOf(text(final)), { names: ["security"] });
   analyzers.onPlanned(planOf(text(early)));
   expect(outcomeOf(await analyzers.analyze(planOf(text(final))))).toEqual(expected);
 });
@@ -233,8 +233,11 @@ test.each([
     `circuit "m" {\n${open()}}`,
     directory,
   );
-  const { results } = sarifLog(await lint(source, []), { version: "1", root: ".", fallback: undefined })
-    .runs[0]!;
+  const { results } = sarifLog(await lint(source, { names: [] }), {
+    version: "1",
+    root: ".",
+    fallback: undefined,
+  }).runs[0]!;
   expect(results).toMatchObject([
     { locations: [{ physicalLocation: { artifactLocation: { uri }, region: { startLine } } }] },
   ]);
@@ -280,7 +283,7 @@ describe("the rules about what changes", () => {
     ["an allowed step", open('allow_findings = { "rollout/fleet-share" = "Harmless." }'), 0, []],
   ])("%s", async (_, members, percent, expected, edit = undefined) => {
     const text = circuitWith(members, `analyzer "rollout" {\nmax_changed_percent = ${percent}\n}`);
-    const analyzers = await openAnalyzers(sourceOf(text), []);
+    const analyzers = await openAnalyzers(sourceOf(text));
     expect(outcomeOf(await analyzers.analyze(planOf(text, edit)))).toEqual(expected);
   });
 });

@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Plan, PlanPart } from "../engine/index.ts";
-import { chooseAnalyzers, openChoice } from "./choose.ts";
+import { type AnalyzerSelection, chooseAnalyzers, openChoice } from "./choose.ts";
 import { type Analysis, merged } from "./finding.ts";
 import { inTime } from "./in-time.ts";
 import { AnalyzerInput, isQuotable, type PlanSource } from "./input/deployment.ts";
@@ -19,16 +19,21 @@ export interface Analyzers {
   close(): Promise<void>;
 }
 
-/** @param named names of analyzers and paths of their files, besides those that the configuration has blocks for */
-export async function openAnalyzers(source: PlanSource, named: readonly string[]): Promise<Analyzers> {
-  const choices = chooseAnalyzers(source.configuration.analyzers, named);
+/** Loads the analyzers that have a block in the configuration, and those of the selection. */
+export async function openAnalyzers(
+  source: PlanSource,
+  selection: AnalyzerSelection = { names: [] },
+): Promise<Analyzers> {
+  const choices = chooseAnalyzers(source.configuration.analyzers, selection);
   const ends = choices.map(() => new AbortController());
   const results = await Promise.all(
     choices.map(async (choice, index): Promise<Opened | Diagnostic> => {
       try {
         if (choices.findIndex(({ name }) => name === choice.name) < index)
           throw new AnalyzerError(
-            `Another analyzer has this name. Give ${choice.source} its own in an analyzer block.`,
+            choice.source === undefined
+              ? "An analyzer block with a source has this name. Rename the block, or pass the path of its source to -analyzer."
+              : `Another analyzer has this name. Give ${choice.source} its own in an analyzer block.`,
           );
         return { ...choice, analyzer: await inTime(openChoice(choice, ends[index]!.signal), defaultTimeout) };
       } catch (error) {

@@ -19,29 +19,55 @@ export interface Choice {
   readonly block: AnalyzerBlock | undefined;
   /** Whether the caller named the file itself, rather than a checkout that may be somebody else's. */
   readonly isTrusted: boolean;
+  /** Whether the configuration is barred from weakening it. */
+  readonly isEnforced: boolean;
 }
 
-/** @param named names of analyzers and paths of their files, besides those with a block */
+/** The analyzers that the caller selects, in addition to those that have a block in the configuration. */
+export interface AnalyzerSelection {
+  /** Names of analyzers and paths of their files. */
+  readonly names: readonly string[];
+  /** Whether the configuration may weaken the analyzers in `names`. */
+  readonly allowsOverrides?: boolean;
+  /** Names of shipped analyzers that run by default. The configuration may weaken these. */
+  readonly defaults?: readonly string[];
+}
+
+/** Returns the analyzers of a run: those with a block, followed by the other selected ones. */
 export function chooseAnalyzers(
   blocks: readonly AnalyzerBlock[],
-  named: readonly string[],
+  { names, allowsOverrides = false, defaults = [] }: AnalyzerSelection,
 ): readonly Choice[] {
   const chosen: Choice[] = blocks.map((block) => ({
     name: block.name,
     source: block.source,
     block,
     isTrusted: false,
+    isEnforced: false,
   }));
-  for (const text of named) {
+  const select = (text: string, isEnforced: boolean): void => {
     const isFile = /[./]/.test(text);
+    // A block with a source must not stand in for a program of the same name that is to be enforced.
     const index = chosen.findIndex(({ name, source }) =>
-      isFile ? source !== undefined && resolve(source) === resolve(text) : name === text,
+      isFile
+        ? source !== undefined && resolve(source) === resolve(text)
+        : name === text && (source === undefined || !isEnforced),
     );
     const name = basename(text).replace(/(?<=.)\..*/, "");
-    if (index === -1)
-      chosen.push({ name, source: isFile ? text : undefined, block: undefined, isTrusted: isFile });
-    else if (isFile) chosen[index] = { ...chosen[index]!, isTrusted: true };
-  }
+    const known = chosen[index] ?? {
+      name,
+      source: isFile ? text : undefined,
+      block: undefined,
+      isTrusted: false,
+    };
+    chosen[index === -1 ? chosen.length : index] = {
+      ...known,
+      isTrusted: known.isTrusted || isFile,
+      isEnforced,
+    };
+  };
+  for (const name of defaults) select(name, false);
+  for (const text of names) select(text, !allowsOverrides);
   return chosen;
 }
 

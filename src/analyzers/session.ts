@@ -5,6 +5,7 @@ import type { Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import type { ResourceChange, RuleDescription } from "./analyzer.ts";
 import type { Choice } from "./choose.ts";
+import { enforcedSettings, ignoredOverrides, withDefaultSettingsToo } from "./enforcement.ts";
 import { type ActiveRule, type Analysis, type Finding, notAnalyzed } from "./finding.ts";
 import { checkViolations } from "./forms/answers.ts";
 import { inTime, unlessInterrupted } from "./in-time.ts";
@@ -30,10 +31,30 @@ export function startSession(opened: Opened, { mode, evaluate }: AnalyzerInput):
     if (runnable.length > 0 || isWhollyKnown(value)) values.set(name, value);
   }
   try {
-    return configuredSession(opened, runnable, readSettings(values, opened.analyzer.rules));
+    const settings = readSettings(values, opened.analyzer.rules);
+    return (opened.isEnforced ? enforcedSession : configuredSession)(opened, runnable, settings);
   } catch (error) {
     return { add() {}, finish: async (deployment) => failed(opened, error, deployment) };
   }
+}
+
+function enforcedSession(opened: Opened, runnable: readonly RuleDescription[], settings: Settings): Session {
+  const session = configuredSession(
+    { ...opened, analyzer: withDefaultSettingsToo(opened.analyzer) },
+    runnable,
+    enforcedSettings(settings, opened.analyzer.rules),
+  );
+  return {
+    add: session.add,
+    async finish(deployment, signal) {
+      const analysis = await session.finish(deployment, signal);
+      return {
+        ...analysis,
+        findings: analysis.findings.map((finding) => ({ ...finding, allowed: undefined })),
+        problems: [...analysis.problems, ...ignoredOverrides(opened, analysis, deployment)],
+      };
+    },
+  };
 }
 
 function configuredSession(

@@ -85,7 +85,7 @@ async function planDirectory(options: PlanOptions): Promise<OpenPlan> {
 /** The analyzers that a configuration names hold for programs as they do for commands. */
 async function openAnalyzedRun(input: PlanSource, options: PlanOptions): Promise<OpenPlan> {
   const { openAnalyzers } = await import("../analyzers/analyze.ts");
-  const analyzers = await openAnalyzers(input, []);
+  const analyzers = await openAnalyzers(input);
   try {
     if (hasErrors(analyzers.problems)) return withoutPlan(analyzers.problems);
     const run = await openRun(input, options, analyzers.onPlanned);

@@ -47,7 +47,7 @@ export function sourceOf(text: string, module?: string, directory = "m") {
 }
 
 export const lintText = (text: string, module?: string): Promise<Analysis> =>
-  lint(sourceOf(text, module), []);
+  lint(sourceOf(text, module), { names: [] });
 
 /** Problems as `SUMMARY: DETAIL`, then the rules of the findings that count. */
 export const outcomeOf = (analysis: Analysis): readonly string[] => [

@@ -2,6 +2,7 @@
  * @module Analyzes a configuration without a state and without hosts.
  */
 import { openAnalyzers } from "../../analyzers/analyze.ts";
+import type { AnalyzerSelection } from "../../analyzers/choose.ts";
 import { type Analysis, notAnalyzed } from "../../analyzers/finding.ts";
 import { shippedAnalyzers } from "../../analyzers/forms/shipped.ts";
 import { createProvider } from "../../core/index.ts";
@@ -10,8 +11,8 @@ import { configuredPlan } from "../../engine/index.ts";
 import { createSessionPool } from "../../ssh/index.ts";
 import type { ReadConfiguration } from "../configuration/configuration.ts";
 
-/** @param named analyzers besides the shipped ones and those of the configuration */
-export async function lint(source: ReadConfiguration, named: readonly string[]): Promise<Analysis> {
+/** @param selection analyzers besides the shipped ones and those of the configuration */
+export async function lint(source: ReadConfiguration, selection: AnalyzerSelection): Promise<Analysis> {
   if (hasErrors(source.diagnostics)) return invalid(source.diagnostics);
   // Sessions that nobody asks anything open no connection.
   const { plan, diagnostics } = configuredPlan({
@@ -19,7 +20,10 @@ export async function lint(source: ReadConfiguration, named: readonly string[]):
     provider: createProvider({ sessions: createSessionPool() }),
   });
   if (hasErrors(diagnostics)) return invalid(diagnostics);
-  const analyzers = await openAnalyzers({ ...source, mode: "lint" }, [...shippedAnalyzers.keys(), ...named]);
+  const analyzers = await openAnalyzers(
+    { ...source, mode: "lint" },
+    { ...selection, defaults: [...shippedAnalyzers.keys()] },
+  );
   try {
     const analysis = await analyzers.analyze(plan);
     return { ...analysis, problems: [...analyzers.problems, ...analysis.problems] };

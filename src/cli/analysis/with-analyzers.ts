@@ -2,13 +2,14 @@
  * @module Analyzers between a plan and whatever is done with it, whichever engine made it.
  */
 import { type Analyzers, openAnalyzers } from "../../analyzers/analyze.ts";
+import type { AnalyzerSelection } from "../../analyzers/choose.ts";
 import { type Analysis, notAnalyzed, openFindings } from "../../analyzers/finding.ts";
 import type { PlanSource } from "../../analyzers/input/deployment.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
-import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { ExitCode } from "../command.ts";
 import type { AnalyzerOption } from "../command-line/analyzer-options.ts";
-import { namedAnalyzers } from "../command-line/analyzer-options.ts";
+import { selectedAnalyzers } from "../command-line/analyzer-options.ts";
 import type { Options } from "../command-line/option.ts";
 import type { ReadConfiguration } from "../configuration/configuration.ts";
 import type { Planned } from "../run-session.ts";
@@ -26,15 +27,15 @@ export async function withAnalyzers(
   ) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { configuration } = source;
-  const named = namedAnalyzers(options);
+  const selection = selectedAnalyzers(options);
   const write = (analysis: Analysis) => writeFindings(options.value("findings"), analysis, configuration);
   // The file of an earlier run must not pass for this one's, however this one ends.
   const refusals = [...(await write(notAnalyzed([noPlan])))];
   if (hasErrors(source.diagnostics)) return 1;
-  const analyzers = await openAnalyzers(source, named);
+  const analyzers = await openAnalyzers(source, selection);
   try {
     refusals.push(
-      ...(named.length + configuration.analyzers.length === 0 ? [noAnalyzer] : analyzers.problems),
+      ...(selection.names.length + configuration.analyzers.length === 0 ? [noAnalyzer] : analyzers.problems),
     );
     view.report(refusals);
     if (hasErrors(refusals)) return 1;
@@ -44,7 +45,7 @@ export async function withAnalyzers(
       if (signal.aborted) return false;
       const diagnostics = [...analysisDiagnostics(analysis), ...(await write(analysis))];
       if (hasErrors(diagnostics) && !revealsSecret(analysis)) view.planned(plan);
-      view.report(hasErrors(diagnostics) ? [...diagnostics, refused] : diagnostics);
+      view.report(hasErrors(diagnostics) ? [...diagnostics, refused(selection)] : diagnostics);
       return !hasErrors(diagnostics);
     }, analyzers.onPlanned);
   } finally {
@@ -63,7 +64,13 @@ const noAnalyzer = errorDiagnostic(
   "Give -analyzer=NAME, or add an analyzer block to the configuration.",
 );
 
-const refused = errorDiagnostic(
-  "The plan did not pass its analyzers",
-  'Nothing was changed or saved. To accept a finding, add to its step: allow_findings = { "ANALYZER/RULE" = "the reason" }.',
-);
+function refused({ names, allowsOverrides }: AnalyzerSelection): Diagnostic {
+  const enforced =
+    names.length > 0 && !allowsOverrides
+      ? " For an analyzer that -analyzer names, also pass -allow-analyzer-overrides."
+      : "";
+  return errorDiagnostic(
+    "The plan did not pass its analyzers",
+    `Nothing was changed or saved. To accept a finding, add to its step: allow_findings = { "ANALYZER/RULE" = "the reason" }.${enforced}`,
+  );
+}

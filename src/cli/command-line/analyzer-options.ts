@@ -1,6 +1,7 @@
 /**
  * @module The options of commands that run analyzers.
  */
+import type { AnalyzerSelection } from "../../analyzers/choose.ts";
 import type { Configuration } from "../../compiler/index.ts";
 import type { Plan } from "../../engine/index.ts";
 import type { OptionSpec, Options } from "./option.ts";
@@ -18,6 +19,13 @@ export const analyzerOptions = [
       "Also check with this analyzer: security, reliability, rollout, a program, or a file; may be given again, or several with commas",
   },
   {
+    kind: "flag",
+    name: "allow-analyzer-overrides",
+    initial: false,
+    describe:
+      "Let analyzer blocks and allow_findings in the configuration weaken the analyzers that -analyzer names",
+  },
+  {
     kind: "value",
     name: "findings",
     value: "FILE",
@@ -27,8 +35,11 @@ export const analyzerOptions = [
 
 export type AnalyzerOption = (typeof analyzerOptions)[number];
 
-export const namedAnalyzers = (options: Options<AnalyzerOption>): readonly string[] =>
-  options.list("analyzer").flatMap((text) => text.split(","));
+/** Returns the analyzers that the command line selects. */
+export const selectedAnalyzers = (options: Options<AnalyzerOption>): AnalyzerSelection => ({
+  names: options.list("analyzer").flatMap((text) => text.split(",")),
+  allowsOverrides: options.flag("allow-analyzer-overrides"),
+});
 
 /** Undefined for a run without analyzers. One that only refreshes changes no host: blocks alone do not hold it up. */
 export function analyzingOptions(

@@ -8,7 +8,7 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { findingsText, writeFindings } from "../analysis/findings-file.ts";
 import { lint } from "../analysis/lint.ts";
 import type { Context, ExitCode } from "../command.ts";
-import { type AnalyzerOption, namedAnalyzers } from "../command-line/analyzer-options.ts";
+import { type AnalyzerOption, selectedAnalyzers } from "../command-line/analyzer-options.ts";
 import type { FlagSpec, ValueSpec } from "../command-line/option.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 
@@ -16,7 +16,7 @@ type LintOption = AnalyzerOption | ValueSpec<"format"> | FlagSpec<"json" | "stri
 
 export async function runLint({ terminal, options }: Context<LintOption>): Promise<ExitCode> {
   const source = await readConfiguration(options);
-  const analysis = await lint(source, namedAnalyzers(options));
+  const analysis = await lint(source, selectedAnalyzers(options));
   const diagnostics = analysisDiagnostics(analysis);
   const format = options.value("format") ?? (options.flag("json") ? "json" : "text");
   if (format === "json" || format === "sarif")

@@ -1,0 +1,76 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { openAnalyzers } from "./analyze.ts";
+import { analysisDiagnostics } from "./report/diagnostics.ts";
+import { circuitWith, sourceOf, step } from "./testing/lint-text.ts";
+import { planOf } from "./testing/plan-text.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "conn3x-enforcement-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function writePolicy(name: string, expression: string): string {
+  const file = join(directory, name);
+  const rule = { id: "mode", description: "Open mode", types: ["conn3x_directory"], expression };
+  writeFileSync(file, JSON.stringify({ rules: [rule] }));
+  return file;
+}
+const policy = writePolicy("house.yaml", "after.mode != '0777' || has(settings.relaxed)");
+const lenient = writePolicy("lenient.yaml", "true");
+
+const openDirectory = (beside = "") => step("directory", 'path = "/x";;mode = "0777"', beside);
+const block = (name: string, body: string) => `analyzer "${name}" {\n${body}\n}`;
+const house = (body: string, name = "house") => block(name, `source = "${policy}"\n${body}`);
+
+/** Returns the severity and summary of each diagnostic. */
+async function analyze(text: string, name: string, allowsOverrides = false): Promise<readonly string[]> {
+  const analyzers = await openAnalyzers(sourceOf(text), { names: [name], allowsOverrides });
+  const analysis = await analyzers.analyze(planOf(text));
+  await analyzers.close();
+  return [...analyzers.problems, ...analysisDiagnostics(analysis)].map(
+    ({ severity, summary }) => `${severity}: ${summary}`,
+  );
+}
+
+const errors = (diagnostics: readonly string[]) => diagnostics.filter((one) => one.startsWith("error"));
+
+describe.each([
+  ["turns the rule off", policy, "", house('severity = { mode = "off" }')],
+  ["lowers the severity", policy, "", house('severity = { mode = "warning" }')],
+  ["renames the analyzer and turns the rule off", policy, "", house('severity = { mode = "off" }', "other")],
+  [
+    "adds an exception",
+    policy,
+    "",
+    house('exceptions = { mode = { "conn3x_directory.web__directory" = "No." } }'),
+  ],
+  ["allows the finding in the step", policy, 'allow_findings = { "house/mode" = "No." }', ""],
+  ["passes a setting that relaxes the rule", policy, "", house("relaxed = true")],
+  ["turns a shipped rule off", "security", "", block("security", 'severity = { world-writable = "off" }')],
+])("a configuration that %s", (_, name, beside, rest) => {
+  const text = circuitWith(openDirectory(beside), rest);
+
+  test("does not override the command line", async () => {
+    const diagnostics = await analyze(text, name);
+    expect(errors(diagnostics)).toEqual([expect.stringMatching(/\/(?:mode|world-writable)\]$/)]);
+    expect(diagnostics).toContainEqual(expect.stringMatching(/^warning: Configuration cannot override/));
+  });
+
+  test("overrides it with -allow-analyzer-overrides", async () => {
+    expect(errors(await analyze(text, name, true))).toEqual([]);
+  });
+});
+
+test("a block cannot substitute a file for the program that the command line names", async () => {
+  const text = circuitWith(openDirectory(), block("house", `source = "${lenient}"`));
+  expect(await analyze(text, "house")).toEqual(['error: Analyzer "house" cannot be loaded']);
+});
+
+test("a block can still make a named analyzer stricter", async () => {
+  const cron = step("cron", 'name = "a";;command = "true";;schedule = "@daily"');
+  const text = circuitWith(cron, block("reliability", 'severity = { cron-without-mailto = "error" }'));
+  expect(errors(await analyze(text, "reliability"))).toEqual([
+    expect.stringContaining("cron-without-mailto"),
+  ]);
+});

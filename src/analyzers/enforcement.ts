@@ -1,0 +1,60 @@
+/**
+ * @module Keeps a configuration from weakening an analyzer that the command line names. The configuration may come from a pull
+ * request, so it can only make such an analyzer stricter.
+ */
+import { type Diagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
+import type { RuleDescription } from "./analyzer.ts";
+import type { Choice } from "./choose.ts";
+import type { Analysis } from "./finding.ts";
+import type { Deployment } from "./input/deployment.ts";
+import type { OpenAnalyzer } from "./open-analyzer.ts";
+import type { Settings } from "./settings.ts";
+
+const strictness = { off: 0, warning: 1, error: 2 } as const;
+
+/** Returns the settings without exceptions and without severities that are lower than the analyzer's own. */
+export function enforcedSettings(settings: Settings, rules: readonly RuleDescription[]): Settings {
+  const raised = rules.flatMap(({ id, severity: own = "error" }) => {
+    const configured = settings.severity[id];
+    return configured !== undefined && strictness[configured] > strictness[own] ? [[id, configured]] : [];
+  });
+  return {
+    ...settings,
+    severity: Object.fromEntries(raised),
+    exceptions: {},
+    undecided: settings.undecided === "off" ? "warning" : settings.undecided,
+  };
+}
+
+/**
+ * Returns an analyzer that runs each request both with and without the block's own settings. Only the analyzer knows whether
+ * a setting tightens or relaxes a rule, so the violations of both runs count.
+ */
+export const withDefaultSettingsToo = (analyzer: OpenAnalyzer): OpenAnalyzer => ({
+  rules: analyzer.rules,
+  async analyze(request) {
+    const configured = await analyzer.analyze(request);
+    if (Object.keys(request.settings).length === 0) return configured;
+    return [...configured, ...(await analyzer.analyze({ ...request, settings: {} }))];
+  },
+});
+
+/** Returns a warning if an enforced analyzer reported something although the configuration has overrides for it. */
+export function ignoredOverrides(
+  { name, block }: Choice,
+  { findings, problems }: Analysis,
+  { declarations }: Deployment,
+): readonly Diagnostic[] {
+  const allowance = declarations.allowances.find(({ rule }) => findings.some((one) => one.rule.id === rule));
+  const isConfigured =
+    block !== undefined && block.settings.size > 0 && findings.length + problems.length > 0;
+  const range = allowance?.range ?? (isConfigured ? block.range : undefined);
+  if (range === undefined) return [];
+  return [
+    warningDiagnostic(
+      `Configuration cannot override analyzer "${name}"`,
+      "The analyzer is named with -analyzer, so allow_findings, exceptions and lower severities are ignored, and its rules must also pass without the settings of its block. If you trust this configuration, add -allow-analyzer-overrides.",
+      { range },
+    ),
+  ];
+}
