@@ -1,6 +1,7 @@
 /**
  * @module Diagnostics and paths on the wire.
  */
+import { escapeCiCommands } from "../../src/diagnostics/ci-commands.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import type { Path } from "../../src/values/path.ts";
 import { type WireDiagnostic, type WirePath, wireSeverity } from "./messages.ts";
@@ -12,8 +13,9 @@ import { type WireDiagnostic, type WirePath, wireSeverity } from "./messages.ts"
 export function toWireDiagnostics(diagnostics: readonly Diagnostic[]): readonly WireDiagnostic[] {
   return diagnostics.map(({ severity, summary, detail, withoutValues, attribute }) => ({
     severity: wireSeverity[severity],
-    summary,
-    detail: withoutValues ?? detail,
+    summary: escapeCiCommands(summary),
+    // Engines print the detail as it is, and it can contain output of a host.
+    detail: escapeCiCommands(withoutValues ?? detail),
     attribute: attribute === undefined || attribute.length === 0 ? undefined : toWirePath(attribute),
   }));
 }

@@ -3,6 +3,7 @@
  */
 import { accessSync, constants, statSync } from "node:fs";
 import { dirname } from "node:path";
+import { escapeCiCommands } from "../../diagnostics/ci-commands.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { replaceFile } from "../../files/replace-file.ts";
@@ -50,7 +51,7 @@ export async function withDocument(
   const text =
     format === "html"
       ? (await import("../render/html/report-html.ts")).reportHtml(report(), diagnostics, new Date())
-      : reportMarkdown(report(), diagnostics);
+      : escapeCiCommands(reportMarkdown(report(), diagnostics));
   if (file === undefined) {
     terminal.data(text);
     return code;

@@ -6,6 +6,7 @@ import { createInterface } from "node:readline/promises";
 import { WriteStream } from "node:tty";
 import pico from "picocolors";
 import type { Colors } from "picocolors/types";
+import { escapeCiCommands, escapeCiCommandsInJson } from "../../diagnostics/ci-commands.ts";
 import { traceOf } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
@@ -14,7 +15,7 @@ import { type Output, processOutput } from "./output.ts";
 
 /**
  * `out` is for results, `err` for errors: texts for people, in which whatever could control a terminal is made visible, but
- * for our own colours. A name or value that came here as it is, from a host or from somebody else's files, does no harm.
+ * for our own colours, and logging commands of CI runners are escaped. A name or value that came here as it is, from a host or from somebody else's files, does no harm.
  */
 export interface Terminal extends Output {
   /** Writes on standard output what is for programs, or moves the cursor: exactly as it is. */
@@ -47,12 +48,17 @@ export function processTerminal(color: boolean): Terminal {
   const wanted = color && (env.NO_COLOR ?? "") === "" && env.TERM !== "dumb";
   const colors = colorsOf(stdout, wanted);
   const errorColors = colorsOf(stderr, wanted);
+  const out = (text: string): void => output.out(escapeCiCommands(text));
+  const err = (text: string): void => output.err(escapeCiCommands(text));
   return {
     ...output,
-    out: (text) => output.out(withoutSteering(text, colors.isColorSupported)),
-    err: (text) => output.err(withoutSteering(text, errorColors.isColorSupported)),
+    out: (text) => out(withoutSteering(text, colors.isColorSupported)),
+    err: (text) => err(withoutSteering(text, errorColors.isColorSupported)),
     data: output.out,
-    json: (text) => output.out(text.replace(/[\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g, unicodeEscape)),
+    json: (text) =>
+      output.out(
+        escapeCiCommandsInJson(text).replace(/[\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g, unicodeEscape),
+      ),
     colors,
     get width() {
       // A terminal whose size nobody has set says 0.
@@ -66,10 +72,10 @@ export function processTerminal(color: boolean): Terminal {
     report(diagnostics) {
       for (const diagnostic of diagnostics) {
         const width = stdout.columns || plainWidth;
-        if (diagnostic.severity === "warning") output.out(renderDiagnostic(diagnostic, { colors, width }));
-        else output.err(renderDiagnostic(diagnostic, { colors: errorColors, width }));
+        if (diagnostic.severity === "warning") out(renderDiagnostic(diagnostic, { colors, width }));
+        else err(renderDiagnostic(diagnostic, { colors: errorColors, width }));
         const trace = env.CONN3X_TRACE === "1" ? traceOf(diagnostic) : undefined;
-        if (trace !== undefined) output.err(`${visible(trace)}\n`);
+        if (trace !== undefined) err(`${visible(trace)}\n`);
       }
     },
     ask,

@@ -4,6 +4,7 @@
  * Source: https://www.w3.org/TR/CSP3/
  */
 import { createHash } from "node:crypto";
+import { escapeCiCommandsInHtml, escapeCiCommandsInJson } from "../../../diagnostics/ci-commands.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { visible } from "../../../diagnostics/visible.ts";
 import { renderSections } from "../circuits/sections.ts";
@@ -48,7 +49,7 @@ ${controls}
 ${appendices.map((one) => `<section><h2>${escaped(one.title)}</h2>${preformatted(one.text)}</section>`).join("\n")}
 </main>
 <dialog aria-labelledby="detail-title"><div class="sheet"><header><h2 id="detail-title"></h2><button type="button" id="close">Close</button></header><div id="detail"></div></div></dialog>
-<script type="application/json" id="data">${embeddedJson(data)}</script>
+<script type="application/json" id="data">${escapeCiCommandsInJson(embeddedJson(data))}</script>
 <script type="module">${script}</script>
 </body>
 </html>
@@ -91,4 +92,4 @@ function preformatted(text: string): string {
 }
 
 const escaped = (text: string): string =>
-  visible(text).replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`);
+  escapeCiCommandsInHtml(visible(text).replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`));
