@@ -24,6 +24,9 @@ export const uploadPath = (manifest: string): string => `${manifest}.upload`;
 /**
  * Whoever owns the destination can give any directory in it the name of a staging directory. A real one is private, and empty
  * or marked. `c3x_clean` also removes what a killed run has left.
+ *
+ * A default ACL overrides the umask, so the mode is set again from inside. `mkdir -m` is not safe for that: BusyBox calls
+ * chmod(2) with the name, which may be a link by then.
  */
 const staging = (
   manifest: string,
@@ -31,6 +34,10 @@ const staging = (
 c3x_enter_private() {
   set -- "$PWD/$1" "./$1"
   cd -P -- "$2" && [ "$PWD" = "$1" ] && set -- $(c3x_stat "$c3x_modes" .) && [ "$1" = "$c3x_me" ] && [ $((0x$2 & 0x3f)) -eq 0 ]
+}
+c3x_enter_new_private() {
+  set -- "$PWD/$1" "./$1"
+  cd -P -- "$2" && [ "$PWD" = "$1" ] && [ "$(c3x_stat %u .)" = "$c3x_me" ] && c3x_is_empty && chmod go-rwx . && c3x_is_empty
 }
 c3x_clean() {
   for d in "$prefix"*; do
@@ -114,7 +121,7 @@ export function installArchive(want: PlainObject, manifest: string, fingerprint:
   return script`${failures}
 trap ${script`rm -f -- ${uploadPath(manifest)}`.text} EXIT
 (
-${enterOrCreate(String(want.path))}
+${enterOrCreate(String(want.path), owner)}
 ${held}
 ${statListed}
 ${removeListed}
@@ -125,10 +132,10 @@ owners=${`${owner ?? ""}${group === undefined ? "" : `:${group}`}`} stage="$pref
 trap 'c3x_clean; c3x_unmake' EXIT
 c3x_clean
 umask 022
-mkdir -m 700 -- "$stage" || exit
+(umask 077 && mkdir -- "$stage") || exit
 (
   exec 7<.
-  c3x_enter_private "$stage" && [ -z "$(ls -A)" ] || c3x_refuse 'was changed by somebody else meanwhile'
+  c3x_enter_new_private "$stage" || c3x_refuse 'was changed by somebody else meanwhile'
   exec 8<.
   staged=/proc/self/fd/8
   touch .conn3x-staging obsolete previous || exit

@@ -17,7 +17,8 @@ import type { StepKind } from "../kind.ts";
 import { guarded, obstacle } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
-import { importPath, metadataChange, namedOwners, pathId } from "../paths/settings.ts";
+import { importPath, metadataChange, namedOwners, pathId, setting } from "../paths/settings.ts";
+import { refuseSquatted } from "../paths/squatted.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { missingProgram } from "../programs.ts";
 import { changesAny, driftDetails } from "../software/settings.ts";
@@ -172,6 +173,8 @@ const run = (purpose: string, script: Script): Operation => ({ do: "script", scr
 
 function operateCertificate(want: PlainObject, facts: CertificateFacts): readonly Operation[] {
   const [path, keyPath] = [String(want.path), String(want.key_path)];
+  const squatted = refuseSquatted(keyPath, facts.key, setting(want, "key_owner"), "key_owner");
+  if (squatted !== undefined) return [squatted];
   const adjust = hasWrongKeyFile(facts, want)
     ? [run(`set owner and mode of ${keyPath}`, rewriteKey(want))]
     : [];

@@ -22,7 +22,9 @@ import {
   namedOwners,
   observeMetadata,
   pathId,
+  setting,
 } from "../paths/settings.ts";
+import { refuseSquatted } from "../paths/squatted.ts";
 import { type PathSubject, pathSubject } from "../paths/subject.ts";
 import type { Found } from "../reading.ts";
 import { sharing } from "../split-query.ts";
@@ -162,6 +164,8 @@ function operateDirectory(want: PlainObject, found: Found<DirectoryFacts>): read
   if (found.state === "absent") return [makeDirectory(want)];
   const { facts } = found;
   if (facts.kind !== "directory") return [refuse("make", `${path} is ${otherThan(facts)}`)];
+  const squatted = refuseSquatted(path, facts, setting(want, "owner"));
+  if (squatted !== undefined) return [squatted];
   const { differing = [], extra = [] } = facts;
   const change = metadataChange(want, facts);
   return [

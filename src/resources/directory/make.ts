@@ -17,10 +17,14 @@ export const makeDirectory = (want: PlainObject): ScriptOperation => ({
   own: false,
 });
 
+/** Exit status of the subshell if the directory is not the new one, and so must not be removed. */
+const replacedStatus = 97;
+
 /**
  * Where the new directory cannot be settled (there is no such owner), it and the parents made for it go again. What was made
  * is gone into and looked at: in a directory of somebody else it may be another of root's by then. A set-group-id directory of
- * somebody else does not decide about its group.
+ * somebody else does not decide about its group. The initial mode 0711 distinguishes the new directory from a private one (0700),
+ * and lets no other user list it.
  */
 const makeOrNothing = (want: PlainObject): Script => {
   const owner = setting(want, "owner");
@@ -37,13 +41,12 @@ const makeOrNothing = (want: PlainObject): Script => {
 trap c3x_unmake EXIT
 trap 'exit 1' HUP INT TERM PIPE
 ${goToHolder(String(want.path), follows(want), true)}
-(umask 077 && mkdir -- "./$c3x_name")
-${held}
+(umask 066 && mkdir -- "./$c3x_name")
 ${into}
 ( c3x_into
-  [ "$(c3x_stat %u .)" = "$c3x_me" ] && { [ -z "$c3x_shared" ] || c3x_is_empty; } || c3x_refuse 'was changed by somebody else while it was made'
+  [ -z "$c3x_shared" ] || { c3x_looks_new 066 && c3x_is_empty; } || { (c3x_refuse "$c3x_why") || exit ${replacedStatus}; }
   ${settle}
-) || { rmdir -- "./$c3x_name"; exit 1; }
+) || { [ $? -eq ${replacedStatus} ] || rmdir -- "./$c3x_name"; exit 1; }
 trap - EXIT`;
 };
 

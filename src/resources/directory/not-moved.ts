@@ -16,8 +16,7 @@ export const notMovedHere: Script = raw(`c3x_not_moved() (
   set -- $(c3x_stat "$c3x_modes" . ..)
   [ $# -eq 4 ] || c3x_refuse 'was changed by somebody else meanwhile'
   [ "$1" != "$c3x_hands" ] && [ $((0x$4 & 0x200)) -eq 0 ] || exit 0
-  set -- "$1" "$(ls -A)"
-  [ -z "$2" ] ||
+  c3x_is_empty ||
     c3x_refuse "belongs to user $1, and somebody else can rename it: it may be another directory that was moved to there. Nothing was removed: give it to the owner of the directory above, or remove it by hand."
   exit 0
 )`);

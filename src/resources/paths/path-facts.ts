@@ -39,6 +39,8 @@ export interface PathFacts {
   readonly shared?: true;
   /** Whether the content must not leave the host: somebody may have moved the file of another there. */
   readonly hidden?: true;
+  /** Whether an untrusted user owns it in a directory such as `/tmp`, and so may have created it in advance. */
+  readonly squatted?: true;
 }
 
 /** Why the content of a {@link PathFacts.hidden} file is not known. */
@@ -206,7 +208,7 @@ function parseKind(
   if (!word.startsWith("!")) return word;
   if (word === "!u") return { state: "unreadable", why: next() };
   if (word === "!x") return { state: "present", facts: { kind: "dangling", link: true, followed: true } };
-  const parts = /^!(?<kind>[dfno])(?<link>l?)(?<shared>s?)(?<hidden>h?)$/.exec(word)?.groups;
+  const parts = /^!(?<kind>[dfno])(?<link>l?)(?<shared>s?)(?<hidden>h?)(?<squatted>q?)$/.exec(word)?.groups;
   if (parts === undefined) return word.slice(1);
   const kind = parts.kind!;
   const facts: PathFacts = {
@@ -214,6 +216,7 @@ function parseKind(
     link: parts.link !== "",
     ...(parts.shared === "" ? {} : { shared: true }),
     ...(parts.hidden === "" ? {} : { hidden: true }),
+    ...(parts.squatted === "" ? {} : { squatted: true }),
   };
   return foundOf(kind, facts, hash && kind === "f" ? parseHash(next()) : undefined);
 }

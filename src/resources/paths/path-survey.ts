@@ -7,6 +7,7 @@
 
 import { lines, raw, type Script, script } from "../../script/script.ts";
 import { reportSlowRead } from "../../script/slowly.ts";
+import { squattedTest } from "../../script/walk/squatted-test.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { slices } from "./at-once.ts";
 import type { PathSubject } from "./subject.ts";
@@ -90,11 +91,12 @@ c3x_is_special() {
  * `c3x_look_at PATH` prints all about one path, after `walk` and `held`: a word of `c3x_kinds`, or one that begins with `!`
  * and what belongs to it. `!u` is followed by the reason; any other by what `stat` says of it, and a readable file by its
  * hash where there are to be some. Letters after the kind: `l`, behind a link; `s`, others can change what is there; `h`,
- * the content must not leave the host. `!x` is a link that was followed, and leads nowhere. Before all of it stands `@` and the
+ * the content must not leave the host; `q`, it is squatted (`squatted.ts`). `!x` is a link that was followed, and leads nowhere. Before all of it stands `@` and the
  * path as it is without links, where that is another and has no line end. With `c3x_print_up_to`, an empty line and the
  * content follow, for a file of at most so many bytes that may leave the host.
  */
-export const lookAtOne: Script = raw(`c3x_print_up_to= c3x_nl='
+export const lookAtOne: Script = raw(`${squattedTest.text}
+c3x_print_up_to= c3x_nl='
 '
 c3x_look_at() (
   c3x_at "$1" "$c3x_follow"
@@ -105,7 +107,8 @@ c3x_look_at() (
     2) if [ -n "$c3x_linked" ]; then echo '!x'; else echo a; fi; exit ;;
     *) c3x_unreadable; exit ;;
   esac
-  p=./$c3x_name
+  p=./$c3x_name c3x_squatted=
+  if [ -e "$p" ] && c3x_is_squatted . "$p"; then c3x_squatted=q; fi
   if [ -L "$p" ]; then echo x
   elif [ -d "$p" ]; then c3x_describe d
   elif [ -f "$p" ] && [ -r "$p" ]; then
@@ -128,7 +131,7 @@ c3x_real() {
 c3x_unreadable() { echo '!u'; printf %s "$c3x_why" | tr '\n' ' '; echo; }
 c3x_describe() {
   c3x_why='was changed while it was looked at'
-  if r=$(c3x_stat "$c3x_described" "$p"); then printf '%s\n' "!$1\${c3x_linked:+l}\${c3x_shared:+s}" "$r"; else c3x_unreadable; fi
+  if r=$(c3x_stat "$c3x_described" "$p"); then printf '%s\n' "!$1\${c3x_linked:+l}\${c3x_shared:+s}$c3x_squatted" "$r"; else c3x_unreadable; fi
 }
 c3x_describe_held() {
   r=$(c3x_facts) || return
@@ -138,7 +141,7 @@ c3x_describe_held() {
   s=
   case $c3x_hashes$9 in y????????*) ${reportSlowRead.text} ;; esac
   [ "$c3x_hashes" = n ] || s=$(c3x_sum <&5) || return
-  printf '%s\n' "!f\${c3x_linked:+l}\${c3x_shared:+s}$h" "\${r#* * * * * }"
+  printf '%s\n' "!f\${c3x_linked:+l}\${c3x_shared:+s}$h$c3x_squatted" "\${r#* * * * * }"
   [ "$c3x_hashes" = n ] || echo "\${s%%[ *]*}"
   if [ -z "$h" ] && [ "$9" -le "\${c3x_print_up_to:--1}" ]; then echo; head -c $(($9 + 1)) <&5; fi
 }`);

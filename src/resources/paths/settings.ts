@@ -129,7 +129,7 @@ export function namedOwners(object: PlainObject): readonly NamedNeed[] {
 }
 
 /** A name is looked for first; digits are a number otherwise (POSIX `chown`). */
-const isPrincipal = (wanted: string, name: string, id: number): boolean =>
+export const isPrincipal = (wanted: string, name: string, id: number): boolean =>
   wanted === name || (/^\d+$/.test(wanted) && Number(wanted) === id);
 
 /** A wanted setting as text; undefined where it is left to the host. */

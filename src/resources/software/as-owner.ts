@@ -12,6 +12,7 @@ import { matching } from "../checks.ts";
 import { goToHolder, into } from "../directory/enter.ts";
 import { warningAt } from "../obstacles.ts";
 import { setting } from "../paths/settings.ts";
+import { requireNotSquatted } from "../paths/squatted.ts";
 import { requireTrustedContent } from "../paths/trusted.ts";
 import { failures } from "../programs.ts";
 
@@ -99,7 +100,7 @@ export function runAsOwner(object: PlainObject, body: Script, inputs: readonly s
   const owner = setting(object, "owner");
   return lines([
     failures,
-    enterOrCreate(String(object.path)),
+    enterOrCreate(String(object.path), owner),
     asOwner,
     ...(owner === undefined ? [] : [giveIfEmpty(owner)]),
     script`c3x_find_owner
@@ -112,8 +113,15 @@ trap - EXIT`,
 const requireTrustedInput = (path: string): Script =>
   script`[ "$c3x_owner" != 0 ] || ${requireTrustedContent(path, "can be changed by other users, who could so run code as root: set owner, or keep it where only root can write")}`;
 
-/** Begins a script in a directory, created if need be: `$c3x_made` is then more than 0, and a trap removes it if it stays empty. */
-export const enterOrCreate = (path: string): Script => script`${goToHolder(path, true, true)}
+/**
+ * Begins a script in a directory, created if need be: `$c3x_made` is then more than 0, and a trap removes it if it stays empty.
+ *
+ * @param owner the step's owner: in a directory such as `/tmp`, an existing directory of any other user is refused
+ */
+export const enterOrCreate = (
+  path: string,
+  owner: string | undefined,
+): Script => script`${goToHolder(path, true, true)}
 ${into}
 trap c3x_unmake EXIT
 trap 'exit 1' HUP INT TERM PIPE
@@ -121,12 +129,13 @@ if [ -e "./$c3x_name" ]; then
   [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
   c3x_into
   c3x_chain "$PWD" || c3x_refuse "$c3x_why"
-else c3x_make "$c3x_reached/$c3x_name" || c3x_refuse "$c3x_why"; fi`;
+else c3x_make "$c3x_reached/$c3x_name" || c3x_refuse "$c3x_why"; fi
+${requireNotSquatted(owner)}`;
 
 const giveIfEmpty = (
   owner: string,
 ): Script => script`uid=$(id -u -- ${owner} 2>/dev/null) || c3x_fail ${`there is no user ${owner}`}
 if [ "$uid" != "$c3x_owner" ]; then
-  [ -z "$(ls -A)" ] || c3x_refuse "belongs to $(c3x_stat %U .) and is not empty: "${`give it to ${owner} first, with a directory step and recurse = true`}
+  c3x_is_empty || c3x_refuse "belongs to $(c3x_stat %U .) and is not empty: "${`give it to ${owner} first, with a directory step and recurse = true`}
   chown -- "$uid:$(id -g -- ${owner})" . || exit
 fi`;

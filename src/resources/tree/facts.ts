@@ -9,6 +9,7 @@ import { lines, type Script, script } from "../../script/script.ts";
 import { reportSlowRead } from "../../script/slowly.ts";
 import { walk } from "../../script/walk/go.ts";
 import { held } from "../../script/walk/held.ts";
+import { squattedTest } from "../../script/walk/squatted-test.ts";
 import { isPlainObject, type Plain } from "../../values/plain.ts";
 import { into } from "../directory/enter.ts";
 import { findExtra } from "../directory/purge.ts";
@@ -29,6 +30,8 @@ export interface EntryFacts extends Omit<PathFacts, "size" | "names"> {
 export interface TreeFacts {
   /** By relative path; nothing below what is not a directory. */
   readonly entries: ReadonlyMap<string, EntryFacts>;
+  /** The owner of the tree's own directory; set only if that directory is squatted. */
+  readonly root?: Pick<PathFacts, "squatted" | "owner" | "uid">;
   /** With `purge`: all that no other step put there, but for directories with something in them. Names need not be UTF-8. */
   readonly leaves?: readonly Buffer[];
 }
@@ -43,7 +46,7 @@ export const treeFacts: Facts<TreeFacts, TreeSubject> = {
   ],
   hidesAnswer: true,
   most: (trees) => trees * 64 * 1024 * 1024,
-  ask: (subjects) => askRecords(subjects.map(askTree), lines([walk, held, into, functions])),
+  ask: (subjects) => askRecords(subjects.map(askTree), lines([walk, held, into, squattedTest, functions])),
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseTree),
 };
 
@@ -56,6 +59,7 @@ c3x_tree() {
   [ -e "./$c3x_name" ] || exit
   [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
   c3x_into
+  if c3x_is_squatted .. .; then c3x_section squatter "$(c3x_stat "%u:$c3x_words" .)"; fi
   c3x_section entries
 }
 c3x_entries() {
@@ -105,7 +109,9 @@ function parseTree(record: Sections): Found<TreeFacts> {
     const leadsAsWanted = printed.has(`leads:./${name}`);
     entries.set(name, { ...typeAndMode(hex), ...ownership, leadsAsWanted, ...(sha256 && { sha256 }) });
   }
-  return { state: "present", facts: { entries } };
+  const [uid, owner] = record.get("squatter")?.split(":") ?? [];
+  const root = owner === undefined ? undefined : ({ squatted: true, uid: Number(uid), owner } as const);
+  return { state: "present", facts: { entries, ...(root && { root }) } };
 }
 
 /** From `st_mode` in hexadecimal: inode(7). */

@@ -2,6 +2,7 @@
  * @module The operations that bring a tree to a host and take it away. Each entry is written as a `file`, `directory` or `link`
  * step would write it.
  */
+
 import { lines, raw, type Script, script } from "../../script/script.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -14,7 +15,8 @@ import { toEach } from "../directory/one-by-one.ts";
 import { makeLink } from "../link/make.ts";
 import type { Operation, Refusal } from "../operation.ts";
 import { refusedFor } from "../paths/in-the-way.ts";
-import { metadataChange, simplePath } from "../paths/settings.ts";
+import { metadataChange, setting, simplePath } from "../paths/settings.ts";
+import { refuseSquatted } from "../paths/squatted.ts";
 import { follows } from "../paths/subject.ts";
 import type { Found } from "../reading.ts";
 import { putContent, writeOptionsOf } from "../text/write.ts";
@@ -47,6 +49,8 @@ export function operateTree(
       makeDirectory({ ...want, path: rootOf(want), mode: want.directory_mode ?? null }),
       ...writeAll(want, new Map()),
     ];
+  const squatted = refuseSquatted(rootOf(want), found.facts.root, setting(want, "owner"));
+  if (squatted !== undefined) return [squatted];
   const isExcluded = exclusionsOf(want);
   const old = [...manifestOf(prior)].filter(([name, { type }]) => type !== "other" && !isExcluded(name));
   const retyped = new Set(

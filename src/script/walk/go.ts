@@ -14,6 +14,7 @@
 import { plainPath } from "../../values/host-path.ts";
 import { raw, type Script, script } from "../script.ts";
 import { chain } from "./chain.ts";
+import { newDirectory } from "./new-directory.ts";
 
 /**
  * - `c3x_go DIR` goes there. Afterwards `c3x_reached` is its path without links, `c3x_owner` the number of its owner, and
@@ -22,11 +23,12 @@ import { chain } from "./chain.ts";
  *   has the reason, as the rest of a sentence that begins with the path.
  * - `c3x_make DIR` does the same, and makes what is missing with mode 0755: `c3x_made` directories. Where root makes them in
  *   a user's directory they are that user's, as if the user had made them: what is empty, and held by being in it, can be
- *   given away.
+ *   given away. Where other users can rename a new directory, it fails unless that has the expected owner and mode. One with
+ *   content is treated as an existing directory and not counted, because a concurrent step may have filled it.
  * - `c3x_unmake` removes from inside what `c3x_make` made, as far as it is empty.
  * - `c3x_at PATH FOLLOW [c3x_make]` goes to the directory that holds the path: its name there is `./$c3x_name`. With `y` for
  *   FOLLOW a symbolic link that counts is followed; `c3x_linked` is `y` where there was one.
- * - What {@link chain} has.
+ * - What {@link chain} and {@link newDirectory} have.
  *
  * They change the working directory: call them in a subshell where that matters. `$(pwd)` loses line ends, `$PWD` after
  * `cd -P` does not.
@@ -40,6 +42,7 @@ export const walk: Script = raw(`c3x_whoami() {
 [ "$c3x_walks" = "$$" ] || { c3x_whoami; c3x_walks=$$; }
 c3x_made=0 c3x_links_followed=0
 ${chain.text}
+${newDirectory.text}
 c3x_enter() {
   c3x_why='cannot be reached: a directory above it cannot be entered, or was changed meanwhile'
   if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_why='is below a directory that the user may not search'; fi
@@ -98,7 +101,10 @@ c3x_make() {
     else return 1; fi
     c3x_reached=$c3x_reached/$c3x_part
     cd -P -- "./$c3x_part" && [ "$PWD" = "$c3x_reached" ] || { c3x_made=0; return 1; }
-    if [ -n "$c3x_heir" ] && [ "$c3x_made" -gt 0 ] && [ -z "$(ls -A)" ]; then chown -- "$c3x_heir" . || return 1; fi
+    [ -n "$c3x_shared" ] && [ "$c3x_made" -gt 0 ] || continue
+    c3x_looks_new 022 || { c3x_made=0; return 1; }
+    if ! c3x_is_empty; then c3x_made=0
+    elif [ -n "$c3x_heir" ]; then chown -- "$c3x_heir" . || return 1; fi
   done
   c3x_chain "$c3x_reached"
 }

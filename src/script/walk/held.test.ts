@@ -148,6 +148,11 @@ echo "$c3x_hands|$c3x_shut|\${c3x_unsafe:+unsafe}"`).trim();
     expect(mayHere()).toBe("no\n");
   });
 
+  test("a directory whose only entry is named by a line feed is not empty", () => {
+    writeFileSync(join(root, "\n"), "");
+    expect(run(script`cd ${root}; c3x_is_empty || echo filled`)).toBe("filled\n");
+  });
+
   test("what turns to a FIFO or a link meanwhile is no file, and is not waited for", () => {
     chmodSync(root, 0o777);
     spawnSync("mkfifo", [join(root, "fifo")]);

@@ -78,7 +78,6 @@ c3x_may_here() {
   c3x_chain "\${PWD%/*}" .. || [ -n "$c3x_unsafe" ] || return 1
   c3x_may "$@" || c3x_is_empty
 }
-c3x_is_empty() { c3x_n=$(ls -A) && [ -z "$c3x_n" ]; }
 c3x_open() (
   if [ -n "$c3x_hands" ] && [ -d /proc/1 ]; then
     read -r c3x_pid c3x_x </proc/self/stat || exit

@@ -1,0 +1,120 @@
+/**
+ * The user `plain` creates an object before root does, or replaces a directory that root has just created. No step may accept
+ * such an object. A wrapper around mkdir(1) does the replacement, so the attacker wins every race.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { PlainObject } from "../../../src/values/plain.ts";
+import { publicKey } from "../../contract/public-keys.ts";
+import { busyboxFirst, softwareStage, unpack } from "../../e2e/software/stage.ts";
+import { describeLab } from "../../lab/for-tests.ts";
+
+/** Exchanges a new directory with its sibling `private`, if /run/swap holds its name. */
+const swappingMkdir = `#!/bin/sh
+busybox mkdir "$@" || exit
+for last do :; done
+[ -f /run/swap ] && [ "\${last##*/}" = "$(cat /run/swap)" ] || exit 0
+rm /run/swap
+mv "$last" displaced && mv private "$last"`;
+
+describeLab("objects that a user prepared", () => {
+  const { sh, made, fails, planned, host } = softwareStage();
+  const source = mkdtempSync(join(tmpdir(), "conn3x-prepared-"));
+  writeFileSync(join(source, "page"), "page\n");
+  afterAll(() => rmSync(source, { recursive: true }));
+
+  beforeAll(async () => {
+    await sh(`${unpack("git openssl acl")}
+mkdir /srv/source; cd /srv/source; echo page >page; tar -cf /srv/app.tar page
+git init -q; git add page; git -c user.name=a -c user.email=a@b commit -qm page; git config --system safe.directory '*'`);
+    await host().must("cat >/srv/mkdir && chmod +x /srv/mkdir", swappingMkdir);
+  }, 120_000);
+
+  const filledDirectories: readonly (readonly [kind: string, settings: PlainObject])[] = [
+    ["archive", { host_source: "/srv/app.tar" }],
+    ["directory", {}],
+    ["tree", { source }],
+    ["git", { url: "/srv/source" }],
+  ];
+  const app = "/home/plain/app";
+  const creators: readonly (readonly [kind: string, created: string, settings: PlainObject])[] = [
+    ...filledDirectories.map(
+      ([kind, settings]) => [kind, "app", { ...settings, path: app, owner: "plain" }] as const,
+    ),
+    ["file", "app", { path: `${app}/page`, content: "page" }],
+    ["link", "app", { path: `${app}/page`, target: "/srv" }],
+    ["authorized_key", ".ssh", { user: "plain", key: publicKey(1) }],
+  ];
+
+  describe.each(["GNU", "BusyBox"])("with the tools of %s", (tools) => {
+    beforeAll(() =>
+      sh(`${tools === "BusyBox" ? busyboxFirst.on : ""}\nln -sf /srv/mkdir /usr/local/sbin/mkdir`),
+    );
+    afterAll(() => sh(busyboxFirst.off));
+
+    describe.each([
+      ["holds a secret", "secret"],
+      ["is empty", ""],
+    ])("a private directory of root's that %s", (_, content) => {
+      test.each(creators)("is not taken for the one that %s created", async (kind, created, settings) => {
+        await sh(`cd /home/plain; rm -rf app .ssh displaced private; install -d -m 700 private
+for name in ${content}; do echo secret >private/$name; done; echo ${created} >/run/swap`);
+        const problem = await fails(kind, settings);
+        const victim = `/home/plain/${created}`;
+        expect(await sh(`[ -d /home/plain/displaced ]; stat -c '%U %a' ${victim}; ls -A ${victim}`)).toBe(
+          `root 700\n${content}`.trim(),
+        );
+        expect(problem).toContain("was replaced");
+      });
+    });
+
+    test("directories are still created below a default ACL and a set-group-id bit", async () => {
+      await sh(
+        `rm -rf /srv/team; install -d -o plain -g adm -m 2770 /srv/team; setfacl -d -m u:deploy:rwx,o::- /srv/team`,
+      );
+      for (const [kind, settings] of filledDirectories) {
+        await made(kind, { ...settings, path: `/srv/team/${kind}/app`, owner: "plain" });
+        expect(await sh(`cd /srv/team/${kind}; stat -c %U . app; ls -A`)).toBe("plain\nplain\napp");
+      }
+    });
+  });
+
+  describe("in /var/tmp", () => {
+    const path = "/var/tmp/app";
+    const asPlain = (script: string) => sh(`rm -rf ${path}*; runuser -u plain -- sh -ec '${script}'`);
+    const prepareDirectory = () => asPlain(`mkdir ${path}`);
+
+    test.each(filledDirectories)("%s accepts a user's directory only for that owner", async (kind, more) => {
+      await prepareDirectory();
+      // The plan of a tree already reports what its apply would refuse.
+      const attempt = kind === "tree" ? planned : fails;
+      for (const owner of [null, "deploy"])
+        expect(await attempt(kind, { ...more, path, owner })).toContain("may have created it in advance");
+      expect(await sh(`stat -c %U ${path}; ls -A ${path}`)).toBe("plain");
+      await made(kind, { ...more, path, owner: "plain" });
+    });
+
+    test.each(["file", "download"])(
+      "%s does not adopt a user's file with the right content",
+      async (kind) => {
+        await asPlain(`echo page >${path}`);
+        const checksum = await sh(`sha256sum ${path} | cut -c-64`);
+        const settings = kind === "file" ? { content: "page\n" } : { url: "http://127.0.0.1/page", checksum };
+        expect(await fails(kind, { ...settings, path })).toContain("may have created it in advance");
+        await made(kind, { ...settings, path, owner: "plain" });
+      },
+    );
+
+    test.each([null, "deploy"])(
+      "certificate does not certify a user's key for key_owner %s",
+      async (owner) => {
+        await asPlain(`openssl genpkey -algorithm ed25519 >${path}; chmod 644 ${path}`);
+        const settings = { path: "/srv/app.crt", key_path: path, key_owner: owner, common_name: "app" };
+        expect(await fails("certificate", settings)).toContain("may have created it in advance");
+        await sh("[ ! -e /srv/app.crt ]");
+      },
+    );
+  });
+});
