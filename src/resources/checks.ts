@@ -6,15 +6,29 @@ import type { Show } from "../schema/schema.ts";
 /** Returns what is wrong with a value, as the rest of a sentence that starts with the setting's name. */
 export type Check<T> = (value: T, show: Show) => string | undefined;
 
-/** @param expected completes "must be …" */
+/**
+ * The characters that some program reads as the end of a line. Python's `str.splitlines`, which pip and others use, has the
+ * longest list; systemd and the Unicode line breaking rules use parts of it.
+ */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: these separators are the subject
+const lineBreaks = /[\n\v\f\r\x1c-\x1e\x85\u2028\u2029]/g;
+
+/** Whether any program may read the string as more than one line. */
+export const hasLineBreak = (text: string): boolean => text.search(lineBreaks) >= 0;
+
+/**
+ * Returns a check that a string matches a pattern. Where the pattern refuses a line feed, it refuses every other line break too.
+ *
+ * @param expected completes "must be …"
+ */
 export const matching =
   (pattern: RegExp, expected: string): Check<string> =>
   (value, show) =>
-    typeof value === "string" && pattern.test(value)
+    typeof value === "string" && pattern.test(value) && pattern.test(value.replace(lineBreaks, "\n"))
       ? undefined
       : `must be ${expected}${show(`, not ${JSON.stringify(value)}`)}`;
 
-export const oneLine: Check<string> = (text) => (/[\r\n]/.test(text) ? "must be in one line" : undefined);
+export const oneLine: Check<string> = (text) => (hasLineBreak(text) ? "must be in one line" : undefined);
 
 export const singleLine = matching(/^(?=.*\S).*$/, "one line that is not empty");
 

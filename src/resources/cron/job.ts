@@ -44,9 +44,15 @@ export function parseCrontab(text: string, name: string): View | undefined {
   return { enabled, schedule, command: [rest.slice(marker(name).length).trim(), ...copies].join("\n") };
 }
 
+const needsQuotes = (value: string): boolean => /^$|^[\s"']|\s$/.test(value);
+
+/** Whether a variable's value can be written into a cron file, where a quoted value ends at the next quote of the same kind. */
+export const canQuote = (value: string): boolean =>
+  !(needsQuotes(value) && value.includes('"') && value.includes("'"));
+
 /** Cron has no escapes: quotes only keep white space at the ends, and make a value empty. */
 function quoteValue(value: string): string {
-  if (!/^$|^[\s"']|\s$/.test(value)) return value;
+  if (!needsQuotes(value)) return value;
   return value.includes('"') ? `'${value}'` : `"${value}"`;
 }
 

@@ -2,15 +2,28 @@
  * @module Settings of `conn3x_cron`.
  */
 import { bool, type ResourceSchema, string, stringMap } from "../../schema/schema.ts";
-import { matching, singleLine } from "../checks.ts";
+import { allOf, type Check, matching, singleLine } from "../checks.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { wholeFile } from "../system/config-files.ts";
 import { accountName, environmentVariables } from "../system/settings.ts";
-import { normalSchedule } from "./job.ts";
+import { canQuote, normalSchedule } from "./job.ts";
 import { checkSchedule } from "./schedule.ts";
 
 /** Bytes: Debian's cron allows 998, which must have room for the job's name. */
 const longestCommand = 900;
+
+const checkCommand: Check<string> = (command, show) => {
+  if (Buffer.byteLength(command) > longestCommand)
+    return `must have at most ${longestCommand} bytes: put it into a script`;
+  if (command.trim().endsWith("\\"))
+    return "must not end with a backslash: BusyBox's cron would append the next line to it";
+  return singleLine(command.trim(), show);
+};
+
+const checkQuoting: Check<Readonly<Record<string, string>>> = (variables) =>
+  Object.values(variables).every(canQuote)
+    ? undefined
+    : "must not have a value with both kinds of quotes that starts with a quote, or starts or ends with white space: cron has no escapes. Set that variable in the command";
 
 export const cronSchema: ResourceSchema = {
   ...hostResource(
@@ -37,10 +50,7 @@ export const cronSchema: ResourceSchema = {
         required: true,
         observed: true,
         describe: "The command as in a crontab, where `%` begins its input and `\\%` is a percent sign.",
-        check: (command, show) =>
-          Buffer.byteLength(command) > longestCommand
-            ? `must have at most ${longestCommand} bytes: put it into a script`
-            : singleLine(command.trim(), show),
+        check: checkCommand,
         equivalent: (a, b) => a.trim() === b.trim(),
       }),
       user: string({
@@ -65,7 +75,7 @@ export const cronSchema: ResourceSchema = {
         standard: {},
         describe:
           "Variables such as `PATH` and `MAILTO`, which every user of the host can read. Not with `crontab`.",
-        check: environmentVariables,
+        check: allOf(environmentVariables, checkQuoting),
       }),
       enabled: bool({
         optional: true,

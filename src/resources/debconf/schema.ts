@@ -2,12 +2,12 @@
  * @module Settings of `conn3x_debconf`.
  */
 import { bool, oneOf, string } from "../../schema/schema.ts";
-import { matching } from "../checks.ts";
+import { hasLineBreak, matching } from "../checks.ts";
 import { hostResource, onRemove } from "../settings.ts";
 
 /** debconf trims answers, and its database reads a backslash and an n as a line break. */
 const checkAnswer = (answer: string): string | undefined =>
-  /[\r\n]|\\n|^\s|\s$/.test(answer)
+  hasLineBreak(answer) || /\\n|^\s|\s$/.test(answer)
     ? String.raw`must be one line, without white space at its ends and without \n: debconf cannot store that`
     : undefined;
 

@@ -3,6 +3,7 @@
  */
 
 import { bool, oneOf, type Show, string, stringMap } from "../../schema/schema.ts";
+import { hasLineBreak } from "../checks.ts";
 import { comparisonSettings } from "../custom/comparison.ts";
 import { badPath } from "../custom/json-path.ts";
 import { readTimeout } from "../custom/read-scripts.ts";
@@ -20,9 +21,7 @@ const badAddress = (url: string, show: Show): string | undefined =>
 
 /** RFC 9110, section 5. */
 const badHeaders = (headers: Readonly<Record<string, string>>): string | undefined =>
-  Object.entries(headers).every(
-    ([name, value]) => /^[\w!#$%&'*+.^`|~-]+$/.test(name) && !/[\r\n]/.test(value),
-  )
+  Object.entries(headers).every(([name, value]) => /^[\w!#$%&'*+.^`|~-]+$/.test(name) && !hasLineBreak(value))
     ? undefined
     : "must have names without blanks or colons, and values of one line";
 

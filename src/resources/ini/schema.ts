@@ -1,7 +1,9 @@
 /**
  * @module Settings of `conn3x_ini`.
  */
+
 import { bool, string, stringList } from "../../schema/schema.ts";
+import { hasLineBreak } from "../checks.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";
 import { badName, createSettings, writeSettings } from "../text/edit-settings.ts";
@@ -9,7 +11,7 @@ import { fileOfPart } from "../text/file-part.ts";
 import { iniPart } from "./edit.ts";
 
 const badValue = (value: string): string | undefined =>
-  value !== value.trim() || /[\r\n]/.test(value)
+  value !== value.trim() || hasLineBreak(value)
     ? "must be one line, without white space around it"
     : undefined;
 

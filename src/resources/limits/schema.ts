@@ -1,8 +1,10 @@
 /**
  * @module Settings of `conn3x_limits`, after limits.conf(5).
  */
+
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { type ResourceSchema, type Show, string, stringMap } from "../../schema/schema.ts";
+import { hasLineBreak } from "../checks.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { renderedText } from "../text/rendered.ts";
 
@@ -56,7 +58,7 @@ export const limitsSchema: ResourceSchema = {
         describe:
           "Whose limits: a user, `@group`, a range such as `1000:`, or `*`. On Debian and Ubuntu only `root` itself covers root.",
         check: (domain) =>
-          /^[^\s#]+$/.test(domain)
+          /^[^\s#]+$/.test(domain) && !hasLineBreak(domain)
             ? undefined
             : "must be a user, @group, a range of ids or *, without white space",
       }),

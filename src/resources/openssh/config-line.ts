@@ -1,9 +1,11 @@
 /**
  * @module Lines of ssh_config(5) and sshd_config(5), and OpenSSH's own verdict on some of them.
  */
+
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import type { Show } from "../../schema/schema.ts";
 import { type Script, script } from "../../script/script.ts";
+import { hasLineBreak } from "../checks.ts";
 
 export interface Option {
   /** In lower case: OpenSSH ignores it. */
@@ -39,8 +41,11 @@ export function badKeyword(name: string, show: Show): string | undefined {
     : `must be one keyword of letters and digits${show(`, not ${JSON.stringify(name)}`)}`;
 }
 
-export const badValue = (text: string): string | undefined =>
-  valuesOf(text).length === 0 ? "must not be empty" : undefined;
+export function badValue(text: string): string | undefined {
+  const values = valuesOf(text);
+  if (values.length === 0) return "must not be empty";
+  return values.some(hasLineBreak) ? "must separate its lines by line feeds only" : undefined;
+}
 
 /**
  * Lets a program read the text alone, never the file that it goes into: `Match exec` in a user's file would run as root.

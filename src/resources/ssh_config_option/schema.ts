@@ -1,7 +1,9 @@
 /**
  * @module Settings of `conn3x_ssh_config_option`.
  */
+
 import { string } from "../../schema/schema.ts";
+import { hasLineBreak } from "../checks.ts";
 import { badKeyword, badValue, valuesOf } from "../openssh/config-line.ts";
 import { locationSettings } from "../openssh/ssh-file.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";
@@ -17,7 +19,7 @@ export const sshConfigOptionSchema = hostResource(
       describe:
         "What follows `Host`: names or patterns, `*` for all. A new block goes before the blocks with patterns, since the first value counts.",
       check: (host) =>
-        /^[^\s#"]+( [^\s#"]+)*$/.test(host)
+        /^[^\s#"]+( [^\s#"]+)*$/.test(host) && !hasLineBreak(host)
           ? undefined
           : "must be names or patterns with one space between them",
     }),

@@ -1,8 +1,10 @@
 /**
  * @module Settings of `conn3x_sshd`.
  */
+
 import { type ResourceSchema, type Show, string, stringMap } from "../../schema/schema.ts";
 import { fileUnlessAbsent } from "../accounts/settings.ts";
+import { hasLineBreak } from "../checks.ts";
 import { badKeyword, badValue, valuesOf } from "../openssh/config-line.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { sameSet } from "../string-sets.ts";
@@ -47,7 +49,7 @@ const settings = hostResource(
       observed: true,
       describe: "Criteria of a `Match` line, for settings that apply only to some connections: `Group sftp`.",
       check: (text) =>
-        /^\S(\P{Cc}*\S)?$/u.test(text) && !/^match\b/i.test(text)
+        /^\S(\P{Cc}*\S)?$/u.test(text) && !hasLineBreak(text) && !/^match\b/i.test(text)
           ? undefined
           : 'must be one line of criteria without the word Match, such as "User backup"',
     }),

@@ -3,13 +3,14 @@
  */
 import { bool, type ResourceSchema, type Show, string, stringList } from "../../schema/schema.ts";
 import { fileUnlessAbsent } from "../accounts/settings.ts";
-import { each } from "../checks.ts";
+import { each, hasLineBreak } from "../checks.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";
 import { renderedText } from "../text/rendered.ts";
 import { renderedFrom } from "./rules.ts";
 
+/** sudo continues a line after a backslash, even if blanks follow it. */
 const badLine = (text: string): string | undefined =>
-  text.trim() === "" || /\p{Cc}|\\$/u.test(text)
+  text.trim() === "" || hasLineBreak(text) || /\p{Cc}|\\ *$/u.test(text)
     ? "must be one line that is not empty and does not end in a backslash"
     : undefined;
 

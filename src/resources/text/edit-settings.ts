@@ -1,7 +1,9 @@
 /**
  * @module Settings that the kinds share which edit a part of a file.
  */
+
 import { type AttributeSchema, bool, type Show, string } from "../../schema/schema.ts";
+import { hasLineBreak } from "../checks.ts";
 import { fileMode, group, owner } from "../paths/settings.ts";
 import { backup, follow, unsafeWrite, validate } from "../paths/writing.ts";
 import { badRegexp } from "../regexp.ts";
@@ -53,6 +55,6 @@ export const anchorSettings = (what: "line" | "block") => ({
 
 /** A `check` of a name that has to be found again in a line of a file. */
 export const badName = (name: string): string | undefined =>
-  name === "" || name !== name.trim() || /[\r\n]/.test(name)
+  name === "" || name !== name.trim() || hasLineBreak(name)
     ? "must be one line that is not empty, without white space around it"
     : undefined;
