@@ -1,6 +1,7 @@
 /**
  * @module The operations that make a user as wanted. Only what differs is passed to the host's tools.
  */
+
 import type { Script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { toolsFor } from "../accounts/choose-tools.ts";
@@ -14,6 +15,7 @@ import { missingGroup, userProblem } from "./check.ts";
 import { changedFields, changedGroups, hasAny } from "./differences.ts";
 import { expiryDay } from "./expiry.ts";
 import type { Shadow, UserFacts } from "./facts.ts";
+import { requirePrivateHome } from "./home-check.ts";
 
 export function operateUser(
   want: PlainObject,
@@ -53,10 +55,15 @@ export function operateUser(
 function passwdOperations(tools: AccountTools, want: PlainObject, facts: UserFacts): readonly Operation[] {
   const name = String(want.name);
   const fields = changedFields(want, facts);
+  const checks =
+    fields.home === undefined || want.allow_shared_home === true
+      ? []
+      : [requirePrivateHome(fields.home, fields.uid ?? facts.user?.uid)];
   if (facts.user === undefined) {
     const isSystem = want.system === true;
     const createsHome = (want.create_home ?? !isSystem) === true;
     return accountOperations(tools, `create the user ${name}`, [
+      ...checks,
       tools.addUser({ ...fields, name, isSystem, createsHome }, facts.database),
     ]);
   }
@@ -66,7 +73,7 @@ function passwdOperations(tools: AccountTools, want: PlainObject, facts: UserFac
   return accountOperations(
     tools,
     `change the user ${name}`,
-    [tools.changeUser(facts.user, fields, movesHome)],
+    [...checks, tools.changeUser(facts.user, fields, movesHome)],
     walksHome,
   );
 }

@@ -4,7 +4,7 @@
 
 import { bool, number, type Show, string, stringList } from "../../schema/schema.ts";
 import { badAccountId, badAccountName } from "../accounts/settings.ts";
-import { each } from "../checks.ts";
+import { each, hasLineBreak } from "../checks.ts";
 import { printablePath } from "../paths/checks.ts";
 import { simplePath } from "../paths/settings.ts";
 import { hostResource, onRemoveUnused, presence } from "../settings.ts";
@@ -15,7 +15,9 @@ const managed = { optional: true, observed: true } as const;
 const choice = (describe: string) => bool({ optional: true, hostEffect: false, describe });
 
 const badField = (text: string): string | undefined =>
-  /[:\p{Cc}]/u.test(text) ? "must not contain a colon or a control character" : undefined;
+  /[:\p{Cc}]/u.test(text) || hasLineBreak(text)
+    ? "must not contain a colon, a line break or a control character"
+    : undefined;
 
 const badPath = (path: string, show: Show): string | undefined => printablePath(path, show) ?? badField(path);
 
@@ -91,6 +93,9 @@ export const userSchema = hostResource(
       "Whether a new user's home is created, from `/etc/skel`. Default: unless `system` is set.",
     ),
     move_home: choice("Whether the old home is moved when `home` changes. Default false."),
+    allow_shared_home: choice(
+      "Whether `home` may be set to a path that other users can create, replace or write to, such as one in `/var/tmp` or in another user's directory. Those users can then run code as this user. Such a home is never created, moved or deleted. Default false.",
+    ),
     remove_home: choice("Whether the home is deleted with the account. Default false."),
     on_remove: onRemoveUnused("the account is deleted"),
   },

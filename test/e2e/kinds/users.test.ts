@@ -23,6 +23,32 @@ for tool in awk cp mv rm find stat chown sync grep xargs; do ln -s /bin/busybox 
       afterAll(() => sh("ln -sf dash /bin/sh; mv /hidden/* /usr/sbin; rm /usr/local/bin/*"));
     }
 
+    test("a home that another user prepared, or can still create, is refused", async ({ onTestFinished }) => {
+      onTestFinished(async () => void (await sh("rm -rf /var/tmp/svc* /srv/site")));
+      await sh(`install -d -o plain /var/tmp/svc /srv/site; install -d /var/tmp/svc-root`);
+      await made("user", { name: "old", system: true, home: "/srv/site" });
+      const attempts: PlainObject[] = [
+        { name: "svc", home: "/var/tmp/svc" },
+        { name: "svc", home: "/var/tmp/svc-later", system: true },
+        { name: "svc", home: "/tmp" },
+        { name: "old", home: "/var/tmp/svc" },
+        { name: "old", home: "/srv/site/later" },
+      ];
+      for (const settings of attempts)
+        expect(problem(await apply("user", settings))).toContain("allow_shared_home = true");
+      expect(await sh("grep -E '^(svc|old):' /etc/passwd | cut -d: -f1,6")).toBe("old:/srv/site");
+
+      const accepted: PlainObject[] = [
+        { home: "/var/tmp/svc", allow_shared_home: true },
+        ...["/var/tmp/svc-root", "/nonexistent", "/dev/null", "/"].map((home) => ({ home })),
+      ];
+      for (const settings of accepted) {
+        await made("user", { name: "old", ...settings });
+        expect(await sh("grep ^old: /etc/passwd | cut -d: -f6")).toBe(settings.home);
+      }
+      await made("user", { name: "old", state: "absent" });
+    });
+
     test("every setting is made, changed and removed, and the files stay sound", async () => {
       await sh("echo 'TZ=XXX-13' >>/etc/environment");
       const group = await made("group", { name: "crew", gid: 4000 });
@@ -136,7 +162,7 @@ for tool in awk cp mv rm find stat chown sync grep xargs; do ln -s /bin/busybox 
       { name: "tenant", state: "absent", remove_home: true },
     ];
     for (const settings of changes)
-      expect(problem(await apply("user", settings))).toContain("others than root can change");
+      expect(problem(await apply("user", settings))).toMatch(/others than root can change|other users can/);
     await made("user", { name: "guest", home: "/srv/new/guest" });
     expect(await sh("ls /srv/homes; stat -c %U /srv/new/guest")).toBe("tenant\nguest");
   });
