@@ -19,6 +19,9 @@ import { removeQuadlet, renderQuadlet, restartQuadlet, stopQuadlet, writeQuadlet
 import { containerSchema, definition, isNetworkMode } from "./schema.ts";
 import { remove, replace, start, statusLegend, stop } from "./scripts.ts";
 
+const crlfAdvice =
+  'Podman changes CR LF to LF in a variable that it gets as an argument. Write replace(VALUE, "\\r\\n", "\\n"), or move the variable to secret_environment.';
+
 export function obstacles(
   want: PlainObject,
   { engine, quadlet, host = [] }: ContainerFacts,
@@ -34,6 +37,9 @@ export function obstacles(
   ].find(Boolean);
   return [
     ...(quadlet && noQuadlet ? [obstacle("quadlet", "Container cannot be a quadlet", noQuadlet)] : []),
+    ...(engine === "podman" && entriesOf(want.environment).some(([, value]) => value.includes("\r\n"))
+      ? [obstacle("environment", "Unsupported line ending in a variable", crlfAdvice)]
+      : []),
     ...unknownNames(
       "networks",
       "network",

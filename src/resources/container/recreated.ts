@@ -141,14 +141,26 @@ const objectionsOf = <I>({ noun, schema, objections }: Recreated<I>): Closer<Rec
 });
 
 function create<I>({ noun, flags }: Recreated<I>, want: PlainObject, { engine }: RecreatedFacts): Operation {
-  const words = [
-    ...(want.driver === null ? [] : [`--driver=${want.driver}`]),
-    ...assignments(want.options).map((option) => `--opt=${option}`),
-    ...assignments(want.labels).map((label) => `--label=${label}`),
-    ...(flags?.(want) ?? []),
-  ];
+  const words = [...(want.driver === null ? [] : [`--driver=${want.driver}`]), ...(flags?.(want) ?? [])];
+  const command = script`${engine} ${noun} create`;
   return engineOperation(
     `create the ${noun}`,
-    script`${engine} ${noun} create ${words} ${String(want.name)}`,
+    script`set --
+${appendOptions(command, "--opt", assignments(want.options))}
+${appendOptions(command, "--label", assignments(want.labels))}
+${command} "$@" ${words} ${String(want.name)}`,
   );
+}
+
+/**
+ * Appends `OPTION=VALUE` to the positional parameters for each value. Some versions of Podman parse these values as CSV, so that
+ * a comma would start another entry. Their help shows the option's type as `strings` (spf13/pflag, `StringSlice`).
+ */
+function appendOptions(command: Script, option: string, values: readonly string[]): Script {
+  const append = (all: readonly string[]) => script`set -- "$@" ${all.map((value) => `${option}=${value}`)}`;
+  if (!values.some((value) => /[,"\r\n]/.test(value))) return append(values);
+  return script`case $(${command} --help) in
+  *${`${option} strings`}*) ${append(values.map((value) => `"${value.replaceAll('"', '""')}"`))} ;;
+  *) ${append(values)} ;;
+esac`;
 }

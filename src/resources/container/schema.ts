@@ -1,9 +1,11 @@
 /**
  * @module Settings of `conn3x_container`.
  */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { bool, oneOf, string, stringList, stringMap } from "../../schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { allOf } from "../checks.ts";
 import { obstacle } from "../obstacles.ts";
 import { sameNames } from "../package/names.ts";
 import { entriesOf, stringsOf } from "../plain-settings.ts";
@@ -12,6 +14,7 @@ import { renderedText } from "../text/rendered.ts";
 import { stepTriggers } from "../triggers.ts";
 import { badKeys, engineSettings, sameEntries } from "./engine.ts";
 import { badImage, badPort, badVolume, plainVolume, singlePorts } from "./spellings.ts";
+import { checkMultilineSecrets, hasLineEnd } from "./variables.ts";
 
 /** The settings that a container is created from. */
 export const definition = [
@@ -38,15 +41,6 @@ function badOption(option: string): string | undefined {
     : undefined;
 }
 
-const badVariables = (variables: Readonly<Record<string, string>>): string | undefined =>
-  badKeys(variables) ??
-  (entriesOf(variables).every(([name, value]) => !hasLineEnd(value) || /^[A-Za-z_]\w*$/.test(name))
-    ? undefined
-    : "can have a value of several lines only under a name of letters, digits and underscores");
-
-/** Such a value does not fit into a file for `--env-file`. */
-export const hasLineEnd = (value: string): boolean => /[\r\n]/.test(value);
-
 const list = { optional: true, observed: true, standard: [] } as const;
 const map = { optional: true, observed: true, standard: {}, equivalent: sameEntries } as const;
 
@@ -64,15 +58,17 @@ export const containerSchema = hostResource(
     command: stringList({ ...list, describe: "Program and arguments. Default: the image's." }),
     environment: stringMap({
       ...map,
-      describe: "Variables in addition to those of the image.",
-      check: badVariables,
+      describe:
+        "Variables in addition to those of the image. A multi-line value is an argument of the engine, which other users of the host can see: put secrets into `secret_environment`.",
+      check: badKeys,
     }),
     secret_environment: stringMap({
       optional: true,
       sensitive: true,
       writeOnly: "secret_intact",
-      describe: "As `environment`, but in no plan, state, unit or argument list. May be ephemeral.",
-      check: badVariables,
+      describe:
+        "As `environment`, but in no plan, state, unit or argument list. May be ephemeral. A multi-line value passes through the engine's own environment, and so cannot have a name that the engine reads, such as `PATH`, `LD_*` or `DOCKER_*`.",
+      check: allOf(badKeys, checkMultilineSecrets),
     }),
     ports: stringList({
       ...list,
@@ -152,6 +148,7 @@ export function checkContainer({
   environment,
   secret_environment,
   networks,
+  volumes,
 }: PlainObject): readonly Diagnostic[] {
   const secrets = new Map(entriesOf(secret_environment));
   if (entriesOf(environment).some(([name]) => secrets.has(name)))
@@ -185,6 +182,22 @@ export function checkContainer({
         "command",
         "Argument is empty",
         "Podman drops an empty argument of a quadlet. Pass it through sh -c.",
+      ),
+    ];
+  if (stringsOf(command).includes(";"))
+    return [
+      obstacle(
+        "command",
+        "Unsupported argument in a quadlet",
+        'systemd reads the argument ";" as the start of another command on the host. Pass the command through sh -c.',
+      ),
+    ];
+  if (stringsOf(volumes).some((volume) => /[\\\s]$/.test(volume)))
+    return [
+      obstacle(
+        "volumes",
+        "Unsupported volume in a quadlet",
+        "Podman joins the next line of the unit to a volume that ends with a backslash, and drops white space at its end. Add an option such as :rw.",
       ),
     ];
   return [...secrets.values()].some(hasLineEnd)

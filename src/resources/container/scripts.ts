@@ -3,13 +3,13 @@
  */
 import { lines, raw, type Script, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { entriesOf, stringsOf } from "../plain-settings.ts";
+import { stringsOf } from "../plain-settings.ts";
 import { assignments } from "./engine.ts";
 import { type Container, type ContainerFacts, previousName } from "./facts.ts";
 import { isAnonymous } from "./observe.ts";
 import { recordLabel } from "./record.ts";
-import { hasLineEnd } from "./schema.ts";
 import { plainVolume } from "./spellings.ts";
+import { withVariables } from "./variables.ts";
 
 const isActive = (container: Container | undefined): boolean =>
   /^(?:running|paused|restarting)$/.test(container?.State.Status ?? "");
@@ -71,10 +71,7 @@ ${container ? putBack : raw("")}
 exit $c3x_status`;
 }
 
-/** Values of variables go through a pipe; those of several lines, which a file cannot hold, through the engine's own environment. */
 function create(want: PlainObject, { engine, container }: ContainerFacts, name: string): Script {
-  const variables = [...entriesOf(want.environment), ...entriesOf(want.secret_environment)];
-  const file = variables.map(([key, value]) => (hasLineEnd(value) ? key : `${key}=${value}`));
   // Docker before 25 takes one network at creation.
   const [network, ...further] = stringsOf(want.networks);
   const flags = [
@@ -89,9 +86,10 @@ function create(want: PlainObject, { engine, container }: ContainerFacts, name: 
     ...(want.user ? [`--user=${want.user}`] : []),
     ...stringsOf(want.options),
   ];
+  const command = (variables: readonly string[]) =>
+    script`${engine} create ${flags} ${variables} ${String(want.image)} ${stringsOf(want.command)} >/dev/null`;
   return script`(
-${lines(variables.filter(([, value]) => hasLineEnd(value)).map((entry) => script`export ${entry.join("=")}`))}
-printf '%s\n' ${file} | ${engine} create ${flags} --env-file=/dev/stdin ${String(want.image)} ${stringsOf(want.command)} >/dev/null || exit
+${withVariables(want, command)} || exit
 ${lines(further.map((other) => script`${engine} network connect ${other} ${name} || exit`))}
 )`;
 }

@@ -1,7 +1,9 @@
 /**
  * @module The forms of images, ports and volumes in docker-run(1) and podman-run(1), and which of them mean the same.
  */
+
 import type { Show } from "../../schema/schema.ts";
+import { hasLineBreak } from "../checks.ts";
 import { simplePath } from "../paths/settings.ts";
 
 export const badImage = (image: string, show: Show): string | undefined =>
@@ -39,7 +41,7 @@ export const badPort = (text: string, show: Show): string | undefined =>
     : `must be like 8080:80, 127.0.0.1:53:53/udp or 7000-7010:7000-7010${show(`, not "${text}"`)}`;
 
 export const badVolume = (text: string, show: Show): string | undefined =>
-  /^(?:\/[^:\p{Cc}]*|[A-Za-z0-9][\w.-]+):\/[^:\p{Cc}]*(?::[\w,=-]+)?$/u.test(text)
+  /^(?:\/[^:\p{Cc}]*|[A-Za-z0-9][\w.-]+):\/[^:\p{Cc}]*(?::[\w,=-]+)?$/u.test(text) && !hasLineBreak(text)
     ? undefined
     : `must be like VOLUME:/path or /host/path:/path:ro; a path on the host is absolute, without ~${show(`, not "${text}"`)}`;
 

@@ -86,6 +86,32 @@ describeLab("containers", () => {
       await refused("container_volume", { engine, name: "pages", labels: { a: "b" } }, "it may hold data");
     });
 
+    test("a multi-line variable reaches the container and not the engine", async () => {
+      await must(
+        `printf '#!/bin/sh\\ntouch /run/hijacked\\n' >/home/plain/${engine}; chmod +x /home/plain/${engine}; rm -f /run/hijacked`,
+      );
+      const environment = { PATH: "/home/plain:/usr/bin:\n", DOCKER_HOST: "a\nb", TEXT: 'a,"b"\n=c\r' };
+      const applied = await apply("container", { ...base, name: "lines", running: false, environment });
+      expect(await must("ls /run")).not.toContain("hijacked");
+      expect(
+        JSON.parse(await must(`${engine} container inspect --format '{{json .Config.Env}}' lines`)),
+      ).toEqual(expect.arrayContaining(Object.entries(environment).map((entry) => entry.join("="))));
+      expect(applied.diagnostics).toEqual([]);
+    });
+
+    test.each([
+      ["container", { ...base, running: false }, ".Config.Labels"],
+      ["container_network", { engine }, ".Labels"],
+      ["container_volume", { engine }, ".Labels"],
+    ])("a label of a %s cannot add another label", async (kind, settings, field) => {
+      const labels = { note: 'a,added=b,"c"' };
+      await made(kind, { ...settings, name: "labelled", labels });
+      const noun = kind.replace("container_", "");
+      const found = JSON.parse(await must(`${engine} ${noun} inspect --format '{{json ${field}}}' labelled`));
+      expect(found).toMatchObject(labels);
+      expect(found).not.toHaveProperty("added");
+    });
+
     test("one made by hand is taken over as it is; a moved tag, an option and a trigger create it anew", async () => {
       await must(
         `${engine} tag localhost/web:1 moving; ${engine} create --name found -e A=b -p 127.0.0.1:90-91:90-91/udp -v /etc/:/e:ro moving`,
@@ -136,6 +162,14 @@ describeLab("containers", () => {
   test("Debian 12's Podman knows no quadlets, and of two engines none is guessed", async () => {
     await refused("container", { name: "new", image: "web", quadlet: true }, "Podman 4.4");
     await refused("container", { name: "new", image: "web" }, "set engine");
+  });
+
+  test("Podman keeps CR LF only in a secret variable", async () => {
+    const settings = { engine: "podman", name: "crlf", image: "localhost/web:1", running: false };
+    const variables = { TEXT: "a\r\nb" };
+    await refused("container", { ...settings, environment: variables }, "changes CR LF");
+    await made("container", { ...settings, secret_environment: variables });
+    expect(await must("podman container inspect crlf")).toContain('"TEXT=a\\r\\nb"');
   });
 
   test("a daemon that is down has lost no container", async () => {

@@ -1,0 +1,95 @@
+/**
+ * Values must keep their meaning in the programs that read them. These tests cover the values that validation refuses for that
+ * reason: line breaks other than a line feed, line continuations, and words with a special meaning.
+ */
+import { describe, expect, test } from "vitest";
+import { validateResource } from "../../src/core/validate/validate.ts";
+import { kinds } from "../../src/resources/index.ts";
+import { type AttributeSchema, schemaType, showValues } from "../../src/schema/schema.ts";
+import { formatPath } from "../../src/values/path.ts";
+import { fromPlain, type Plain, type PlainObject } from "../../src/values/plain.ts";
+import { contracts } from "../contract/kinds.ts";
+
+/** The line boundaries other than a line feed in the table of `str.splitlines` in Python's documentation. */
+const otherLineBreaks = [..."\r\v\f\x1c\x1d\x1e\x85\u2028\u2029"];
+
+/** Settings whose readers end a line only at a line feed, or at a character that the setting's own check refuses. */
+const exempt = [
+  // Text in arbitrary files, where a form feed separates pages.
+  /^line\.line$/,
+  // Evaluated by Conn3x itself.
+  /^(?:custom|http_request)\.(?:ignore|select)$/,
+  // One quoted argument, or a quoted SQL name.
+  /^(?:link\.target|git\..*|archive\.(?:include|exclude)|python_environment\.python)$/,
+  /^(?:postgresql|mysql)_/,
+  /\.(?:create_|key_)?(?:owner|group)$/,
+  // fstab(5), with white space escaped.
+  /^mount\./,
+];
+
+const samples = ["ab", "/ab", "https://a/b", "a:/b", "--ab=c", "a=b"];
+
+function wrap({ type }: AttributeSchema, text: string): Plain | undefined {
+  if (type.kind === "string") return text;
+  if (!("element" in type) || type.element.kind !== "string") return undefined;
+  return type.kind === "map" ? { ab: text } : [text];
+}
+
+test.each([...kinds])("%s: a one-line setting refuses every kind of line break", (type, { schema }) => {
+  const accepted = Object.entries(schema.attributes).flatMap(([name, attribute]) => {
+    const setting = `${type.replace("conn3x_", "")}.${name}`;
+    if (exempt.some((pattern) => pattern.test(setting))) return [];
+    const accepts = (text: string) => {
+      const value = wrap(attribute, text);
+      return value !== undefined && attribute.check?.(value, showValues) === undefined;
+    };
+    const oneLineSamples = samples.filter((sample) => accepts(`${sample}x`) && !accepts(`${sample}\nx`));
+    return otherLineBreaks
+      .filter((character) => oneLineSamples.some((sample) => accepts(`${sample}${character}x`)))
+      .map((character) => `${setting} U+${character.charCodeAt(0).toString(16)}`);
+  });
+  expect(accepted).toEqual([]);
+});
+
+describe("a value with another meaning for the program that reads it", () => {
+  function refusedSettings(kind: string, settings: PlainObject): readonly string[] {
+    const type = `conn3x_${kind}`;
+    const config = fromPlain(
+      { ...contracts.get(type)!.valid, ...settings },
+      schemaType(kinds.get(type)!.schema),
+    );
+    return validateResource(kinds.get(type)!, config)
+      .filter(({ severity }) => severity === "error")
+      .map(({ attribute = [] }) => formatPath(attribute));
+  }
+
+  const quadlet = { quadlet: true };
+  const engineVariables = [
+    "PATH",
+    "HOME",
+    "LD_PRELOAD",
+    "DOCKER_HOST",
+    "CONTAINERS_CONF",
+    "GODEBUG",
+    "https_proxy",
+  ];
+  type Row = readonly [kind: string, setting: string, refused: Plain, accepted: Plain, others?: PlainObject];
+  const rows: readonly Row[] = [
+    ...engineVariables.map(
+      (name): Row => ["container", "secret_environment", { [name]: "a\n" }, { [name]: "a", TLS_KEY: "a\n" }],
+    ),
+    ["container", "command", ["find", ";", "/bin/x"], ["sh", "-c", "a ; b"], quadlet],
+    ["container", "volumes", ["/a:/b\\"], ["/a:/b\\:rw"], quadlet],
+    ["container", "volumes", ["/a:/b "], ["/a:/b :rw"], quadlet],
+    ["cron", "command", "echo a\\", "find / -exec true \\;"],
+    ["cron", "environment", { A: `"a" 'b'` }, { A: `a "b" 'c'` }],
+    ["sudoers", "defaults", ["lecture_file=a\\ "], ["lecture_file=a\\ b"]],
+    ["sshd", "settings", { Banner: "/a\rb" }, { AcceptEnv: "A\r\nB\r\n" }],
+    ["ssh_config_option", "value", "a\fb", "a\nb"],
+  ];
+
+  test.each(rows)("%s refuses %s = %j", (kind, setting, refused, accepted, others = {}) => {
+    expect(refusedSettings(kind, { ...others, [setting]: refused })).toEqual([setting]);
+    expect(refusedSettings(kind, { ...others, [setting]: accepted })).toEqual([]);
+  });
+});
