@@ -88,7 +88,7 @@ describe("a value with another meaning for the program that reads it", () => {
     ["ssh_config_option", "value", "a\fb", "a\nb"],
   ];
 
-  test.each(rows)("%s refuses %s = %j", (kind, setting, refused, accepted, others = {}) => {
+  test.for(rows)("%s refuses %s = %j", ([kind, setting, refused, accepted, others = {}]) => {
     expect(refusedSettings(kind, { ...others, [setting]: refused })).toEqual([setting]);
     expect(refusedSettings(kind, { ...others, [setting]: accepted })).toEqual([]);
   });
