@@ -7,6 +7,7 @@ import { quoted } from "../../diagnostics/quoted.ts";
 import { lines, raw, script, tidy } from "../../script/script.ts";
 import { sweepBeside } from "../../script/temporary-files.ts";
 import { walk } from "../../script/walk/go.ts";
+import { squattedTest } from "../../script/walk/squatted-test.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -15,8 +16,8 @@ import { AnswerError, type Facts, type Found, foundAs } from "../reading.ts";
 
 export type LinkFacts =
   | { readonly kind: "link"; readonly target: string }
-  /** `same`: a file that is the target of a hard link. `empty`: a directory. */
-  | { readonly kind: "same" | "file" | "directory" | "empty" | "other" };
+  /** `same`: a file that is the target of a hard link. `empty`: a directory. `squatted`: a user's link in a directory like `/tmp`. */
+  | { readonly kind: "same" | "file" | "directory" | "empty" | "squatted" | "other" };
 
 /** For messages: `an empty directory`. */
 export function describeEntry(facts: LinkFacts): string {
@@ -31,6 +32,8 @@ export function describeEntry(facts: LinkFacts): string {
       return "an empty directory";
     case "directory":
       return "a directory that is not empty";
+    case "squatted":
+      return "a symbolic link of another user, who may have created it in advance and can change it";
     case "other":
       return "neither a file nor a directory";
   }
@@ -67,7 +70,8 @@ c3x_links() (
   while [ "$n" -gt 1 ]; do
     p=./$1 h=$2 n=$((n - 2))
     shift 2
-    if [ -L "$p" ]; then echo link; set -- "$@" "$p"
+    if [ -L "$p" ] && c3x_is_squatted . "$p"; then echo squatted
+    elif [ -L "$p" ]; then echo link; set -- "$@" "$p"
     elif [ -d "$p" ]; then if [ -z "$(ls -A -- "$p" 2>/dev/null | head -n 1)" ]; then echo empty; else echo directory; fi
     elif [ -f "$p" ]; then if [ -n "$h" ] && [ "$p" -ef "$h" ]; then echo same; else echo file; fi
     elif [ -e "$p" ]; then echo other
@@ -96,6 +100,7 @@ export const linkFacts: Facts<LinkFacts, LinkSubject> = {
       lines([
         ...(acts ? [sweepBeside(links.map(([path]) => path))] : []),
         walk,
+        squattedTest,
         functions,
         ...groups(links).map(
           ([directory, at]) =>
@@ -137,6 +142,7 @@ function foundOf(word: string | undefined, target: string | undefined): Found<Li
     case "file":
     case "directory":
     case "empty":
+    case "squatted":
     case "other":
       return { state: "present", facts: { kind: word } };
     case "absent":

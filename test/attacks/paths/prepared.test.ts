@@ -107,6 +107,13 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
       },
     );
 
+    test("link does not adopt a user's link with the right target", async () => {
+      await asPlain(`ln -s /srv ${path}`);
+      expect(await planned("link", { path, target: "/srv" })).toContain("may have created it in advance");
+      await sh(`rm ${path}`);
+      await made("link", { path, target: "/srv" });
+    });
+
     test.each([null, "deploy"])(
       "certificate does not certify a user's key for key_owner %s",
       async (owner) => {
