@@ -9,6 +9,8 @@ export interface UserFacts {
   readonly isMariadb: boolean;
   /** The active authentication plugins. */
   readonly plugins: readonly string[];
+  /** Whether the server rejects hashes, because a plugin has to validate each new password. */
+  readonly rejectsHashes: boolean;
   /** Its observed settings; undefined where it does not exist. */
   readonly user?: PlainObject;
   /** Its `authentication_string`. */
@@ -36,10 +38,15 @@ const columns = [
 export const userFacts = queryFacts(mysql, {
   settings: ["name", "host"],
   common: `SELECT 'dialect', ${byDialect({ mysql: "'mysql'", mariadb: "'mariadb'" })};
-SELECT 'plugin', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE';`,
+SELECT 'plugin', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE';
+SELECT 'validation', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'PASSWORD VALIDATION' AND PLUGIN_STATUS = 'ACTIVE' AND ${byDialect({ mysql: "0", mariadb: "@@strict_password_validation" })};`,
   parseCommon(rows) {
     const tagged = rowsByTag(rows);
-    return { isMariadb: tagged("dialect").flat().includes("mariadb"), plugins: tagged("plugin").flat() };
+    return {
+      isMariadb: tagged("dialect").flat().includes("mariadb"),
+      plugins: tagged("plugin").flat(),
+      rejectsHashes: tagged("validation").length > 0,
+    };
   },
   each: (subject) =>
     `SELECT ${columns.join(", ")} FROM mysql.user u WHERE User = ${literal(subject.name)} AND Host = ${literal(hostOfAccount(subject))};`,

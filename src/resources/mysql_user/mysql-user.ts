@@ -7,7 +7,6 @@
  *
  * Reported in ansible-collections/ansible.mysql#241, saltstack/salt#35353.
  */
-import { createHash } from "node:crypto";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Changing } from "../../revision/decide.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
@@ -18,10 +17,11 @@ import { isPasswordUnchanged } from "../database/password.ts";
 import { forgetOnOtherServer, idOnServer, lockOut } from "../database/settings.ts";
 import type { StepKind } from "../kind.ts";
 import { observedSettings, unmetSettings } from "../observed-settings.ts";
-import { guarded, lastingObstacle, obstacle, unknownNames } from "../obstacles.ts";
+import { guarded, lastingObstacle, obstacle, unknownNames, warningAt } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { type UserFacts, userFacts } from "./facts.ts";
+import { hashPassword, nativePlugin } from "./password-hash.ts";
 import { mysqlUserSchema as schema } from "./schema.ts";
 
 const presentUser: StepKind<UserFacts, PlainObject | null> = {
@@ -58,6 +58,7 @@ const presentUser: StepKind<UserFacts, PlainObject | null> = {
   ...guarded<UserFacts>({
     noun: "account",
     obstacles,
+    planCheck: warnings,
     operate,
     remove: (prior, { user }) =>
       execute(mysql, prior, "drop the account", user ? [`DROP USER ${account(prior.name, prior)};`] : []),
@@ -68,11 +69,6 @@ export const mysqlUserKind = droppable(presentUser, {
   text: "drops the account",
   obstacles: (_, { ownLogin }) => (ownLogin ? [lockOut] : []),
 });
-
-const nativePlugin = "mysql_native_password";
-
-const sha1 = (data: string | Buffer): Buffer => createHash("sha1").update(data).digest();
-const nativeHash = (password: string): string => `*${sha1(sha1(password)).toString("hex").toUpperCase()}`;
 
 /** The plugin that the account is to have; undefined for MySQL's default, which depends on version and configuration. */
 const pluginOf = (want: PlainObject, { user, isMariadb }: UserFacts): string | undefined =>
@@ -120,9 +116,37 @@ function locksOut(want: PlainObject, facts: UserFacts): boolean {
     facts.ownLogin === "password" &&
     typeof password === "string" &&
     password !== want.login_password &&
-    nativeHash(password) !== facts.hash
+    hashPassword(pluginOf(want, facts), password) !== facts.hash
   );
 }
+
+/** Returns the hash to send instead of the password; undefined if the server has to hash the password. */
+const hashToSend = (plugin: string | undefined, password: string, facts: UserFacts): string | undefined =>
+  facts.isMariadb && !facts.rejectsHashes ? hashPassword(plugin, password) : undefined;
+
+/** MySQL rewrites passwords in its logs. MariaDB logs statements as it receives them. */
+const mayLogPassword = (want: PlainObject, facts: UserFacts): boolean =>
+  facts.isMariadb &&
+  typeof want.password === "string" &&
+  hashToSend(pluginOf(want, facts), want.password, facts) === undefined;
+
+function warnings(want: PlainObject, facts: UserFacts): readonly Diagnostic[] {
+  if (!mayLogPassword(want, facts)) return [];
+  const cause = facts.rejectsHashes
+    ? "The server rejects hashes because of strict_password_validation"
+    : "Conn3x cannot compute the hash for this plugin";
+  const detail = `${cause}, so a new password is sent in clear text. The general and slow query logs are turned off for the session if the login has the privilege, but the binary log and audit plugins may record the password. To avoid this, use the plugin ed25519 or ${nativePlugin} with strict_password_validation = OFF.`;
+  return [warningAt("password", "Password may appear in the server's logs", detail)];
+}
+
+/**
+ * Turns the query logs off if the login has the SUPER privilege; other logins must still be able to set passwords. The compound
+ * statement only tests the privilege, because the server restores `sql_log_off` at its end.
+ */
+const disableQueryLogs = `DELIMITER //
+BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN END; SET SESSION sql_log_off = 1; SET @permitted = 1; END//
+DELIMITER ;
+EXECUTE IMMEDIATE IF(@permitted, 'SET SESSION sql_log_off = 1, slow_query_log = 0', 'DO 0');`;
 
 const newUser: PlainObject = { locked: false, require_tls: false, connection_limit: 0 };
 
@@ -132,12 +156,12 @@ function operate(
   prior?: PlainObject,
   changing?: Changing,
 ): readonly Operation[] {
-  const { user, isMariadb } = facts;
+  const { user } = facts;
   const { password } = want;
   const [name, plugin] = [account(want.name, want), pluginOf(want, facts)];
   const differing = unmetSettings(schema, want, user ?? newUser);
   const clauses = [
-    isNewPlugin(want, facts) && identified(plugin, password, isMariadb),
+    isNewPlugin(want, facts) && identified(plugin, password, facts),
     differing.includes("require_tls") && `REQUIRE ${want.require_tls ? "SSL" : "NONE"}`,
     differing.includes("connection_limit") && `WITH MAX_USER_CONNECTIONS ${want.connection_limit}`,
     differing.includes("locked") && `ACCOUNT ${want.locked ? "LOCK" : "UNLOCK"}`,
@@ -145,22 +169,23 @@ function operate(
   const statements =
     clauses.length === 0 ? [] : [`${user ? "ALTER" : "CREATE"} USER ${name} ${clauses.join(" ")};`];
   if (typeof password === "string" && !isNewPlugin(want, facts)) {
-    const isSet =
-      plugin === nativePlugin ? nativeHash(password) === facts.hash : isPasswordUnchanged(prior, changing);
+    const hash = hashPassword(plugin, password);
+    const isSet = hash !== undefined ? hash === facts.hash : isPasswordUnchanged(prior, changing);
     // Unlike ALTER USER, this keeps the account's other ways to authenticate. It comes before any unlocking.
-    if (!isSet) statements.unshift(`SET PASSWORD FOR ${name} = ${secret(plugin, password, isMariadb)};`);
+    if (!isSet) statements.unshift(`SET PASSWORD FOR ${name} = ${secret(plugin, password, facts)};`);
   }
+  if (statements.length > 0 && mayLogPassword(want, facts)) statements.unshift(disableQueryLogs);
   return execute(mysql, want, `${user ? "alter" : "create"} the account`, statements);
 }
 
-/** MySQL keeps passwords out of its logs by itself; MariaDB does not, and gets the hash where that can be computed. */
-function secret(plugin: string | undefined, password: string, isMariadb: boolean): string {
-  if (!isMariadb) return literal(password);
-  return plugin === nativePlugin ? literal(nativeHash(password)) : `PASSWORD(${literal(password)})`;
+function secret(plugin: string | undefined, password: string, facts: UserFacts): string {
+  if (!facts.isMariadb) return literal(password);
+  const hash = hashToSend(plugin, password, facts);
+  return hash === undefined ? `PASSWORD(${literal(password)})` : literal(hash);
 }
 
-function identified(plugin: string | undefined, password: Plain | undefined, isMariadb: boolean): string {
+function identified(plugin: string | undefined, password: Plain | undefined, facts: UserFacts): string {
   const method = plugin === undefined ? "" : ` WITH ${identifier(plugin)}`;
   if (typeof password !== "string") return method && `IDENTIFIED${method}`;
-  return `IDENTIFIED${method} ${isMariadb ? "AS" : "BY"} ${secret(plugin, password, isMariadb)}`;
+  return `IDENTIFIED${method} ${facts.isMariadb ? "AS" : "BY"} ${secret(plugin, password, facts)}`;
 }

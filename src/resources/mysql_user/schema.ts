@@ -17,7 +17,9 @@ export const mysqlUserSchema = hostResource(
       check: (name) => (name === "" ? undefined : badName(128)(name)),
     }),
     host: accountHost,
-    ...passwordSettings("Its password."),
+    ...passwordSettings(
+      "Its password. MariaDB receives only its hash if the plugin is `mysql_native_password` or `ed25519` and no validation plugin requires the password; otherwise the plan warns that the server may log it.",
+    ),
     plugin: string({
       ...keptUnlessSet,
       describe:

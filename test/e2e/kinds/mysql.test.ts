@@ -17,10 +17,12 @@ describeLab("MariaDB", () => {
 
   beforeAll(async () => {
     await host().must(
-      "DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl start mariadb",
+      `mkdir -p /etc/mysql/conf.d
+printf '%s\\n' '[mysqld]' log_bin=binary general_log_file=general.log slow_query_log_file=slow.log >/etc/mysql/conf.d/logs.cnf
+DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl start mariadb`,
     );
     await sql(
-      "CREATE USER admin@localhost IDENTIFIED BY 'admin-word'; GRANT ALL ON *.* TO admin@localhost; INSTALL SONAME 'auth_ed25519'",
+      "CREATE USER admin@localhost IDENTIFIED BY 'admin-word'; GRANT ALL ON *.* TO admin@localhost; INSTALL SONAME 'auth_ed25519'; INSTALL SONAME 'server_audit'",
     );
   }, 500_000);
 
@@ -60,7 +62,7 @@ describeLab("MariaDB", () => {
     ]);
   });
 
-  test("a password whose hash is not computed here settles, and is put back", async () => {
+  test("an ed25519 password with special characters settles, and is reverted after drift", async () => {
     await sql("SET GLOBAL sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES'");
     const user = { name: "o'd\\d`;", plugin: "ed25519", password: "it's\n\\! id \\" };
     const stored = await settled("mysql_user", user);
@@ -68,6 +70,61 @@ describeLab("MariaDB", () => {
     await sql("SET PASSWORD FOR 'o''d\\d`;'@localhost = PASSWORD('by hand'); SET GLOBAL sql_mode = DEFAULT");
     await settled("mysql_user", user, await driver("mysql_user").read(stored));
     await logIn(user.name, user.password);
+  });
+
+  /** Runs the action with the general, slow query, binary and audit logs on, and returns the names of those that contain the text. */
+  const logsContaining = async (text: string, action: () => Promise<void>) => {
+    const setLogs = (value: number) =>
+      sql(
+        `SET GLOBAL general_log = ${value}, slow_query_log = ${value}, server_audit_logging = ${value}, long_query_time = 0`,
+      );
+    await setLogs(1);
+    await action();
+    await sql("CREATE USER control IDENTIFIED VIA ed25519 USING PASSWORD('control-word'); DROP USER control");
+    await setLogs(0);
+    const search = (word: string) => host().must(`cd /var/lib/mysql && grep -lsF ${word} * || :`);
+    expect((await search("control-word")).trim().split("\n").length).toBeGreaterThanOrEqual(3);
+    return search(text);
+  };
+  const createAndRotate = async (user: PlainObject, prefix: string) => {
+    const first = await settled("mysql_user", { ...user, password: `${prefix}-First-1` });
+    await logIn(String(user.name), `${prefix}-First-1`);
+    await settled("mysql_user", { ...user, password: `${prefix}-Second-2-ä` }, first);
+    await logIn(String(user.name), `${prefix}-Second-2-ä`);
+  };
+
+  test.each(["ed25519", "mysql_native_password"])(
+    "keeps a password for %s out of the server's logs",
+    async (plugin) => {
+      expect(
+        await logsContaining(`HUSH-${plugin}`, () =>
+          createAndRotate({ name: plugin, plugin }, `HUSH-${plugin}`),
+        ),
+      ).toBe("");
+    },
+  );
+
+  test("warns and turns the query logs off when a validation plugin needs the password", async () => {
+    await sql(
+      "CREATE USER helpdesk@localhost IDENTIFIED BY 'helpdesk-word'; GRANT CREATE USER ON *.* TO helpdesk@localhost; GRANT SELECT, UPDATE ON mysql.* TO helpdesk@localhost",
+    );
+    const user = { name: "validated", plugin: "ed25519" };
+    const logs = await logsContaining("CHECKED", async () => {
+      await sql("INSTALL SONAME 'simple_password_check'");
+      try {
+        expect(await planProblems("mysql_user", { ...user, password: "CHECKED-first-1" })).toMatchObject([
+          { severity: "warning", summary: "Password may appear in the server's logs" },
+        ]);
+        await createAndRotate(user, "CHECKED");
+        await createAndRotate(
+          { name: "delegated", login_user: "helpdesk", login_password: "helpdesk-word" },
+          "Other",
+        );
+      } finally {
+        await sql("UNINSTALL SONAME 'simple_password_check'");
+      }
+    });
+    expect(logs).not.toMatch(/general|slow/);
   });
 
   test("root gets a password, and keeps its login by the socket", async () => {
