@@ -48,6 +48,8 @@ export interface AttributeOptions<P extends Plain = Plain> {
   readonly observed?: boolean;
   /** For a computed attribute that may change at any moment: no plan of a create promises it, and no apply stops because it moved. */
   readonly volatile?: boolean;
+  /** For a computed attribute that records an identity: the value from a refresh is not drift, and the next refresh starts from it. */
+  readonly recorded?: boolean;
   /**
    * For a computed attribute, the settings that it follows from: the owner of one of them owns it, too, and where one is
    * sensitive it is sensitive as well.

@@ -166,7 +166,7 @@ async function observed(
     state,
     ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
     private: encodePrivate(kind.schema, {
-      ...rememberApplied(applied, state, data),
+      ...rememberApplied(kind.schema, applied, state, data),
       exact: exactNames(kind, found.facts, seen),
     }),
     diagnostics: [],

@@ -153,10 +153,17 @@ export function lastApplied(stored: Value, data: PrivateData): Value {
 }
 
 /** What to keep of the last applied object after `observed` was read. */
-export function rememberApplied(applied: Value, observed: Value, data: PrivateData): PrivateData {
+export function rememberApplied(
+  { attributes }: ResourceSchema,
+  applied: Value,
+  observed: Value,
+  data: PrivateData,
+): PrivateData {
   const old = fieldsOf(applied)!;
   const now = fieldsOf(observed)!;
-  const drifted = [...old].filter(([name, value]) => !valuesEqual(value, now.get(name)!));
+  const drifted = [...old].filter(
+    ([name, value]) => !attributes[name]?.recorded && !valuesEqual(value, now.get(name)!),
+  );
   return { ...data, applied: new Map(drifted) };
 }
 
