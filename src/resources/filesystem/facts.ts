@@ -6,10 +6,11 @@ import { lines, type Script, script } from "../../script/script.ts";
 import type { Facts } from "../reading.ts";
 import { askSections, parseSections, type Sections } from "../sections.ts";
 import { type Device, parseDevice, probeFunction } from "../system/block-devices.ts";
+import type { DeviceFacts } from "../system/device-uuid.ts";
 import { mebibyte } from "../system/sizes.ts";
 import { formats } from "./formats.ts";
 
-export interface FilesystemFacts {
+export interface FilesystemFacts extends DeviceFacts {
   readonly device: Exclude<Device, { state: "unknown" }>;
   /** The types whose mkfs is installed. */
   readonly available: readonly string[];

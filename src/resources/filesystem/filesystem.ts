@@ -14,17 +14,20 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { lines, type Script, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
+import { warnIfInFstab } from "../mount/fstab.ts";
 import { obstacle } from "../obstacles.ts";
 import { type Operation, reportKept } from "../operation.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { missingProgram } from "../programs.ts";
-import { requireBlank, requireTrustedPath } from "../system/block-devices.ts";
+import { type Device, requireBlank, requireTrustedPath } from "../system/block-devices.ts";
 import { converging, quickScript, slowScript } from "../system/converge.ts";
+import { describeUuidMismatch, requireSameUuid, searchForUuid } from "../system/device-uuid.ts";
+import { withIdentityCheck } from "../system/identity-check.ts";
 import { type FilesystemFacts, type FilesystemSubject, filesystemFacts } from "./facts.ts";
 import { formats } from "./formats.ts";
 import { filesystemSchema } from "./schema.ts";
 
-export const filesystemKind: StepKind<FilesystemFacts, FilesystemSubject> = {
+const uncheckedKind: StepKind<FilesystemFacts, FilesystemSubject> = {
   role: "step",
   name: "filesystem",
   type: "conn3x_filesystem",
@@ -44,6 +47,7 @@ export const filesystemKind: StepKind<FilesystemFacts, FilesystemSubject> = {
     if (diff.hasChange("type")) diff.setNewComputed("uuid");
   },
   facts: filesystemFacts,
+  closer: searchForUuid(),
   isOurs: ({ device }) => device.state === "used",
   observe({ device, hasRoom }, object) {
     if (device.state !== "used") return object;
@@ -56,6 +60,7 @@ export const filesystemKind: StepKind<FilesystemFacts, FilesystemSubject> = {
       ...(hasRoom && { grow: false }),
     };
   },
+  removes: ({ type }, { device }) => (device.state === "used" && device.type !== type ? [device.uuid] : []),
   asFound: ["type"],
   advice: ["overwrite"],
   keepsUnlessAsked: true,
@@ -69,6 +74,11 @@ export const filesystemKind: StepKind<FilesystemFacts, FilesystemSubject> = {
     remove,
   }),
 };
+
+export const filesystemKind = withIdentityCheck(uncheckedKind, {
+  setting: "device",
+  mismatch: (facts, { device, uuid }) => describeUuidMismatch(device, uuid, facts),
+});
 
 function check({ type, label, grow }: PlainObject): readonly Diagnostic[] {
   const format = typeof type === "string" ? formats[type] : undefined;
@@ -106,13 +116,13 @@ function effects(want: PlainObject, { device }: FilesystemFacts): readonly strin
 function operate(want: PlainObject, { device, hasRoom }: FilesystemFacts): readonly Operation[] {
   const path = String(want.device);
   if (device.state !== "used" || device.type !== want.type)
-    return [onDevice(path, "create", create(want, device.state === "used"))];
+    return [onDevice(path, device, "create", create(want, device.state === "used"))];
   const format = formats[device.type];
   const operations: Operation[] = [];
   if (format !== undefined && typeof want.label === "string" && want.label !== device.label)
-    operations.push(onDevice(path, "label", format.relabel(want.label)));
+    operations.push(onDevice(path, device, "label", format.relabel(want.label)));
   if (format?.growth !== undefined && want.grow === true && hasRoom)
-    operations.push(onDevice(path, "grow", format.growth.grow));
+    operations.push(onDevice(path, device, "grow", format.growth.grow));
   return operations;
 }
 
@@ -138,14 +148,14 @@ if [ -S /run/udev/control ]; then udevadm settle || :; fi`,
 
 function remove(prior: PlainObject, { device }: FilesystemFacts): readonly Operation[] {
   if (device.state !== "used") return [];
-  // The name may belong to another disk by now.
+  // The state has no UUID if the apply that created the file system failed.
   const isSame = device.uuid !== "" && device.uuid === prior.uuid;
-  return [
-    isSame ? onDevice(String(prior.device), "erase", erase) : quickScript("keep the file system", reportKept),
-  ];
+  if (!isSame) return [quickScript("keep the file system", reportKept)];
+  const path = String(prior.device);
+  return [warnIfInFstab(path), onDevice(path, device, "erase", erase)];
 }
 
-const onDevice = (path: string, verb: string, body: Script): Operation =>
+const onDevice = (path: string, probed: Device, verb: string, body: Script): Operation =>
   slowScript(
     `${verb} the file system on ${path}`,
     script`${requireTrustedPath(path)}
@@ -153,6 +163,7 @@ device=${path}
 # The tools see that a device is in use, but not that an image file is.
 if [ -f "$device" ] && [ -n "$(losetup -j "$device" 2>/dev/null)" ]; then c3x_refuse 'is attached to a loop device: unmount and detach it first'; fi
 point=$(findmnt -n -f -o TARGET -S "$device" 2>/dev/null)
+${requireSameUuid(path, probed)}
 ${body}`,
     { work: `device ${path}` },
   );

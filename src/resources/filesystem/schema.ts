@@ -45,7 +45,12 @@ export const filesystemSchema = hostResource(
       describe:
         "What may be **destroyed** to make room, as the error about an occupied device names it: `ext3`, `gpt partition table`. Anything else stays an error.",
     }),
-    uuid: string({ computed: true, observed: true, describe: "Its UUID, for the `source` of a `mount`." }),
+    uuid: string({
+      computed: true,
+      observed: true,
+      recorded: true,
+      describe: "Its UUID, for the `source` of a `mount`. Another UUID on the device is an error.",
+    }),
     on_remove: onRemoveUnused("its signature is erased, and **its data is lost**"),
   },
 );

@@ -11,17 +11,32 @@ import { rowsOf } from "../tool-output.ts";
 
 /** Sizes are bytes. */
 export interface VolumeGroup {
+  readonly uuid: string;
   readonly size: number;
   readonly free: number;
   readonly extent: number;
-  readonly volumes: ReadonlyMap<string, number>;
+  readonly volumes: ReadonlyMap<string, LogicalVolume>;
+  /** Device names by UUID. LVM reports a missing device as `[unknown]`. */
+  readonly physicalVolumes: ReadonlyMap<string, string>;
+}
+
+interface LogicalVolume {
+  readonly uuid: string;
+  /** Bytes. */
+  readonly size: number;
+}
+
+interface PhysicalVolume {
+  readonly state: "member";
+  readonly group: string;
+  readonly uuid: string;
 }
 
 export interface LvmFacts {
   readonly installed: boolean;
   readonly groups: ReadonlyMap<string, VolumeGroup>;
   /** By configured path. The `group` of an unused physical volume is empty. */
-  readonly devices: ReadonlyMap<string, Device | { readonly state: "member"; readonly group: string }>;
+  readonly devices: ReadonlyMap<string, Device | PhysicalVolume>;
 }
 
 const report = ["--noheadings", "--nosuffix", "--units", "b", "--separator", "|", "-o"];
@@ -34,9 +49,9 @@ export const lvmFacts: Facts<LvmFacts, readonly string[]> = {
 export LVM_SUPPRESS_FD_WARNINGS=1
 physical=
 if c3x_has pvs; then
-  physical=$(pvs ${report} pv_name,vg_name,vg_size,vg_free,vg_extent_size) || exit
+  physical=$(pvs ${report} pv_name,vg_name,vg_size,vg_free,vg_extent_size,vg_uuid,pv_uuid) || exit
   c3x_section pvs; printf '%s\n' "$physical"
-  c3x_section lvs; lvs ${report} vg_name,lv_name,lv_size || exit
+  c3x_section lvs; lvs ${report} vg_name,lv_name,lv_size,lv_uuid || exit
 fi
 set -f --
 for device in ${subjects.flat()}; do
@@ -50,8 +65,8 @@ c3x_probe "$@"`),
     const sections = parseSections(stdout);
     const shared = { installed: sections.has("pvs"), groups: parseGroups(sections) };
     const deviceAt = (path: string) => {
-      const group = sections.get(`member ${path}`)?.split("|")[1];
-      return group === undefined ? parseDevice(sections, path) : { state: "member" as const, group };
+      const [, group, , , , , uuid = ""] = sections.get(`member ${path}`)?.split("|") ?? [];
+      return group === undefined ? parseDevice(sections, path) : { state: "member" as const, group, uuid };
     };
     return subjects.map((paths) => ({
       state: "present",
@@ -62,17 +77,22 @@ c3x_probe "$@"`),
 
 function parseGroups(sections: Sections): ReadonlyMap<string, VolumeGroup> {
   const table = (name: string) => rowsOf(sections.get(name)).map((row) => row.trim().split("|"));
-  const groups = new Map<string, VolumeGroup & { readonly volumes: Map<string, number> }>();
-  for (const [, name, size, free, extent] of table("pvs")) {
-    if (name)
-      groups.set(name, {
-        size: Number(size),
-        free: Number(free),
-        extent: Number(extent),
-        volumes: new Map(),
-      });
+  const [physical, logical] = [table("pvs"), table("lvs")];
+  const groups = new Map<string, VolumeGroup>();
+  for (const [, name, size, free, extent, uuid = ""] of physical) {
+    if (!name || groups.has(name)) continue;
+    const members = physical.filter(([, , , , , groupUuid]) => groupUuid === uuid);
+    const volumes = logical.filter(([group]) => group === name);
+    groups.set(name, {
+      uuid,
+      size: Number(size),
+      free: Number(free),
+      extent: Number(extent),
+      volumes: new Map(
+        volumes.map(([, volume = "", bytes, id = ""]) => [volume, { uuid: id, size: Number(bytes) }]),
+      ),
+      physicalVolumes: new Map(members.map(([device = "", , , , , , id = ""]) => [id, device])),
+    });
   }
-  for (const [group = "", name = "", size] of table("lvs"))
-    groups.get(group)?.volumes.set(name, Number(size));
   return groups;
 }

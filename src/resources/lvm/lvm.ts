@@ -13,18 +13,21 @@ import { didYouMean } from "../../diagnostics/nearest.ts";
 import { script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
+import { warnIfInFstab } from "../mount/fstab.ts";
 import { importName, nameId } from "../name-id.ts";
 import { obstacle, warningAt } from "../obstacles.ts";
 import { type Operation, reportKept } from "../operation.ts";
 import { entriesOf, stringsOf } from "../plain-settings.ts";
 import { missingProgram } from "../programs.ts";
 import { converging, quickScript } from "../system/converge.ts";
+import { withIdentityCheck } from "../system/identity-check.ts";
 import { formatSize } from "../system/sizes.ts";
-import { type LvmFacts, lvmFacts } from "./facts.ts";
+import { type LvmFacts, lvmFacts, type VolumeGroup } from "./facts.ts";
+import { describeLvmMismatch, recordUuids, requireLvmUuid } from "./identity.ts";
 import { lvmSchema } from "./schema.ts";
 import { leastSize, lvmScript, volumeOperations } from "./volumes.ts";
 
-export const lvmKind: StepKind<LvmFacts, readonly string[]> = {
+const uncheckedKind: StepKind<LvmFacts, readonly string[]> = {
   role: "step",
   name: "lvm",
   type: "conn3x_lvm",
@@ -38,6 +41,10 @@ export const lvmKind: StepKind<LvmFacts, readonly string[]> = {
   id: nameId,
   imported: importName,
   shown: { removal: () => "loses its volumes with all their data" },
+  plan(diff) {
+    if (diff.hasChange("devices")) diff.setNewComputed("device_uuids");
+    if (diff.hasChange("volumes")) diff.setNewComputed("volume_uuids");
+  },
   facts: lvmFacts,
   isOurs: ({ groups }, { name }) => groups.has(String(name)),
   observe,
@@ -53,6 +60,12 @@ export const lvmKind: StepKind<LvmFacts, readonly string[]> = {
   }),
 };
 
+export const lvmKind = withIdentityCheck(uncheckedKind, {
+  setting: "devices",
+  resolvedBy: ["name"],
+  mismatch: describeLvmMismatch,
+});
+
 /** The configured devices that are not in the group. */
 const newDevices = ({ name, devices }: PlainObject, facts: LvmFacts): readonly string[] =>
   stringsOf(devices).filter((path) => {
@@ -65,11 +78,12 @@ function observe(facts: LvmFacts, object: PlainObject): PlainObject {
   if (group === undefined) return object;
   const missing = new Set(newDevices(object, facts));
   const volumes = entriesOf(object.volumes).flatMap(([name, size]) => {
-    const bytes = group.volumes.get(name);
+    const bytes = group.volumes.get(name)?.size;
     return bytes === undefined ? [] : [[name, bytes < leastSize(size, group) ? formatSize(bytes) : size]];
   });
   return {
     ...object,
+    ...recordUuids(object, group, facts),
     ...(object.devices !== null && {
       devices: stringsOf(object.devices).filter((path) => !missing.has(path)),
     }),
@@ -91,7 +105,7 @@ function findObstacle(want: PlainObject, facts: LvmFacts): Diagnostic | undefine
     return obstacle("name", "No such volume group", detail);
   }
   const needed = entriesOf(want.volumes)
-    .map(([volume, size]) => Math.max(0, leastSize(size, group) - (group.volumes.get(volume) ?? 0)))
+    .map(([volume, size]) => Math.max(0, leastSize(size, group) - (group.volumes.get(volume)?.size ?? 0)))
     .reduce((a, b) => a + b, 0);
   if (needed <= group.free) return undefined;
   const detail = `The volumes need ${formatSize(needed)} more, and ${name} has ${formatSize(group.free)} free. Add a device, or ask for less.`;
@@ -118,7 +132,7 @@ function warnings(want: PlainObject, { groups }: LvmFacts): readonly Diagnostic[
   const group = groups.get(String(want.name));
   if (group === undefined) return [];
   return entriesOf(want.volumes).flatMap(([volume, size]) => {
-    const bytes = group.volumes.get(volume) ?? 0;
+    const bytes = group.volumes.get(volume)?.size ?? 0;
     if (size.includes("%") || bytes <= leastSize(size, group)) return [];
     const detail = `${volume} has ${formatSize(bytes)}, more than ${size}, and stays so: shrinking can destroy data. Write its size, or use \`lvreduce --resizefs\` on the host.`;
     return [warningAt("volumes", "Volume is not shrunk", detail)];
@@ -133,7 +147,8 @@ function operate(want: PlainObject, facts: LvmFacts): readonly Operation[] {
   // Without --yes, LVM itself refuses a device that has got a signature since it was probed.
   const joining = lvmScript(
     `${verb} the volume group ${name}`,
-    script`${`vg${verb}`} ${name} ${added} </dev/null`,
+    script`${group === undefined ? [] : requireLvmUuid(name, group)}
+${`vg${verb}`} ${name} ${added} </dev/null`,
   );
   return [...(added.length > 0 ? [joining] : []), ...volumeOperations(want, group, added.length > 0)];
 }
@@ -142,25 +157,32 @@ function remove(prior: PlainObject, facts: LvmFacts): readonly Operation[] {
   const name = String(prior.name);
   const group = facts.groups.get(name);
   if (group === undefined) return [];
-  const removals = entriesOf(prior.volumes)
-    .filter(([volume]) => group.volumes.has(volume))
-    .map(([volume]) => removeVolume(name, volume));
+  const volumes = entriesOf(prior.volumes).filter(([volume]) => group.volumes.has(volume));
+  const removals = volumes.flatMap(([volume]) => [
+    warnIfInFstab(`/dev/${name}/${volume}`),
+    removeVolume(name, volume, group),
+  ]);
   const foreign = new Set(newDevices(prior, facts));
   const devices = stringsOf(prior.devices).filter((path) => !foreign.has(path));
   if (devices.length === 0) return removals;
-  if (removals.length < group.volumes.size)
+  if (volumes.length < group.volumes.size)
     return [...removals, quickScript("keep the volume group", reportKept)];
   return [
     ...removals,
-    lvmScript(`remove the volume group ${name}`, script`vgremove ${name} </dev/null && pvremove ${devices}`),
+    lvmScript(
+      `remove the volume group ${name}`,
+      script`${requireLvmUuid(name, group)}
+vgremove ${name} </dev/null && pvremove ${devices}`,
+    ),
   ];
 }
 
 /** `lvremove --yes` would take the volume's snapshots and thin volumes along, which nobody named. */
-const removeVolume = (group: string, volume: string): Operation =>
+const removeVolume = (group: string, volume: string, { volumes }: VolumeGroup): Operation =>
   lvmScript(
     `remove the logical volume ${group}/${volume}`,
     script`others=$(lvs --noheadings -o lv_name -S ${`origin="${volume}" || pool_lv="${volume}"`} ${group}) || exit
 [ -z "$others" ] || { echo 'remove the volumes that depend on it first:' $others >&2; exit 1; }
+${requireLvmUuid(`${group}/${volume}`, volumes.get(volume)!)}
 lvremove --yes ${`${group}/${volume}`}`,
   );

@@ -4,6 +4,7 @@
 import { string, stringList, stringMap } from "../../schema/schema.ts";
 import { each, entries, matching, singleLine } from "../checks.ts";
 import { hostResource, onRemoveUnused } from "../settings.ts";
+import { recordedIdentity } from "../system/settings.ts";
 
 /** lvm(8), "VALID NAMES". */
 const validName = /^[\w+][\w+.-]{0,126}$/;
@@ -45,6 +46,20 @@ export const lvmSchema = hostResource(
       hostEffect: false,
       describe: 'Further arguments of `lvcreate` for new volumes, such as `["--stripes", "2"]`.',
       check: each(singleLine),
+    }),
+    uuid: string({
+      ...recordedIdentity,
+      describe: "The UUID of the volume group. Another group with its name is an error.",
+    }),
+    device_uuids: stringMap({
+      ...recordedIdentity,
+      reveals: ["devices"],
+      describe: "The UUIDs of the physical volumes in `devices`, by path.",
+    }),
+    volume_uuids: stringMap({
+      ...recordedIdentity,
+      reveals: ["volumes"],
+      describe: "The UUIDs of the logical volumes in `volumes`, by name.",
     }),
     on_remove: onRemoveUnused(
       "the named volumes are removed **with their data**, and with `devices` also the group if it has no others",

@@ -9,6 +9,7 @@ import { entriesOf, stringsOf } from "../plain-settings.ts";
 import { slowScript } from "../system/converge.ts";
 import { parseSize } from "../system/sizes.ts";
 import type { VolumeGroup } from "./facts.ts";
+import { requireLvmUuid } from "./identity.ts";
 
 /** Bytes that a volume must have. LVM rounds sizes up to whole extents, and shares down; `%FREE` asks for none. */
 export function leastSize(size: string, { extent, size: total }: VolumeGroup): number {
@@ -33,18 +34,24 @@ export function volumeOperations(
   return entriesOf(want.volumes)
     .toSorted(([, a], [, b]) => takesRest(a) - takesRest(b))
     .flatMap(([volume, size]) => {
-      const present = group?.volumes.get(volume);
-      if (group === undefined || present === undefined) return [create(want, volume, size)];
+      const present = group?.volumes.get(volume)?.size;
+      if (group === undefined || present === undefined) return [create(want, volume, size, group)];
       const mayGrow = present < leastSize(size, group) || (groupGrows && size.endsWith("%VG"));
       return mayGrow ? [extend(name, volume, size, group)] : [];
     });
 }
 
-function create({ name, lvcreate_options }: PlainObject, volume: string, size: string): Operation {
+function create(
+  { name, lvcreate_options }: PlainObject,
+  volume: string,
+  size: string,
+  group: VolumeGroup | undefined,
+): Operation {
   const amount = size.includes("%") ? ["-l", size] : ["-L", `${Math.ceil(parseSize(size)! / 1024)}k`];
   return lvmScript(
     `create the logical volume ${String(name)}/${volume}`,
-    script`lvcreate --yes -n ${volume} ${amount} ${stringsOf(lvcreate_options)} ${String(name)}`,
+    script`${group === undefined ? [] : requireLvmUuid(String(name), group)}
+lvcreate --yes -n ${volume} ${amount} ${stringsOf(lvcreate_options)} ${String(name)}`,
   );
 }
 
@@ -53,10 +60,12 @@ function extend(name: string, volume: string, size: string, group: VolumeGroup):
     ? script`$(($(vgs --noheadings -o vg_extent_count ${name}) * ${Number.parseInt(size, 10)} / 100))`
     : leastSize(size, group) / group.extent;
   const path = `${name}/${volume}`;
+  const present = group.volumes.get(volume)!;
   return lvmScript(
     `extend the logical volume ${path}`,
     script`extents=${extents}
-[ "$extents" -gt ${group.volumes.get(volume)! / group.extent} ] || exit 0
+[ "$extents" -gt ${present.size / group.extent} ] || exit 0
+${requireLvmUuid(path, present)}
 case $(blkid -p -s TYPE -o value ${`/dev/${path}`} 2>/dev/null) in
   ext[234] | xfs) lvextend --resizefs -l "$extents" ${path} ;;
   *) lvextend -l "$extents" ${path} ;;

@@ -5,7 +5,7 @@ import { script } from "../../script/script.ts";
 import type { Operation } from "../operation.ts";
 import { simplePath } from "../paths/settings.ts";
 import { systemFile, withEntry } from "../system/config-files.ts";
-import { slowScript } from "../system/converge.ts";
+import { quickScript, slowScript } from "../system/converge.ts";
 import { parsedOnce } from "../system/facts.ts";
 import { type TextFile, textOf } from "../text/text-file.ts";
 import { writeText } from "../text/write.ts";
@@ -74,6 +74,15 @@ export function writeFstab(
   const content = withEntry(fstab, lineIs(selects), entry && formatEntry(entry), isBelow);
   return [...writeText(fstab, content, systemFile(fstabPath)), regenerateUnits];
 }
+
+/** Returns an operation that warns if fstab refers to a device that is about to be erased, by any of its names or tags. */
+export const warnIfInFstab = (device: string): Operation =>
+  quickScript(
+    `search ${fstabPath} for ${device}`,
+    script`targets=$(findmnt --fstab -n -o TARGET -S ${device} 2>/dev/null) || exit 0
+printf '%s is the source of %s. Remove the entry: without nofail or noauto, the next boot fails.\n' ${device} "$targets" >&2`,
+    { warns: "Erased device is still in /etc/fstab" },
+  );
 
 /** With units of the old fstab, systemd would mount and unmount by the old entries: systemd-fstab-generator(8). */
 const regenerateUnits = slowScript(

@@ -5,11 +5,12 @@ import { script } from "../../script/script.ts";
 import { type FstabEntry, fstabEntries, fstabPath, unescapeField } from "../mount/fstab.ts";
 import { simplePath } from "../paths/settings.ts";
 import { type Device, parseDevice, probeFunction } from "../system/block-devices.ts";
+import type { DeviceFacts } from "../system/device-uuid.ts";
 import { systemFacts } from "../system/facts.ts";
 import type { TextFile } from "../text/text-file.ts";
 import { rowsOf, wordsOf } from "../tool-output.ts";
 
-export interface SwapFacts {
+export interface SwapFacts extends DeviceFacts {
   readonly fstab: TextFile;
   /** Those that name it, by any of its paths, its UUID or its label. */
   readonly entries: readonly FstabEntry[];

@@ -2,7 +2,7 @@
  * @module Creates, activates and removes swap areas: mkswap(8), swapon(8).
  */
 
-import { type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../script/script.ts";
 import { sweep, sweepFunction, temporaryName } from "../../script/temporary-files.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type FstabEntry, writeFstab } from "../mount/fstab.ts";
@@ -12,6 +12,7 @@ import { removeFileAt } from "../paths/remove-file.ts";
 import { setting, simplePath } from "../paths/settings.ts";
 import { requireBlank, requireTrustedPath } from "../system/block-devices.ts";
 import { quickScript, slowScript } from "../system/converge.ts";
+import { requireSameUuid } from "../system/device-uuid.ts";
 import { wantedOf } from "../system/observe.ts";
 import { mebibyte, parseSize } from "../system/sizes.ts";
 import type { SwapFacts } from "./facts.ts";
@@ -37,24 +38,32 @@ export function operateSwap(want: PlainObject, facts: SwapFacts): readonly Opera
   if (isNewFile) operations.push(onArea(path, "create", createFile(path, size, isInUse), true));
   else if (!isSwap(facts))
     operations.push(onArea(path, "format", script`${requireBlank(path)}; mkswap ${path}`));
-  else if (isInUse && !staysInUse) operations.push(deactivate(path));
+  else if (isInUse && !staysInUse) operations.push(deactivate(path, facts));
   if (live.active !== false && !staysInUse)
-    operations.push(onArea(path, "activate", activate(path, priority)));
-  return [...operations, ...store(stored, path, facts)];
+    operations.push(
+      onArea(path, "activate", lines([requireSameDevice(path, facts), activate(path, priority)])),
+    );
+  return [...operations, ...store(stored, path, facts, isNewFile)];
 }
 
-/** An existing entry keeps the name that it has for the area, and its other options. */
-function store(want: PlainObject, path: string, facts: SwapFacts): readonly Operation[] {
+/**
+ * An existing entry keeps the name that it has for the area, and its other options.
+ *
+ * @param isNewFile whether the file is created again, so that its previous UUID and label no longer exist
+ */
+function store(want: PlainObject, path: string, facts: SwapFacts, isNewFile: boolean): readonly Operation[] {
   const [old] = facts.entries;
+  const isStale = ({ source }: FstabEntry) => isNewFile && !source.startsWith("/");
   const isCurrent = (entry: FstabEntry) =>
-    differingSettings(swapSchema, want, viewOfSwapEntry(entry)).length === 0;
+    !isStale(entry) && differingSettings(swapSchema, want, viewOfSwapEntry(entry)).length === 0;
   if (old !== undefined && facts.entries.every(isCurrent)) return [];
   const options = [
     ...(old?.options ?? ["sw"]).filter((one) => !/^(?:pri=|noauto$)/.test(one)),
     ...(Number(want.priority ?? -1) < 0 ? [] : [`pri=${String(want.priority)}`]),
     ...(want.active === false ? ["noauto"] : []),
   ];
-  return writeEntry(facts, { source: path, path: "none", type: "swap", dump: 0, pass: 0, ...old, options });
+  const source = old === undefined || isStale(old) ? path : old.source;
+  return writeEntry(facts, { path: "none", type: "swap", dump: 0, pass: 0, ...old, source, options });
 }
 
 const writeEntry = ({ fstab, entries }: SwapFacts, entry: FstabEntry | undefined): readonly Operation[] =>
@@ -84,7 +93,12 @@ const activate = (
 ): Script => script`if [ -f ${path} ]; then chown 0:0 ${path} && chmod 600 ${path} || exit; fi
 swapon ${priority < 0 ? [] : ["-p", String(priority)]} ${path}`;
 
-const deactivate = (path: string): Operation => onArea(path, "deactivate", script`swapoff ${path}`);
+/** A swap file is not checked, because it gets a new UUID with each new size. */
+const requireSameDevice = (path: string, { device, size }: SwapFacts): Script =>
+  size === undefined ? requireSameUuid(path, device) : raw("");
+
+const deactivate = (path: string, facts: SwapFacts): Operation =>
+  onArea(path, "deactivate", lines([requireSameDevice(path, facts), script`swapoff ${path}`]));
 
 const onArea = (path: string, verb: string, body: Script, parents = false): Operation =>
   slowScript(
@@ -98,7 +112,7 @@ export function removeSwap(prior: PlainObject, facts: SwapFacts, fileMade: boole
   const path = simplePath(String(prior.path));
   const deletes = isSwap(facts) && facts.size !== undefined && (fileMade || prior.on_remove === "delete");
   return [
-    ...(facts.livePriority === undefined ? [] : [deactivate(path)]),
+    ...(facts.livePriority === undefined ? [] : [deactivate(path, facts)]),
     ...writeEntry(facts, undefined),
     ...(deletes ? [quickScript(`remove the swap file ${path}`, removeFileAt(path, { follow: true }))] : []),
   ];

@@ -6,6 +6,7 @@ import { fstabPath } from "../mount/fstab.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { sharedFile } from "../system/config-files.ts";
+import { deviceUuid } from "../system/settings.ts";
 import { mebibyte, parseSize } from "../system/sizes.ts";
 
 export const swapSchema: ResourceSchema = {
@@ -45,6 +46,7 @@ export const swapSchema: ResourceSchema = {
         standard: true,
         describe: "Whether it is in use, now and after a boot. Default true.",
       }),
+      uuid: deviceUuid,
       on_remove: onRemove,
     },
   ),

@@ -16,13 +16,15 @@ import { fstabPath } from "../mount/fstab.ts";
 import { obstacle } from "../obstacles.ts";
 import { importPath, pathId } from "../paths/settings.ts";
 import { converging } from "../system/converge.ts";
+import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../system/device-uuid.ts";
+import { withIdentityCheck } from "../system/identity-check.ts";
 import { observeViews } from "../system/observe.ts";
 import { formatSize } from "../system/sizes.ts";
 import { type SwapFacts, swapFacts } from "./facts.ts";
 import { isSwap, operateSwap, removeSwap, viewOfSwapEntry } from "./operate.ts";
 import { swapSchema } from "./schema.ts";
 
-export const swapKind: StepKind<SwapFacts> = {
+const uncheckedKind: StepKind<SwapFacts> = {
   role: "step",
   name: "swap",
   type: "conn3x_swap",
@@ -39,13 +41,15 @@ export const swapKind: StepKind<SwapFacts> = {
       ? [obstacle("size", "Device has a size of its own", "The whole device is used: leave size out.")]
       : [],
   facts: swapFacts,
+  closer: searchForUuid(),
   // An area that cannot be probed is not gone.
   isOurs: (facts) => facts.entries.length > 0 && (isSwap(facts) || facts.device.state === "unknown"),
-  observe: ({ entries, size, livePriority }, object) =>
+  observe: ({ entries, size, livePriority, device }, object) =>
     observeViews(swapSchema, object, ...entries.map(viewOfSwapEntry), {
       active: livePriority !== undefined,
       priority: livePriority,
       size: object.size === null || size === undefined ? undefined : formatSize(size),
+      uuid: device.state === "unknown" ? undefined : uuidToRecord(object.path, device),
     }),
   exclusive: () => fstabPath,
   makesHolder: (found) => found.state === "present" && found.facts.device.state === "missing",
@@ -57,6 +61,11 @@ export const swapKind: StepKind<SwapFacts> = {
     remove: removeSwap,
   }),
 };
+
+export const swapKind = withIdentityCheck(uncheckedKind, {
+  setting: "path",
+  mismatch: (facts, { path, uuid }) => describeUuidMismatch(path, uuid, facts),
+});
 
 function findObstacle(want: PlainObject, facts: SwapFacts): Diagnostic | undefined {
   const { device } = facts;

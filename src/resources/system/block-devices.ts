@@ -20,6 +20,7 @@ export type Device =
       /** `ext4`, `swap`, `LVM2_member`, `gpt partition table` */
       readonly type: string;
       readonly label: string;
+      /** The UUID of the contents or of the partition table; empty if there is none. */
       readonly uuid: string;
     };
 
@@ -66,7 +67,8 @@ export function parseDevice(sections: Sections, path: string): Device {
   const type = tags.get("TYPE") ?? (tags.has("PTTYPE") ? `${tags.get("PTTYPE")} partition table` : undefined);
   // An empty partition has tags too: those of its entry in the disk's table.
   if (type === undefined) return { state: "blank", isFile };
-  return { state: "used", isFile, type, label: tags.get("LABEL") ?? "", uuid: tags.get("UUID") ?? "" };
+  const uuid = tags.get("UUID") ?? tags.get("PTUUID") ?? "";
+  return { state: "used", isFile, type, label: tags.get("LABEL") ?? "", uuid };
 }
 
 /**

@@ -34,7 +34,10 @@ export const contract: KindContract = {
   owned: ownedOnLab(
     { prepare, settings: { ...settings, grow: true } },
     {
-      type: ["mkfs.ext2 -F -L one /srv/a.img", "blkid -p /srv/a.img | grep ext2"],
+      type: [
+        'mkfs.ext2 -F -L one -U "$(blkid -p -o value -s UUID /srv/a.img)" /srv/a.img',
+        "blkid -p /srv/a.img | grep ext2",
+      ],
       label: ["e2label /srv/a.img theirs", "e2label /srv/a.img | grep theirs"],
       grow: ["truncate -s 100M /srv/a.img", "dumpe2fs -h /srv/a.img | grep 'Block count: *8192$'"],
     },

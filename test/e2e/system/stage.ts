@@ -2,6 +2,7 @@
  * @module What the tests of system kinds ask again and again.
  */
 import { expect } from "vitest";
+import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { Stored } from "../../../src/kind/testing/harness.ts";
 import { schemaType } from "../../../src/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
@@ -16,8 +17,30 @@ export function systemStage() {
     expect(await stage.again(kind, settings, applied)).toBe("none");
     return applied;
   };
+  /** Plans without the driver, which fails the test on errors. Undefined settings plan a removal. */
+  const plan = async (kind: string, settings: PlainObject | undefined, stored?: Stored) => {
+    const type = `conn3x_${kind}`;
+    const objectType = schemaType(stage.provider().schema.resources.get(type)!);
+    const config = fromPlain(settings === undefined ? null : { ssh: stage.ssh(), ...settings }, objectType);
+    const request = { type, config, prior: stored?.state ?? fromPlain(null, objectType) };
+    const priorPrivate = stored?.private ?? new Uint8Array();
+    return { request, response: await stage.provider().planResource({ ...request, priorPrivate }) };
+  };
+  const errorText = (diagnostics: readonly Diagnostic[]) =>
+    diagnostics
+      .flatMap(({ severity, summary, detail }) => (severity === "error" ? [summary, detail] : []))
+      .join("\n");
   return {
     ...stage,
+    /** Returns the errors of a plan that follows a refresh. */
+    refreshedPlanErrors: async (kind: string, settings: PlainObject | undefined, stored: Stored) =>
+      errorText((await plan(kind, settings, await stage.driver(kind).read(stored))).response.diagnostics),
+    /** Returns the errors of an apply that ignores those of its plan, as in a run where an earlier step changes the host. */
+    async forcedApplyErrors(kind: string, settings: PlainObject | undefined, stored?: Stored) {
+      const { request, response } = await plan(kind, settings, stored);
+      const planned = { planned: response.planned, plannedPrivate: response.private, checked: true };
+      return errorText((await stage.provider().applyResource({ ...request, ...planned })).diagnostics);
+    },
     must,
     settled,
     install: (packages: string) =>

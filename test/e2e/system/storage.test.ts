@@ -22,6 +22,7 @@ describeLab("kinds of storage", () => {
     driver,
     problem,
     planText,
+    refreshedPlanErrors,
     applyText,
     removed,
     imported,
@@ -188,9 +189,7 @@ describeLab("kinds of storage", () => {
       await must(`mkfs.ext4 -b 4096 ${a} 100M`);
       const grown = await settled("filesystem", { ...ext4, grow: true, on_remove: "delete" });
       await must(`dumpe2fs -h ${a} | grep 'Block count: *${404 * 256}' && mkfs.ext4 -F ${a}`);
-      expect(
-        problem(await driver("filesystem").apply(await driver("filesystem").read(grown), undefined)),
-      ).toContain("was kept");
+      expect(await refreshedPlanErrors("filesystem", undefined, grown)).toContain("Nothing is removed");
       await must(`blkid -p ${a}`);
     });
   });
