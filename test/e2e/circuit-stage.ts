@@ -18,6 +18,7 @@ export function circuitStage(lab: ReturnType<typeof labHosts>, steps: string, ou
   const text = `${outside}\ncircuit "test" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps}\n}\n`;
   writeFileSync(join(directory, "main.circuit.hcl"), text);
   return {
+    directory,
     /** Expects the exit status. @returns the output, with each run of white space as one blank */
     async run(commandLine: string, status = 0): Promise<string> {
       const [code, output] = await new Promise<[unknown, string]>((resolve) =>

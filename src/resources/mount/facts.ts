@@ -7,6 +7,8 @@ import { setting, simplePath } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { AnswerError } from "../reading.ts";
 import type { Sections } from "../sections.ts";
+import { parseDevice, probeFunction } from "../system/block-devices.ts";
+import type { DeviceFacts } from "../system/device-uuid.ts";
 import { parsedOnce, systemFacts } from "../system/facts.ts";
 import type { TextFile } from "../text/text-file.ts";
 import { rowsOf, wordsOf } from "../tool-output.ts";
@@ -14,10 +16,15 @@ import { escapeField, type FstabEntry, fstabEntries, fstabPath } from "./fstab.t
 import { type LiveMount, parseMountinfo } from "./mountinfo.ts";
 import { isBind } from "./options.ts";
 
-export interface MountFacts {
+export interface MountFacts extends DeviceFacts {
   readonly fstab: TextFile;
   /** The source that was asked about. */
   readonly source: string;
+  /** The configured type. */
+  readonly type: string;
+  /** Whether the host has a program `mount.TYPE`. */
+  readonly hasMountHelper: boolean;
+  readonly mountPointMissing: boolean;
   /** Those for the path: more than one is a mistake. */
   readonly entries: readonly FstabEntry[];
   /** The mount of the configured source on the path. */
@@ -34,7 +41,13 @@ export interface MountFacts {
   readonly types: readonly string[];
 }
 
-export type MountSubject = readonly [path: string, source: string, type: string, bind: boolean];
+export type MountSubject = readonly [
+  path: string,
+  source: string,
+  type: string,
+  bind: boolean,
+  hasOffset: boolean,
+];
 
 /**
  * A path that is a mount point is not touched, except for a bind mount: a dead network share would block the read. Devices are
@@ -51,6 +64,7 @@ while IFS= read -r row; do
 done </proc/self/mountinfo
 c3x_point() {
   case $points in *" $2 "*) return ;; esac
+  [ -e "$1" ] || c3x_section "absent $1"
   cd -P -- "$1" 2>/dev/null || return 0
   c3x_section "real $1" "$PWD"
   for name in * .[!.]*; do
@@ -62,6 +76,7 @@ c3x_source() {
   node=$2
   if [ "$1" != "$2" ] && ! [ -e "$2" ]; then node=$(findfs "$1" 2>/dev/null); fi
   [ -e "$node" ] || { c3x_section "missing $1"; return; }
+  c3x_section "resolved $1" "$node"
   c3x_section "names $1"
   for device in $devices; do
     image=/sys/block/\${device#/dev/}/loop/backing_file
@@ -77,11 +92,16 @@ function nodeOf(source: string): string | undefined {
   return /^\/(?!\/)/.test(source) ? source : undefined;
 }
 
-function askAbout([path, source, type]: MountSubject) {
+/** Adds the source to the positional parameters, so that one `blkid` probes all sources. */
+const collectSource = script`if [ -b "$node" ] || [ -f "$node" ]; then set -- "$@" "$node"; fi`;
+
+function askAbout([path, source, type, bind, hasOffset]: MountSubject) {
   const node = type.startsWith("fuse.") ? undefined : nodeOf(source);
   return lines([
     script`c3x_point ${[path, escapeField(path)]}`,
     ...(node === undefined ? [] : [script`c3x_source ${[source, node]}`]),
+    ...(node === undefined || bind || hasOffset ? [] : [collectSource]),
+    script`c3x_programs ${`mount.${type}`}`,
     ...(node === source
       ? [
           script`if ! [ -b ${source} ] && [ ${source} -ef ${path} ]; then c3x_section ${`bound ${source} ${path}`}; fi`,
@@ -98,12 +118,20 @@ export const mountFacts = systemFacts<MountFacts, MountSubject>({
     setting(object, "source") ?? "",
     setting(object, "type") ?? "",
     isBind(stringsOf(object.options)),
+    stringsOf(object.options).some((option) => option.startsWith("offset=")),
   ],
   files: () => [fstabPath],
-  ask: (subjects) => lines([functions, script`c3x_show /proc/filesystems`, ...subjects.map(askAbout)]),
+  ask: (subjects) =>
+    lines([
+      functions,
+      probeFunction,
+      script`c3x_show /proc/filesystems; set --`,
+      ...subjects.map(askAbout),
+      script`c3x_probe "$@"`,
+    ]),
   isTidy: true,
   facts([fstab], sections, subject) {
-    const [path, source] = subject;
+    const [path, source, type] = subject;
     if (!sections.get("mountinfo"))
       throw new AnswerError("could not be read: the host has no /proc/self/mountinfo");
     const mounts = mountsIn(sections);
@@ -114,6 +142,10 @@ export const mountFacts = systemFacts<MountFacts, MountSubject>({
     return {
       fstab: fstab!,
       source,
+      type,
+      device: findDevice(subject, sections),
+      hasMountHelper: sections.hasProgram(`mount.${type}`),
+      mountPointMissing: sections.has(`absent ${path}`),
       entries: fstabEntries(fstab!).filter((entry) => entry.path === path),
       live: layers[ours],
       foreign: layers.slice(ours + 1),
@@ -127,6 +159,14 @@ export const mountFacts = systemFacts<MountFacts, MountSubject>({
     };
   },
 });
+
+/** Returns the probed source; undefined for a source that is neither a device nor an image file. */
+function findDevice([, source, , bind, hasOffset]: MountSubject, sections: Sections): MountFacts["device"] {
+  if (bind || hasOffset) return undefined;
+  if (sections.has(`missing ${source}`)) return { state: "missing" };
+  const node = sections.get(`resolved ${source}`);
+  return node !== undefined && sections.has(`node ${node}`) ? parseDevice(sections, node) : undefined;
+}
 
 function isOfSource(mount: LiveMount, subject: MountSubject, sections: Sections): boolean {
   const [path, source, wantedType, bind] = subject;

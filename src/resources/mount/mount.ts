@@ -17,16 +17,25 @@ import { obstacle, warningAt } from "../obstacles.ts";
 import { importPath, pathId } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { converging } from "../system/converge.ts";
+import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../system/device-uuid.ts";
+import { withIdentityCheck } from "../system/identity-check.ts";
 import { observeViews } from "../system/observe.ts";
-import { wordsOf } from "../tool-output.ts";
+import { commonTypes, findBootError, findEntryError, isRequiredAtBoot } from "./boot-check.ts";
 import { type MountFacts, type MountSubject, mountFacts } from "./facts.ts";
 import { fstabPath } from "./fstab.ts";
 import type { LiveMount } from "./mountinfo.ts";
-import { needsFreshMount, operateMount, removeMount, viewOfEntry, wantsMounted } from "./operate.ts";
+import {
+  needsFreshMount,
+  operateMount,
+  plannedEntry,
+  removeMount,
+  viewOfEntry,
+  wantsMounted,
+} from "./operate.ts";
 import { isBind, misspelledOptions, optionsOfLive, sameOptions } from "./options.ts";
 import { mountSchema } from "./schema.ts";
 
-export const mountKind: StepKind<MountFacts, MountSubject> = {
+const uncheckedKind: StepKind<MountFacts, MountSubject> = {
   role: "step",
   name: "mount",
   type: "conn3x_mount",
@@ -41,7 +50,14 @@ export const mountKind: StepKind<MountFacts, MountSubject> = {
   id: pathId,
   imported: importPath,
   check,
+  plan(diff) {
+    diff.setNew("boot_error", null);
+    // An earlier step of the same run may format the source.
+    if (["source", "type", "options", "pass", "mounted", "boot_error"].some((name) => diff.hasChange(name)))
+      diff.setNewComputed("uuid");
+  },
   facts: mountFacts,
+  closer: searchForUuid(),
   isOurs: ({ entries }) => entries.length > 0,
   observe,
   exclusive: () => fstabPath,
@@ -57,6 +73,14 @@ export const mountKind: StepKind<MountFacts, MountSubject> = {
   }),
 };
 
+export const mountKind = withIdentityCheck(uncheckedKind, {
+  setting: "source",
+  resolvedBy: ["type"],
+  // A new type means that the source is formatted again, which changes its UUID.
+  mismatch: (facts, { source, type, uuid }) =>
+    source === facts.source && type === facts.type ? describeUuidMismatch(source, uuid, facts) : undefined,
+});
+
 function check({ source, options, path, mounted, on_remove }: PlainObject): readonly Diagnostic[] {
   if (path === "/" && (mounted === false || on_remove === "delete"))
     return [obstacle("path", "Root file system cannot be unmounted", "Leave mounted and on_remove out.")];
@@ -64,11 +88,16 @@ function check({ source, options, path, mounted, on_remove }: PlainObject): read
   return [obstacle("source", "Source is not absolute", "The source of a bind mount is an absolute path.")];
 }
 
-function observe({ entries, live, foreign }: MountFacts, object: PlainObject): PlainObject {
+function observe(facts: MountFacts, object: PlainObject): PlainObject {
+  const { entries, live, foreign, device } = facts;
+  // An entry with noauto is commonly used for removable media.
+  const uuid = stringsOf(object.options).includes("noauto") ? null : uuidToRecord(object.source, device);
   const stored = observeViews(mountSchema, object, ...entries.map((entry) => viewOfEntry(entry, object)));
   const isMounted = live !== undefined || foreign.length > 0;
   const other = foreign.at(-1);
   return observeViews(mountSchema, stored, {
+    uuid: device?.state === "unknown" ? undefined : uuid,
+    boot_error: entries.flatMap((entry) => findBootError(entry, facts) ?? [])[0] ?? null,
     mounted: wantsMounted(stored) === !isMounted ? isMounted : undefined,
     ...(other && viewOfForeign(other, object)),
     options:
@@ -90,17 +119,14 @@ function findObstacle(want: PlainObject, facts: MountFacts, prior?: PlainObject)
     const detail = `${other.source} (${other.type}) is mounted on ${other.path}. Name that as the source, or unmount it first.`;
     return obstacle("path", "Another file system is mounted there", detail);
   }
-  if (!facts.sourceMissing || facts.live !== undefined || wantsMounted(want) !== true) return undefined;
-  const detail = `The host has no ${String(want.source)}. \`lsblk -fp\` lists its devices with their labels and UUIDs.`;
-  return obstacle("source", "No such source", detail);
+  return mustBeMountable(want, facts) ? findEntryError(plannedEntry(want, facts), facts) : undefined;
 }
 
-/** Types that the kernel lists only once their module is loaded, or never. */
-const commonTypes = wordsOf(
-  "auto none bind ext2 ext3 ext4 xfs zfs jfs efs btrfs f2fs vfat exfat ntfs ntfs3 nfs nfs4 cifs smb3 ceph udf",
-);
+const mustBeMountable = (want: PlainObject, facts: MountFacts): boolean =>
+  wantsMounted(want) === true || facts.live !== undefined || isRequiredAtBoot(plannedEntry(want, facts));
 
-function warnings(want: PlainObject, { live, elsewhere, mounts, types }: MountFacts): readonly Diagnostic[] {
+function warnings(want: PlainObject, facts: MountFacts): readonly Diagnostic[] {
+  const { live, elsewhere, mounts, types } = facts;
   const options = stringsOf(want.options);
   const found = misspelledOptions(options, mounts).map(([name, near]) =>
     warningAt(
@@ -109,6 +135,8 @@ function warnings(want: PlainObject, { live, elsewhere, mounts, types }: MountFa
       `No mount on the host has the option "${name}". Did you mean "${near}"?`,
     ),
   );
+  const error = mustBeMountable(want, facts) ? undefined : findEntryError(plannedEntry(want, facts), facts);
+  if (error !== undefined) found.push({ ...error, severity: "warning" });
   const [type, known] = [String(want.type), [...types, ...commonTypes]];
   const near = known.includes(type) ? undefined : nearest(type, known);
   if (near !== undefined)

@@ -10,6 +10,7 @@ import { simplePath } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { slowScript } from "../system/converge.ts";
 import { isTheirs, wantedOf } from "../system/observe.ts";
+import { findBootError, isRequiredAtBoot, testMount } from "./boot-check.ts";
 import type { MountFacts } from "./facts.ts";
 import { type FstabEntry, writeFstab } from "./fstab.ts";
 import { effectiveOptions, optionsOfLive, ownOptions, remountOptions, sameOptions } from "./options.ts";
@@ -40,6 +41,12 @@ const wantedEntry = (want: PlainObject, { entries: [old] }: MountFacts): FstabEn
   pass: Number(want.pass ?? old?.pass ?? 0),
 });
 
+/** Returns the entry that fstab has after the apply. Externally managed settings keep their values from fstab. */
+export function plannedEntry(want: PlainObject, facts: MountFacts): FstabEntry {
+  const [old] = facts.entries;
+  return wantedEntry(wantedOf(old === undefined ? {} : viewOfEntry(old, want), want), facts);
+}
+
 /** Whether options change that a remount rejects, or silently ignores. */
 export function needsFreshMount({ options }: PlainObject, { live, entries: [old] }: MountFacts): boolean {
   if (live === undefined || old === undefined) return false;
@@ -59,11 +66,28 @@ export function operateMount(want: PlainObject, facts: MountFacts): readonly Ope
   const keepsSource = entry.source === stored[0]?.source && entry.type === stored[0]?.type;
   const isTheirMount =
     facts.foreign.length > 0 && keepsSource && (isTheirs(want, "source") || isTheirs(want, "type"));
+  const isVerified = isStored && findBootError(entry, facts) === undefined;
   return [
-    ...(isStored || want.allow_replaceable_paths === true ? [] : [checkPaths(entry)]),
+    ...(isVerified || want.allow_replaceable_paths === true ? [] : [checkPaths(entry)]),
     ...(isTheirMount ? [] : liveOperations(want, entry, facts)),
+    ...(isVerified || isTheirMount ? [] : bootTest(want, entry, facts)),
     ...(isStored ? [] : writeFstab(facts.fstab, ({ path }) => path === entry.path, entry)),
   ];
+}
+
+function endsMounted(want: PlainObject, { options }: FstabEntry, { live, foreign }: MountFacts): boolean {
+  const isMounted = live !== undefined || foreign.length > 0;
+  return wantsMounted({ ...wantedOf({ mounted: isMounted }, want), options: [...options] }) ?? isMounted;
+}
+
+/** Tests an entry that the boot depends on, unless the apply mounts it anyway. */
+function bootTest(want: PlainObject, entry: FstabEntry, facts: MountFacts): readonly Operation[] {
+  if (!isRequiredAtBoot(entry)) return [];
+  if (!endsMounted(want, entry, facts)) return [testMount(entry)];
+  const { live, device } = facts;
+  const isMountedDevice = device?.state === "used" && live?.source.startsWith("/dev/") === true;
+  if (!isMountedDevice || live.source === "/dev/root" || live.type.startsWith("fuse")) return [];
+  return needsFreshMount(want, facts) ? [] : [testMount(entry, live)];
 }
 
 const checkPaths = (entry: FstabEntry): Operation =>
@@ -80,10 +104,7 @@ function liveOperations(want: PlainObject, entry: FstabEntry, facts: MountFacts)
   } = facts;
   const unmountOne = unmount(old ?? entry);
   const uncover = foreign.map(() => unmountOne);
-  const isMounted = live !== undefined || foreign.length > 0;
-  const mounted =
-    wantsMounted({ ...wantedOf({ mounted: isMounted }, want), options: [...entry.options] }) ?? isMounted;
-  if (!mounted) return live === undefined ? uncover : [...uncover, unmountOne];
+  if (!endsMounted(want, entry, facts)) return live === undefined ? uncover : [...uncover, unmountOne];
   if (live === undefined) return [...uncover, mount(entry, foreign.length > 0 ? old : undefined)];
   if (isTheirs(want, "options")) return uncover;
   if (needsFreshMount(want, facts)) return [...uncover, unmountOne, mount(entry, old)];

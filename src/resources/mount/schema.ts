@@ -6,6 +6,7 @@ import { each, matching } from "../checks.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { sharedFile } from "../system/config-files.ts";
+import { deviceUuid } from "../system/settings.ts";
 import { fstabPath, splitOptions } from "./fstab.ts";
 import { sameOptions } from "./options.ts";
 
@@ -23,7 +24,7 @@ function checkOption(option: string): string | undefined {
 
 export const mountSchema: ResourceSchema = {
   ...hostResource(
-    "A mounted file system and its entry in `/etc/fstab`. The entry is written only after mounting has worked. Removing it unmounts what Conn3x mounted and removes the entry; the mount point and all data stay.",
+    "A mounted file system and its entry in `/etc/fstab`. An entry that the boot depends on is written only after mounting has worked; with `mounted = false` the mount is tested in a private namespace. Removing it unmounts what Conn3x mounted and removes the entry; the mount point and all data stay.",
     {
       path: {
         ...path,
@@ -77,6 +78,13 @@ export const mountSchema: ResourceSchema = {
         hostEffect: false,
         describe:
           "Accepts a mount point or local source in a directory that other users can change, such as a home. They can replace it by a link that the next boot follows, and so become root. Default false: such an entry is not written, and nothing is mounted for it.",
+      }),
+      uuid: deviceUuid,
+      boot_error: string({
+        computed: true,
+        observed: true,
+        describe:
+          "Why the entry in `/etc/fstab` cannot be mounted at the next boot; null if no reason is known. While it is set, the plan is not empty.",
       }),
       on_remove: onRemove,
     },

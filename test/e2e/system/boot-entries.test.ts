@@ -1,0 +1,146 @@
+/** Entries of fstab that would stop the next boot. `findmnt --verify` and `mount -a` judge the entries that are written. */
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import type { PlainObject } from "../../../src/values/plain.ts";
+import { describeLab } from "../../lab/for-tests.ts";
+import { circuitStage } from "../circuit-stage.ts";
+import { attachDevice } from "./loop-devices.ts";
+import { systemStage } from "./stage.ts";
+import { swapStandIn } from "./stand-ins.ts";
+
+describeLab("fstab entries at boot", () => {
+  const { lab, host, must, cat, install, settled, driver, refreshedPlanErrors, forcedApplyErrors, planText } =
+    systemStage();
+  const releases: (() => void)[] = [];
+  const [a, b] = ["/dev/lab/a", "/dev/lab/b"];
+  const data = { path: "/mnt/data", source: a, type: "ext4" };
+  const unmounted = { ...data, mounted: false };
+  const expectBootable = () => must("findmnt --verify && unshare -m mount -a");
+
+  beforeAll(async () => {
+    await must(swapStandIn);
+    for (const name of ["a", "b"]) releases.push(await attachDevice(host(), name, "32M"));
+  });
+  afterAll(() => {
+    for (const release of releases) release();
+  });
+  beforeEach(async () => {
+    await must(`umount /mnt/data; rm -rf /mnt/data; echo '# original' >/etc/fstab
+wipefs -a ${a} ${b} && mkfs.ext4 -L data ${a}`);
+  });
+
+  test.each<[string, PlainObject, string]>([
+    ["another type", { type: "xfs" }, "holds ext4, not xfs"],
+    ["another type with nofail", { type: "xfs", options: ["nofail"] }, "holds ext4, not xfs"],
+    ["a misspelled type", { type: "ext5" }, "holds ext4, not ext5"],
+    ["another type while unmounting", { type: "xfs", mounted: false }, "holds ext4, not xfs"],
+    ["a missing source", { source: "LABEL=nosuch" }, "no LABEL=nosuch"],
+    ["an invalid option", { options: ["nosuchoption"] }, "/etc/fstab was not changed"],
+  ])("keeps the entry of a mounted step that is changed to %s", async (_, edit, error) => {
+    const stored = await settled("mount", data);
+    const before = await cat("/etc/fstab");
+    expect(await forcedApplyErrors("mount", { ...data, ...edit }, stored)).toContain(error);
+    expect(await cat("/etc/fstab")).toBe(before);
+    await must("findmnt /mnt/data");
+  });
+
+  test.each<[PlainObject, string]>([
+    [{ source: "LABEL=nosuch" }, "no LABEL=nosuch"],
+    [{ source: "UUID=0a0a0a0a-0000-4000-8000-000000000000" }, "No such source"],
+    [{ source: "PARTUUID=0a0a0a0a-01" }, "No such source"],
+    [{ source: "/dev/nosuch" }, "No such source"],
+    [{ source: "/srv/nosuch", type: "none", options: ["bind"] }, "No such source"],
+    [{ source: "/etc/hosts", type: "none", options: ["bind"] }, "can be mounted at boot"],
+    [{ source: "LABEL=data", type: "xfs" }, "holds ext4, not xfs"],
+    [{ source: b }, "can be mounted at boot"],
+    [{ options: ["nosuchoption"] }, "can be mounted at boot"],
+    [{ source: "tmpfs", type: "tmpfs", options: ["size=large"] }, "can be mounted at boot"],
+    [{ source: "none", type: "nosuchfs" }, "can be mounted at boot"],
+  ])("writes no required entry with mounted = false and %j", async (settings, error) => {
+    expect(await forcedApplyErrors("mount", { ...unmounted, ...settings })).toContain(error);
+    expect(await must("cat /etc/fstab; ! [ -e /mnt/data ]")).toBe("# original\n");
+  });
+
+  test("writes no entry with an option that a remount ignores", { tags: ["exhaustive"] }, async () => {
+    await install("btrfs-progs");
+    await must(`mkfs.btrfs -f --mixed ${a} && mkdir /mnt/data && mount ${a} /mnt/data`);
+    const btrfs = { ...data, type: "btrfs" };
+    expect(await forcedApplyErrors("mount", { ...btrfs, options: ["subvol=nosuch"] })).toContain("at boot");
+    expect(await cat("/etc/fstab")).toBe("# original\n");
+    await settled("mount", { ...btrfs, options: ["subvol=/"] });
+    await must("umount /mnt/data && mount /mnt/data");
+  });
+
+  test.each<PlainObject>([
+    {},
+    { source: "LABEL=data", type: "auto", options: ["noatime"] },
+    { source: "/srv", type: "none", options: ["rbind", "nosuid"] },
+    { source: "tmpfs", type: "tmpfs" },
+  ])("writes a bootable entry with mounted = false and %j, and mounts nothing", async (settings) => {
+    await settled("mount", { ...unmounted, ...settings });
+    await must("findmnt --fstab /mnt/data && ! findmnt /mnt/data");
+    await expectBootable();
+  });
+
+  test("accepts another type that can mount the mounted source", async () => {
+    await must(`mkfs.ext3 -F ${a}`);
+    await settled("mount", data, await settled("mount", { ...data, type: "ext3" }));
+    await must("umount /mnt/data && mount /mnt/data");
+  });
+
+  test.each(["nofail", "noauto"])(
+    "warns about a missing source with %s, until the option is removed",
+    async (option) => {
+      const required = { ...unmounted, source: "LABEL=nosuch" };
+      const optional = { ...required, options: [option] };
+      expect(await planText("mount", optional)).toMatch(/^warning: The host has no LABEL=nosuch/);
+      const stored = await settled("mount", optional);
+      expect(await forcedApplyErrors("mount", required, stored)).toContain("next boot would fail");
+      await must(`findmnt --fstab -O ${option} /mnt/data`);
+    },
+  );
+
+  test.each<[string, PlainObject, string, string]>([
+    ["a changed label", { ...unmounted, source: "LABEL=data" }, `e2label ${a} other`, "no LABEL=data"],
+    ["a reformatted source", { ...unmounted, source: "LABEL=data" }, `mkswap -L data ${a}`, "holds swap"],
+  ])("fails the plan of an existing entry after %s", async (_, settings, change, error) => {
+    const stored = await settled("mount", settings);
+    await must(change);
+    expect(await refreshedPlanErrors("mount", settings, stored)).toContain(error);
+  });
+
+  test("fails the plan of a wrong type that is in both the state and fstab, and repairs it", async () => {
+    const stored = await settled("mount", data);
+    await must("sed -i s/ext4/xfs/ /etc/fstab; ! findmnt --verify 2>&1 | grep -q Success");
+    const wrong = { ...(await driver("mount").read(stored)), private: new Uint8Array() };
+    expect(await refreshedPlanErrors("mount", { ...data, type: "xfs" }, wrong)).toContain(
+      "holds ext4, not xfs",
+    );
+    await settled("mount", data, wrong);
+    await expectBootable();
+  });
+
+  test("creates the deleted mount point of an unmounted entry again", async () => {
+    const stored = await settled("mount", unmounted);
+    await must("rm -rf /mnt/data; ! findmnt --verify");
+    await settled("mount", unmounted, stored);
+    await expectBootable();
+  });
+
+  test("writes an entry whose source is formatted by an earlier step of the same run", async () => {
+    const { run } = circuitStage(
+      lab,
+      `step "format" {\nfilesystem {\ndevice = "${b}"\ntype = "ext4"\nlabel = "new"\n}\n}
+step "entry" {\nmount {\npath = "/mnt/data"\nsource = "LABEL=new"\ntype = "ext4"\nmounted = false\n}\n}`,
+    );
+    expect(await run("apply -auto-approve")).not.toContain("Warning");
+    await expectBootable();
+  });
+
+  test("replaces the label in the entry of a swap file that is created again", async () => {
+    await must(
+      "umask 077; head -c 1M /dev/zero >/var/swap; mkswap -L old /var/swap; echo 'LABEL=old none swap sw 0 0' >/etc/fstab",
+    );
+    await settled("swap", { path: "/var/swap", size: "2M" });
+    expect(await must("findmnt --fstab -no SOURCE")).toBe("/var/swap\n");
+  });
+});

@@ -1,0 +1,203 @@
+/**
+ * Storage kinds after device names have changed. Links in /dev/lab stand for the names, and checksums of the loop devices show that
+ * no disk was written to.
+ */
+import { join } from "node:path";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import type { Stored } from "../../../src/kind/testing/harness.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { findEngines } from "../../engines/engine.ts";
+import { openWorkspace } from "../../engines/workspace.ts";
+import { describeLab } from "../../lab/for-tests.ts";
+import { circuitStage } from "../circuit-stage.ts";
+import { attachDevice } from "./loop-devices.ts";
+import { systemStage } from "./stage.ts";
+import { swapStandIn } from "./stand-ins.ts";
+
+describeLab("device identity", () => {
+  const { lab, host, must, install, settled, object, driver, refreshedPlanErrors, forcedApplyErrors } =
+    systemStage();
+  const releases: (() => void)[] = [];
+  const [a, b] = ["/dev/lab/a", "/dev/lab/b"];
+  const exchangeNames = "cd /dev/lab && mv a c && mv b a && mv c b";
+  const mismatch = "Device identity does not match the state";
+  const snapshot = () => must(`cksum ${a} ${b} /etc/fstab /proc/swaps; grep /mnt/data /proc/mounts || :`);
+
+  beforeAll(async () => {
+    await install("lvm2");
+    await must(`${swapStandIn}\nprintf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`);
+    for (const name of ["a", "b"]) releases.push(await attachDevice(host(), name, "20M"));
+  });
+  afterAll(() => {
+    for (const release of releases) release();
+  });
+  beforeEach(async () => {
+    await must(
+      "umount /mnt/data; rm -f /usr/local/sbin/findmnt /usr/local/sbin/lvs; : >/etc/fstab; echo Filename >/run/swaps; wipefs -af /dev/lab/*",
+    );
+  });
+
+  const filesystem = { device: a, type: "ext4", label: "ours", on_remove: "delete" };
+  const group = {
+    name: "data",
+    devices: [a],
+    volumes: { one: "4M" },
+    lvcreate_options: ["-Zn"],
+    on_remove: "delete",
+  };
+  const mount = { path: "/mnt/data", source: a, type: "ext4", mounted: false };
+  const larger = { volumes: { one: "8M" } };
+  const foreignExt4 = `mkfs.ext4 -L foreign ${b} 4M && ${exchangeNames}`;
+  const foreignSwap = `mkswap ${b} && ${exchangeNames}`;
+  const foreignGroup = `wipefs -a ${a} && vgcreate data ${b} && lvcreate -Zn -n one -L 4M data && ${exchangeNames}`;
+  const prepare = (kind: string) => must(kind === "mount" ? `mkfs.ext4 ${a}` : "true");
+
+  test.each<[kind: string, situation: string, settings: PlainObject, change: string, edit: PlainObject]>([
+    ["filesystem", "another file system", filesystem, foreignExt4, { label: "new", grow: true }],
+    [
+      "filesystem",
+      "a file system of the type in overwrite",
+      { ...filesystem, type: "ext2", overwrite: "ext4" },
+      foreignExt4,
+      { label: "new" },
+    ],
+    ["filesystem", "a blank disk", filesystem, exchangeNames, { label: "new" }],
+    ["swap", "another swap area", { path: a }, foreignSwap, { priority: 1 }],
+    ["swap", "a blank disk", { path: a }, exchangeNames, { priority: 1 }],
+    ["mount", "another file system", mount, foreignExt4, { mounted: true }],
+    ["lvm", "a blank disk", group, exchangeNames, larger],
+    ["lvm", "another volume group", group, foreignGroup, larger],
+    [
+      "lvm",
+      "another logical volume",
+      group,
+      "lvrename data one old && lvcreate -Zn -n one -L 4M data",
+      larger,
+    ],
+  ])("%s fails to plan, apply and destroy when %s has the name", async (kind, _, settings, change, edit) => {
+    await prepare(kind);
+    const stored = await settled(kind, settings);
+    await must(change);
+    const before = await snapshot();
+    expect(await refreshedPlanErrors(kind, settings, stored)).toContain(mismatch);
+    expect(await refreshedPlanErrors(kind, undefined, stored)).toContain(mismatch);
+    // Without a refresh, and as if an earlier step had changed the host after the plan.
+    expect(await forcedApplyErrors(kind, { ...settings, ...edit }, stored)).toContain(mismatch);
+    expect(await forcedApplyErrors(kind, undefined, stored)).toContain(mismatch);
+    expect(await snapshot()).toBe(before);
+  });
+
+  test.each<[string, PlainObject, PlainObject]>([
+    ["filesystem", { ...filesystem, on_remove: "keep" }, { device: b }],
+    ["mount", mount, { source: b }],
+    ["lvm", group, { devices: [b] }],
+  ])(
+    "%s follows a renamed disk when its setting is changed to the new name",
+    { tags: ["exhaustive"] },
+    async (kind, settings, edit) => {
+      await prepare(kind);
+      const stored = await settled(kind, settings);
+      await must(foreignExt4);
+      const before = await must(`cksum ${a}; blkid -p ${b}`);
+      expect(object(await settled(kind, { ...settings, ...edit }, stored)).uuid).toBe(object(stored).uuid);
+      expect(await must(`cksum ${a}; blkid -p ${b}`)).toBe(before);
+    },
+  );
+
+  test.each<[string, PlainObject, string]>([
+    ["swap", { path: a }, foreignSwap],
+    ["mount", mount, foreignExt4],
+    ["lvm", group, foreignGroup],
+  ])(
+    "%s records the identity in a state that has none at the first refresh",
+    async (kind, settings, change) => {
+      await prepare(kind);
+      const stored = await settled(kind, settings);
+      const attributes = Object.entries(object(stored)).filter(([name]) => !name.includes("uuid"));
+      const old: Stored = { ...stored, state: fromPlain(Object.fromEntries(attributes), stored.state.type) };
+      const refreshed = await driver(kind).read(old);
+      expect(await refreshedPlanErrors(kind, settings, refreshed)).toBe("");
+      await must(change);
+      expect(await refreshedPlanErrors(kind, settings, refreshed)).toContain(mismatch);
+    },
+  );
+
+  test("formats the recorded file system again when type and overwrite request it", async () => {
+    await settled(
+      "filesystem",
+      { ...filesystem, type: "ext2", overwrite: "ext4" },
+      await settled("filesystem", filesystem),
+    );
+    expect(await must(`blkid -p -o value -s TYPE ${a}`)).toBe("ext2\n");
+  });
+
+  describe("names that change between the last read and the command", () => {
+    const shim = (program: string, pattern: string, change: string) =>
+      must(`cat >/usr/local/sbin/${program} <<'END'
+#!/bin/sh
+rm "$0"
+case $* in ${pattern}) (${change}) >/dev/null 2>&1 ;; *) trap 'cp /run/shim "$0"' EXIT ;; esac
+"$(command -v ${program})" "$@"
+END
+chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
+
+    test.each<[string, PlainObject | undefined]>([
+      ["relabel", { ...filesystem, label: "new" }],
+      ["format", { ...filesystem, type: "ext2", overwrite: "ext4" }],
+      ["erase", undefined],
+    ])("filesystem does not %s the other disk", async (_, settings) => {
+      const stored = await settled("filesystem", filesystem);
+      await shim("findmnt", "*", foreignExt4);
+      expect(await forcedApplyErrors("filesystem", settings, stored)).toContain("no longer has UUID");
+      expect(await must(`blkid -p -o value -s LABEL -s TYPE ${a}`)).toBe("foreign\next4\n");
+    });
+
+    test("lvm does not remove the other group's volume", async () => {
+      const stored = await settled("lvm", group);
+      await shim("lvs", "*origin=*", foreignGroup);
+      expect(await forcedApplyErrors("lvm", undefined, stored)).toContain("no longer has UUID");
+      await must("lvs data/one");
+    });
+  });
+
+  test.each<[string, PlainObject, string]>([
+    ["filesystem", filesystem, "LABEL=ours"],
+    ["lvm", group, "/dev/data/one"],
+  ])("%s warns when it erases the source of an entry in fstab", async (kind, settings, source) => {
+    const stored = await settled(kind, settings);
+    await must(`echo '${source} /mnt/data ext4 defaults 0 0' >/etc/fstab`);
+    expect((await driver(kind).apply(stored, undefined)).diagnostics).toMatchObject([
+      { severity: "warning", detail: expect.stringContaining("is the source of /mnt/data") },
+    ]);
+  });
+
+  const steps = `step "data" {\nfilesystem {\ndevice = "${a}"\ntype = "ext4"\nlabel = "ours"\non_remove = "delete"\n}\n}`;
+  async function replaceDisk(run: (commandLine: string, status?: number) => Promise<string>) {
+    await run("apply -auto-approve");
+    await must(foreignExt4);
+    expect(await run("apply -auto-approve", 1)).toContain(mismatch);
+    expect(await run("destroy -auto-approve", 1)).toContain(mismatch);
+    expect(await must(`e2label ${a}`)).toBe("foreign\n");
+    await run("state rm conn3x_filesystem.test__data");
+    await run("apply -auto-approve");
+    expect(await must(`e2label ${a}`)).toBe("ours\n");
+  }
+
+  test("uses a replaced disk only after state rm", () => replaceDisk(circuitStage(lab, steps).run));
+
+  for (const engine of findEngines()) {
+    test(`uses a replaced disk only after state rm under plain ${engine.name}`, {
+      tags: ["exhaustive"],
+    }, async () => {
+      const { run, directory } = circuitStage(lab, steps);
+      await run("compile");
+      const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
+      const workspace = openWorkspace({ engine, directory, files: {}, provider });
+      await replaceDisk(async (commandLine, expected = 0) => {
+        const { status, stdout, stderr } = await workspace.run(commandLine.split(" "));
+        expect(status, stdout + stderr).toBe(expected);
+        return stdout + stderr;
+      });
+    });
+  }
+});
