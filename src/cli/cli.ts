@@ -13,6 +13,7 @@ import { type Parsed, parseCommandLine } from "./command-line/command-line.ts";
 import type { Options } from "./command-line/option.ts";
 import type { GlobalOption } from "./command-line/shared-options.ts";
 import { commandSet } from "./commands.ts";
+import { checkDirectoryChange, confineCommand } from "./confinement.ts";
 import { limitPrograms } from "./programs.ts";
 import { processTerminal, type Terminal } from "./terminal/terminal.ts";
 
@@ -44,12 +45,17 @@ async function called(parsed: Parsed, terminal: Terminal): Promise<ExitCode> {
   const { command, options, args } = parsed;
   const globals: Options<GlobalOption> = options;
   const directory = globals.value("chdir");
+  const unsafe = directory === undefined ? undefined : checkDirectoryChange(directory, options);
+  if (unsafe !== undefined) {
+    terminal.report([unsafe]);
+    return 1;
+  }
   if (directory !== undefined && !enter(directory)) {
     const detail = `-chdir=${directory} is not a directory that can be entered.`;
     terminal.report([errorDiagnostic("No such directory", detail)]);
     return 1;
   }
-  const refused = limitPrograms(command, options);
+  const refused = limitPrograms(command, options) ?? confineCommand(command, options, args);
   if (refused !== undefined) {
     terminal.report([refused]);
     return 1;

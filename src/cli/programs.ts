@@ -13,15 +13,21 @@ import type { EngineOption, GlobalOption, HostLogOption } from "./command-line/s
 /** Its throw-away host is a process of this machine. */
 const runsItsOwn = ["demo"];
 
+/** Returns the flag that forbids programs and plug-ins, if one was given. */
+export function noExecFlag(options: Options<never>): "-untrusted" | "-no-exec" | undefined {
+  if (options.declaring<GlobalOption>("untrusted")?.flag("untrusted")) return "-untrusted";
+  return options.declaring<HostLogOption>("no-exec")?.flag("no-exec") ? "-no-exec" : undefined;
+}
+
 /** Called before a command is: nothing of a configuration was read yet. @returns why it cannot be called so */
 export function limitPrograms({ name }: Command, options: Options<GlobalOption>): Diagnostic | undefined {
   const engines = options.declaring<EngineOption>("engine");
   const engine = engines && chosenEngine(engines.value("engine"), process.env);
-  const noExec = options.declaring<HostLogOption>("no-exec")?.flag("no-exec");
-  const [logsIn, isRefused] = [noExec !== undefined, noExec === true];
+  const flag = noExecFlag(options);
+  const [logsIn, isRefused] = [options.declaring<HostLogOption>("no-exec") !== undefined, flag !== undefined];
   if (isRefused && engine !== undefined)
     return errorDiagnostic(
-      "-no-exec and -engine exclude each other",
+      `${flag} and -engine exclude each other`,
       `${engine} is a program, and starts others: providers, and what a configuration has it run. -engine=embedded starts none.`,
     );
   if (isRefused || (!logsIn && engine === undefined && !runsItsOwn.includes(name))) startNoPrograms();

@@ -1,9 +1,10 @@
 /**
  * @module Writes a synthesized directory and compiles it, so that mistakes fail the synthesis and every engine can run there.
  */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { IConstruct } from "constructs";
+import { mkdirSync, writeFileSync } from "../files/write.ts";
 import { askProgram } from "../programs/start.ts";
 import { synthesize } from "./synthesize.ts";
 import { SynthesisError, targetOf } from "./target.ts";

@@ -5,6 +5,7 @@
 import { setMaxListeners } from "node:events";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { PlainError } from "../diagnostics/unexpected-error.ts";
+import { isCheckoutUntrusted } from "../files/boundary.ts";
 import { providerBlock } from "../login/index.ts";
 import { dataSources } from "../resources/data/sources.ts";
 import { kindsGeneration, kinds as registeredKinds } from "../resources/index.ts";
@@ -33,6 +34,7 @@ import { createKnownNames } from "./read/known-names.ts";
 import { createMachines } from "./read/machines.ts";
 import { readData } from "./read/read-data.ts";
 import { readResource } from "./read/read-resource.ts";
+import { restrictReads } from "./read/untrusted-reads.ts";
 import { applySeries } from "./series/apply-series.ts";
 import { createSlowHashes } from "./stored/slow-hash.ts";
 import { createStateUpgrader } from "./stored/state-upgrader.ts";
@@ -84,7 +86,7 @@ export function createProvider({
     kinds,
     sessions,
     mint,
-    facts: createFactReader(names),
+    facts: isCheckoutUntrusted() ? restrictReads(createFactReader(names)) : createFactReader(names),
     names,
     machines: createMachines(),
     turns: createTurns(),

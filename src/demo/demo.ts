@@ -2,11 +2,11 @@
  * @module The demo: the main job on a throw-away host, told as a story. Every line between its headings comes from the
  * commands themselves, called as a person calls them.
  */
-import { rmSync } from "node:fs";
-import { mkdtemp, readFile, realpath, rm, writeFile } from "node:fs/promises";
+import { readFile, realpath } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Colors } from "picocolors/types";
+import { mkdtempSync, rm, rmSync, writeFile } from "../files/write.ts";
 import { createSessionPool, resolveLogin } from "../ssh/index.ts";
 import { circuitText, configPath, files, templateText } from "./circuit.ts";
 import { type DemoHost, startDemoHost } from "./host/demo-host.ts";
@@ -32,7 +32,7 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 export async function playDemo(stage: Stage): Promise<0 | 1> {
   const before = process.cwd();
   const host = await startDemoHost({ units: ["web.service"] });
-  const directory = await realpath(await mkdtemp(join(tmpdir(), "conn3x-demo-work-")));
+  const directory = await realpath(mkdtempSync(join(tmpdir(), "conn3x-demo-work-")));
   const directories = [host.root, directory];
   // A second ^C ends the process at once: what is on the disk goes even then.
   const sweep = (): void => {

@@ -39,6 +39,10 @@ const advice: Readonly<Record<string, string>> = {
   ENFILE: "End what holds them, or raise fs.file-max.",
   ENOSPC: "Make room there, then run again.",
   EPERM: "Whoever runs Conn3x needs the right to it.",
+  ERR_CHECKOUT_LINK: "Remove the link, or pass its target instead.",
+  ERR_CHECKOUT_READ: "Move the file into the checkout.",
+  ERR_CHECKOUT_WRITE:
+    "Check the path for symbolic links. Only paths on the command line, and for compile modules in the same Git repository, may be outside.",
   EROFS: "Let it be written to, or choose another directory.",
 };
 

@@ -3,7 +3,7 @@
  *
  * Source for the files in /proc: proc(5), pid_namespaces(7); for /etc/machine-id: machine-id(5).
  */
-import { promises as fs } from "node:fs";
+import { readFile, readlink } from "node:fs/promises";
 import { hostname } from "node:os";
 
 /** Everything but the number may be empty: where the system does not say it. */
@@ -23,7 +23,7 @@ export interface ProcessIdentity {
 
 export async function processIdentity(pid: number): Promise<ProcessIdentity> {
   const text = (path: string): Promise<string> =>
-    fs.readFile(path, "utf8").then(
+    readFile(path, "utf8").then(
       (content) => content.trim(),
       () => "",
     );
@@ -32,7 +32,7 @@ export async function processIdentity(pid: number): Promise<ProcessIdentity> {
     machine: hostname(),
     machineId: await text("/etc/machine-id"),
     boot: await text("/proc/sys/kernel/random/boot_id"),
-    namespace: await fs.readlink("/proc/self/ns/pid").catch(() => ""),
+    namespace: await readlink("/proc/self/ns/pid").catch(() => ""),
     started: startTime(await text(`/proc/${pid}/stat`)),
   };
 }

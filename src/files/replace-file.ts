@@ -2,8 +2,10 @@
  * @module Replaces a file atomically: readers, also after a power failure, find either the old or the new content.
  */
 import { randomUUID } from "node:crypto";
-import { constants, promises as fs } from "node:fs";
+import { realpath, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { checkAccess } from "./boundary.ts";
+import { open, openDirectory, rename, rm, writeFile } from "./write.ts";
 
 export interface Replacing {
   /** A file whose mode and owner are used instead, if it exists. */
@@ -27,12 +29,13 @@ export async function replaceFile(
   { like = path, mode, fresh = 0o666 }: Replacing = {},
 ): Promise<void> {
   const parts = typeof content === "string" || content instanceof Uint8Array ? [content] : content;
-  const target = await fs.realpath(path).catch(() => path);
-  const there = await fs.stat(target).catch(() => undefined);
-  if (there?.isFile() === false) return fs.writeFile(target, parts);
+  checkAccess(path, "write");
+  const target = await realpath(path).catch(() => path);
+  const there = await stat(target).catch(() => undefined);
+  if (there?.isFile() === false) return writeFile(path, parts);
   const temporary = join(dirname(target), temporaryName(basename(target)));
-  const old = mode === undefined ? await fs.stat(like).catch(() => undefined) : undefined;
-  const file = await fs.open(temporary, "wx", mode ?? (old === undefined ? fresh : 0o600));
+  const old = mode === undefined ? await stat(like).catch(() => undefined) : undefined;
+  const file = await open(temporary, "wx", mode ?? (old === undefined ? fresh : 0o600));
   try {
     try {
       if (old !== undefined) {
@@ -44,9 +47,9 @@ export async function replaceFile(
     } finally {
       await file.close();
     }
-    await fs.rename(temporary, target);
+    await rename(temporary, target);
   } catch (error) {
-    await fs.rm(temporary, { force: true });
+    await rm(temporary, { force: true });
     throw error;
   }
   await syncDirectory(dirname(target));
@@ -65,7 +68,7 @@ export const temporaryNamesOf = (name: string): RegExp =>
 
 /** Syncs a directory, so that a file made, renamed or removed in it stays so after a power failure. */
 export async function syncDirectory(path: string): Promise<void> {
-  const directory = await fs.open(path === "" ? "." : path, constants.O_RDONLY);
+  const directory = await openDirectory(path);
   try {
     await directory.sync();
   } catch (error) {

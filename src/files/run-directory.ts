@@ -2,11 +2,13 @@
  * @module A private temporary directory for a process's socket and plan files, which hold values in clear. It is removed at
  * exit, or by the next process after a kill.
  */
-import { lstatSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { lstatSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { grantAccess } from "./boundary.ts";
 import { type ProcessIdentity, processIdentity, processIsGone } from "./process-identity.ts";
+import { mkdtempSync, rmSync, writeFileSync } from "./write.ts";
 
 export interface RunDirectory {
   readonly path: string;
@@ -64,7 +66,9 @@ async function removeAbandoned(parent: string): Promise<void> {
   const directories = names.filter((name) => name.startsWith(beginning)).map((name) => join(parent, name));
   for (const directory of directories) {
     try {
-      if (await isAbandoned(directory)) rmSync(directory, { recursive: true, force: true });
+      if (!(await isAbandoned(directory))) continue;
+      grantAccess(directory, "write", "directory");
+      rmSync(directory, { recursive: true, force: true });
     } catch {
       // Gone meanwhile, or another user's.
     }

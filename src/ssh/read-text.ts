@@ -3,7 +3,7 @@
  * once, and a system that lets a process open few files is waited for.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { readRegular } from "../files/read-regular.ts";
+import { readLoginFile } from "../files/read-regular.ts";
 import { createGate } from "./gate.ts";
 import { isShortage } from "./system-reason.ts";
 
@@ -32,7 +32,7 @@ async function readPatiently(path: string): Promise<string> {
   try {
     for (const end = Date.now() + longest; ; await sleep(pause)) {
       try {
-        return (await readRegular(path)).toString("utf8");
+        return (await readLoginFile(path)).toString("utf8");
       } catch (error) {
         if (!isShortage(error) || Date.now() > end) throw error;
       }

@@ -8,17 +8,13 @@ import {
   fstatSync,
   fsyncSync,
   lstatSync,
-  mkdirSync,
-  openSync,
   readdirSync,
   readFileSync,
-  renameSync,
-  rmSync,
   type Stats,
   statSync,
-  writeFileSync,
 } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
+import { mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "../files/write.ts";
 
 /** Neither function throws. */
 export interface CacheFile {

@@ -12,7 +12,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   values: [],
   diagnostics: ["values"],
   files: [],
-  v8: [],
+  v8: ["files"],
   programs: ["diagnostics"],
   grpc: ["diagnostics", "files"],
   script: ["values"],
@@ -40,7 +40,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "resources",
   ],
   compiler: ["diagnostics", "files", "values", "schema", "hcl", "eval", "login", "resources"],
-  constructs: ["diagnostics", "programs", "values", "hcl", "compiler"],
+  constructs: ["diagnostics", "files", "programs", "values", "hcl", "compiler"],
   core: ["diagnostics", "files", "values", "schema", "script", "revision", "login", "resources", "ssh"],
   engine: [
     "inventory",
@@ -123,7 +123,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "kind",
     "plugins",
   ],
-  demo: ["diagnostics", "programs", "values", "script", "ssh", "compiler", "core", "engine", "cli"],
+  demo: ["diagnostics", "files", "programs", "values", "script", "ssh", "compiler", "core", "engine", "cli"],
   cli: [
     "snapshot",
     "analyzers",
@@ -198,6 +198,45 @@ function importsOf(file: string): readonly string[] {
   return [...found].map((match) => normalize(join(dirname(file), match[1] ?? match[2] ?? match[3]!)));
 }
 
+/** Names in `node:fs` that return no file contents and change nothing, or that need an open descriptor. */
+const harmless = [
+  ...["access", "exists", "lstat", "readdir", "readlink", "realpath", "stat"].flatMap((name) => [
+    name,
+    `${name}Sync`,
+  ]),
+  ...["constants", "closeSync", "fdatasync", "fstatSync", "fsyncSync", "ftruncateSync", "writeSync"],
+];
+const reading = ["createReadStream", "readFile", "readFileSync"];
+const readGate = "src/files/read-regular.ts";
+
+/** These read standard input, system files or Conn3x's own files, or they do not run with `-untrusted`. */
+const ungatedReaders = [
+  "src/analyzers/forms/typescript-hooks.ts",
+  "src/cli/commands/fmt.ts",
+  "src/cli/commands/state-push.ts",
+  "src/cli/plugins/new.ts",
+  "src/constructs/write.ts",
+  "src/demo/demo.ts",
+  "src/engine/state/backend/pg-connection.ts",
+  "src/files/process-identity.ts",
+  "src/files/run-directory.ts",
+  "src/plugins/program/discovery.ts",
+  "src/plugins/program/private-group.ts",
+  "src/ssh/transport/sparing-transport.ts",
+  "src/v8/cache-file.ts",
+  "src/v8/code-cache.ts",
+];
+
+/** Returns the values that a file imports from `node:fs`. Any form other than named imports counts as `*`. */
+function fileSystemImports(file: string): readonly string[] {
+  const text = readFileSync(join(root, file), "utf8");
+  const uses = text.matchAll(/(?:import (type )?\{([^}]*)\} from )?"(?:node:)?fs(?:\/promises)?"/g);
+  return [...uses]
+    .flatMap(([, type, names = "*"]) => (type === undefined ? names.split(",") : []))
+    .map((name) => name.trim().replace(/ as .*/, ""))
+    .filter((name) => name !== "" && !name.startsWith("type "));
+}
+
 describe("import graph", () => {
   test("programs are started in one place", () => {
     const starting = sources.filter((file) =>
@@ -206,6 +245,24 @@ describe("import graph", () => {
       ),
     );
     expect(starting).toEqual(["src/programs/start.ts"]);
+  });
+
+  test("files are written in one place", () => {
+    // `read-regular.ts` opens files read-only.
+    const allowed = (file: string) => [
+      ...harmless,
+      ...reading,
+      ...(file === readGate ? ["open", "openSync"] : []),
+    ];
+    const writing = sources.filter((file) =>
+      fileSystemImports(file).some((name) => !allowed(file).includes(name)),
+    );
+    expect(writing).toEqual(["src/files/write.ts"]);
+  });
+
+  test("file contents are read in one place, apart from paths that an untrusted checkout cannot choose", () => {
+    const readers = sources.filter((file) => fileSystemImports(file).some((name) => reading.includes(name)));
+    expect(readers.filter((file) => !ungatedReaders.includes(file))).toEqual([readGate]);
   });
 
   test("every folder has its place in the table", () => {

@@ -31,6 +31,7 @@ export const json = flag("json", "Print JSON");
 export const globalOptions = [
   { kind: "value", name: "chdir", value: "DIR", describe: "Work in this directory" },
   flag("no-color", "Print plain text"),
+  flag("untrusted", "For pull requests: implies -no-exec, reads only the checkout, runs no script on hosts"),
 ] as const satisfies readonly OptionSpec[];
 
 export const variableOptions = [
@@ -103,7 +104,7 @@ export const askBecomePass = flag(
 export const hostLogOptions = [
   flag(
     "no-exec",
-    "Start no program on this machine: a host with a proxy_command, or a transport other than ssh2, is an error",
+    "Start no program on this machine, and write only in the configuration directory: a host with a proxy_command, or a transport other than ssh2, is an error",
   ),
   flag("v", "Tell on standard error what each host is asked and answers, secrets masked"),
   {

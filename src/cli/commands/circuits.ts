@@ -2,7 +2,7 @@
  * @module `conn3x circuits list`, `show` and `copy`
  */
 import { existsSync } from "node:fs";
-import { readdir, writeFile } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join, relative } from "node:path";
 import {
   checkReadyMade,
@@ -14,6 +14,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { makeDirectory } from "../../files/make-directory.ts";
 import { readRegular } from "../../files/read-regular.ts";
+import { writeFile } from "../../files/write.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { circuitList, circuitText } from "../reference/circuit-text.ts";

@@ -2,14 +2,21 @@
  * @module `conn3x fmt`
  */
 
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { createTwoFilesPatch } from "diff";
 import { readHeader } from "../../compiler/index.ts";
-import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  errorDiagnostic,
+  hasErrors,
+  warningDiagnostic,
+} from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { systemErrorSentence, systemErrorText } from "../../diagnostics/system-error.ts";
+import { checkAccess, grantAccess, isBoundaryError } from "../../files/boundary.ts";
 import { readRegularSync } from "../../files/read-regular.ts";
+import { writeFileSync } from "../../files/write.ts";
 import { formatText } from "../../hcl/format/format.ts";
 import { parseFile } from "../../hcl/parse/parse.ts";
 import type { Context, ExitCode } from "../command.ts";
@@ -31,11 +38,30 @@ export async function runFmt(context: Context<FmtOption>): Promise<ExitCode> {
   const work: Work = { context, problems: [], changed: false };
   for (const path of args.length === 0 ? ["."] : args) {
     if (path === "-") formatInput(work);
-    else for (const file of filesOf(path, options.flag("recursive"), work.problems)) formatFile(file, work);
+    else if (isPermitted(path, work, () => grantAccess(path, "write", "directory")))
+      for (const file of filesOf(path, options.flag("recursive"), work.problems)) formatFile(file, work);
   }
   terminal.report(work.problems);
   if (hasErrors(work.problems)) return 1;
   return options.flag("check") && work.changed ? 3 : 0;
+}
+
+/** Runs a boundary check. A refusal is only a warning, because linking a shared file into several directories is common. */
+function isPermitted(path: string, { problems }: Work, check: () => void): boolean {
+  try {
+    check();
+    return true;
+  } catch (error) {
+    problems.push(
+      isBoundaryError(error)
+        ? warningDiagnostic(
+            "Skipped symbolic link",
+            `${path}: ${systemErrorText(error)}. To format the link's target, pass it to conn3x fmt.`,
+          )
+        : errorDiagnostic("File cannot be read", `${path}: ${systemErrorText(error)}.`),
+    );
+    return false;
+  }
 }
 
 function filesOf(path: string, recursive: boolean, problems: Diagnostic[]): readonly string[] {
@@ -60,6 +86,8 @@ function filesOf(path: string, recursive: boolean, problems: Diagnostic[]): read
 
 function formatFile(path: string, work: Work): void {
   const { terminal, options } = work.context;
+  // Checked before reading, because -diff and syntax errors print the content.
+  if (!isPermitted(path, work, () => checkAccess(path, "write"))) return;
   const text = read(path, work);
   // What the compiler wrote is its own affair, and bears a checksum.
   if (text === undefined || readHeader(text) !== undefined) return;

@@ -1,10 +1,11 @@
 /**
  * @module `conn3x plugin new`
  */
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { mkdirSync, writeFileSync } from "../../files/write.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { kindNameOf } from "../../plugins/resource/kind-name.ts";
 import { resourcePrefix } from "../../plugins/settings-file.ts";

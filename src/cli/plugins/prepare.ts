@@ -9,24 +9,29 @@ import { pinPrograms } from "../../plugins/program/pinned.ts";
 import { readSettings, settingsFile } from "../../plugins/settings-file.ts";
 import type { Context } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
-import type { HostLogOption } from "../command-line/shared-options.ts";
+import { noExecFlag } from "../programs.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 /** `init`, the command with `-upgrade`, pins them first. @returns what went wrong */
 export async function preparePlugins({ terminal, options }: Context): Promise<readonly Diagnostic[]> {
+  const flag = noExecFlag(options);
+  const refused = flag && `${flag} was given`;
   const upgrade = options.declaring<FlagSpec<"upgrade">>("upgrade")?.flag("upgrade");
-  const problem = upgrade === undefined ? undefined : await pin(terminal, upgrade).catch(defect);
+  const problem = upgrade === undefined ? undefined : await pin(terminal, upgrade, refused).catch(defect);
   if (problem !== undefined) return [problem];
-  const noExec = options.declaring<HostLogOption>("no-exec")?.flag("no-exec") === true;
-  return (await loadPlugins(".", process.env, noExec ? "-no-exec was given" : undefined)).problems;
+  return (await loadPlugins(".", process.env, refused)).problems;
 }
 
-async function pin(terminal: Terminal, upgrade: boolean): Promise<Diagnostic | undefined> {
+async function pin(
+  terminal: Terminal,
+  upgrade: boolean,
+  refused: string | undefined,
+): Promise<Diagnostic | undefined> {
   const settings = readSettings(".");
   if (!("programs" in settings)) return settings;
   const pins = await pinPrograms(
     Object.keys(settings.programs),
-    { directory: ".", environment: process.env },
+    { directory: ".", environment: process.env, refused },
     upgrade,
   );
   for (const [name, { version, environment = [] }] of Object.entries(pins)) {

@@ -1,9 +1,10 @@
 /**
  * @module The directory of `-log`: a file for each host, which only its owner may read.
  */
-import { appendFileSync, chmodSync, constants } from "node:fs";
+import { constants } from "node:fs";
 import { join } from "node:path";
 import { makeDirectory } from "../../files/make-directory.ts";
+import { appendFileSync, chmodSync } from "../../files/write.ts";
 
 export interface LogDirectory {
   /** @throws Error of the system when it cannot be written */

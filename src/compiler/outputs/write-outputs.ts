@@ -1,13 +1,14 @@
 /**
  * @module Puts the compiler's outputs into a directory.
  */
-import { readdir, rm } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { makeDirectory } from "../../files/make-directory.ts";
 import { readRegular } from "../../files/read-regular.ts";
 import { replaceFile } from "../../files/replace-file.ts";
+import { rm } from "../../files/write.ts";
 import { type FileAction, mayBeOutput, type OutputPlan, planOutputs } from "./outputs.ts";
 
 /** What {@link writeOutputs} would do. Reads only. */

@@ -6,6 +6,7 @@ import { join, resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { sourceFrom, unreadable } from "../../diagnostics/source-bytes.ts";
+import { checkConfiguredPath, grantAccess } from "../../files/boundary.ts";
 import { readRegular } from "../../files/read-regular.ts";
 import type { Block, Body } from "../../hcl/tree.ts";
 import { compileSources } from "../compile.ts";
@@ -82,6 +83,7 @@ async function loadReadyMade(
 ): Promise<LoadedModule> {
   const problem = await checkReadyMade(name, sourceOf(block));
   if (problem !== undefined) return { problem };
+  grantAccess(readyMadeDirectory("."), "read", "directory");
   return { configuration: { ...(await loadDirectory(readyMadeDirectory(name), trail, loader)), directory } };
 }
 
@@ -92,6 +94,11 @@ async function loadModule(
   loader: Loader,
 ): Promise<LoadedModule> {
   const range = sourceOf(block) ?? block.header;
+  try {
+    checkConfiguredPath(directory, "read");
+  } catch (error) {
+    return { problem: { ...unreadable(directory, error), range } };
+  }
   const path = await realpath(directory).catch(() => undefined);
   if (path === undefined || !(await stat(path)).isDirectory()) {
     const detail = `There is no directory ${directory}. A module's source is relative to the directory that calls it.`;

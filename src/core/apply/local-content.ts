@@ -1,11 +1,9 @@
 /**
  * @module The bytes of a file on the controller, for the host: read while they are sent.
  */
-import { createReadStream } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { sizeOfRegular } from "../../files/read-regular.ts";
+import { readRegular, sizeOfRegular, streamFile } from "../../files/read-regular.ts";
 import type { LocalContent } from "../../resources/operation.ts";
 import type { StreamedContent } from "../../ssh/index.ts";
 import { Failure } from "../context.ts";
@@ -22,7 +20,7 @@ export async function localContent({ localPath, sha256 }: LocalContent): Promise
       ),
     );
   }
-  return size <= largestWhole ? readFile(localPath) : { size, sha256, open: () => pieces(localPath) };
+  return size <= largestWhole ? readRegular(localPath) : { size, sha256, open: () => pieces(localPath) };
 }
 
 /** As {@link localContent}; undefined for a file that would be streamed, which is not read. */
@@ -37,7 +35,7 @@ const largestWhole = 32 * 1024;
 
 async function* pieces(path: string): AsyncIterable<Buffer> {
   try {
-    for await (const piece of createReadStream(path)) yield piece as Buffer;
+    for await (const piece of streamFile(path)) yield piece as Buffer;
   } catch (error) {
     throw unreadable(path, error);
   }

@@ -4,6 +4,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { isCheckoutUntrusted } from "../../files/boundary.ts";
 import { circuitLogin, sshBlock } from "../../login/index.ts";
 import type { StepKind } from "../../resources/kind.ts";
 import { type BlockSchema, schemaType, showValues } from "../../schema/schema.ts";
@@ -14,6 +15,7 @@ import { getPath, isEntries } from "../../values/walk.ts";
 import { type Context, diagnosticOf, Failure, sessionFor } from "../context.ts";
 import type { ImportedInstance } from "../provider.ts";
 import { isOurs } from "../read/ours.ts";
+import { untrustedFailure } from "../read/untrusted-reads.ts";
 import { encodePrivate, noPrivateData } from "../stored/private-data.ts";
 import { hashesOfFound } from "../stored/write-only.ts";
 import { addressedTarget, namedTarget } from "./import-id.ts";
@@ -48,6 +50,7 @@ async function importOne(
   id: string,
   login: Value | undefined,
 ): Promise<ImportedInstance> {
+  if (isCheckoutUntrusted()) throw untrustedFailure("An import would show any file or object on the host");
   const kind = context.kinds.get(type)!;
   if (kind.role === "action" || kind.imported === undefined) {
     throw refusal(

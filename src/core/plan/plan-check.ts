@@ -29,6 +29,7 @@ import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { Existing, ExistingRequest } from "../provider.ts";
 import { type AnyStep, isOurs } from "../read/ours.ts";
+import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePrivate, noPrivateData, type PrivateData } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only.ts";
 import { aroundRun } from "./around-run.ts";
@@ -85,14 +86,17 @@ export async function checkPlan(
     const run = aroundRun(context, session);
     const checked = [
       ...(warning === undefined ? [] : [warning]),
-      ...(kind.planCheck?.(object, found, {
-        ...(isNull(prior)
-          ? {}
-          : { prior: withClaims(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate)) }),
-        going,
-        others,
-        ...run,
-      }) ?? []),
+      ...withholdContents(
+        kind,
+        kind.planCheck?.(object, found, {
+          ...(isNull(prior)
+            ? {}
+            : { prior: withClaims(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate)) }),
+          going,
+          others,
+          ...run,
+        }) ?? [],
+      ),
       ...needs.flatMap((need, i) => unmet(need, needed[i]!, found, others, run.provided)),
     ];
     return {

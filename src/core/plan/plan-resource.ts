@@ -2,6 +2,7 @@
  * @module Plans one instance: `src/revision` decides; here the settings of all kinds are filled in, and the host is checked.
  */
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { isCheckoutUntrusted } from "../../files/boundary.ts";
 import { isElsewhere } from "../../login/index.ts";
 import type { Kind, LocalFiles } from "../../resources/kind.ts";
 import type { LocalTree } from "../../resources/local-tree.ts";
@@ -21,7 +22,7 @@ import { localTreeOf } from "../read/local-tree.ts";
 import { decodePrivate, encodePrivate, lastApplied, privateOfBegun } from "../stored/private-data.ts";
 import { planIntact, sameSecrets, writeOnlyEdits } from "../stored/write-only.ts";
 import { checkPlan, privateOfCreate } from "./plan-check.ts";
-import type { PlanOutlook } from "./plan-outlook.ts";
+import { nothingSeen, type PlanOutlook } from "./plan-outlook.ts";
 import { checkRemoval } from "./removal-check.ts";
 
 export async function planResource(context: Context, request: PlanRequest): Promise<PlanResponse> {
@@ -35,13 +36,15 @@ export async function planResource(context: Context, request: PlanRequest): Prom
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, request, decision, planned),
     ]);
     const besides = [...(ending?.besides?.text ?? []), ...(outlook.besides?.text ?? [])];
+    // An untrusted checkout could name any file, such as /etc/shadow, to see its diff.
+    const { existing, contents } = isCheckoutUntrusted() ? nothingSeen : outlook;
     return {
       planned: outlook.planned ?? planned,
       decision: {
         ...decision,
         ...(outlook.found === undefined ? {} : { found: outlook.found }),
-        ...(outlook.existing === undefined ? {} : { existing: outlook.existing }),
-        ...(outlook.contents === undefined ? {} : { contents: outlook.contents }),
+        ...(existing === undefined ? {} : { existing }),
+        ...(contents === undefined ? {} : { contents }),
         ...(outlook.removing === undefined ? {} : { removing: outlook.removing }),
         ...(besides.length === 0 ? {} : { besides }),
         ...keeping(kind, request, decision),

@@ -3,9 +3,9 @@
  */
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
-import { readRegular, sizeOfRegular } from "../../files/read-regular.ts";
+import { checkConfiguredPath } from "../../files/boundary.ts";
+import { readRegular, sizeOfRegular, streamFile } from "../../files/read-regular.ts";
 import type { Kind, LocalFile, LocalFiles } from "../../resources/kind.ts";
 import { largestCompared } from "../../resources/shown.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -22,6 +22,7 @@ export async function localFilesOf(kind: Kind, object: Value): Promise<LocalFile
 
 async function lookAt(path: string): Promise<LocalFile> {
   try {
+    checkConfiguredPath(path, "read");
     const size = await sizeOfRegular(path);
     if (size > largestCompared) return { state: "file", size, sha256: await hashFile(path) };
     const bytes = await readRegular(path);
@@ -35,6 +36,6 @@ async function lookAt(path: string): Promise<LocalFile> {
 /** Read in pieces: a file may be larger than memory. */
 export async function hashFile(path: string): Promise<string> {
   const hash = createHash("sha256");
-  for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);
+  for await (const chunk of streamFile(path)) hash.update(chunk as Buffer);
   return hash.digest("hex");
 }

@@ -5,6 +5,7 @@
 import { lstat, readdir, readlink } from "node:fs/promises";
 import { join } from "node:path";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
+import { checkConfiguredPath } from "../../files/boundary.ts";
 import type { Kind } from "../../resources/kind.ts";
 import type { LocalEntry, LocalTree, LocalTreeRequest } from "../../resources/local-tree.ts";
 import { excludedBy } from "../../resources/local-tree.ts";
@@ -29,6 +30,7 @@ async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTre
   const isExcluded = excludedBy(exclude);
   const entries = new Map<string, LocalEntry>();
   const visit = async (prefix: string): Promise<void> => {
+    checkConfiguredPath(join(root, prefix), "read");
     for (const base of (await readdir(join(root, prefix))).sort()) {
       const name = prefix + base;
       if (isExcluded(name)) continue;

@@ -2,13 +2,16 @@
  * @module Reads one instance of a data source. Nothing is stored to fall back on, so a host that does not answer is an error.
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { isCheckoutUntrusted } from "../../files/boundary.ts";
 import type { DataSource } from "../../resources/data/data-source.ts";
+import { factsData } from "../../resources/data/facts.ts";
 import { nullValue } from "../../values/value.ts";
 import { sshOf } from "../apply/applied.ts";
 import { perform } from "../apply/perform.ts";
 import { type Context, diagnosticOf, Failure, sessionFor } from "../context.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { DataRequest, DataResponse } from "../provider.ts";
+import { untrustedFailure } from "./untrusted-reads.ts";
 
 export async function readData(
   context: Context,
@@ -16,6 +19,10 @@ export async function readData(
   { config, sensitive = false }: DataRequest,
 ): Promise<DataResponse> {
   try {
+    if (isCheckoutUntrusted() && source.type !== factsData.type)
+      throw untrustedFailure(
+        `The data source ${source.type} would run a command or read a file that the checkout chooses`,
+      );
     const session = sessionFor(context, sshOf(config));
     const settings = plainObject(config);
     // Reads are coalesced by type, and the kind of the same name asks another question.

@@ -5,13 +5,14 @@
  * directory; nothing keeps them from leaving it. Services are managed by a small stand-in for `systemctl` that comes
  * first on the host's PATH and keeps its state under that directory.
  */
-import { rmSync } from "node:fs";
-import { mkdir, mkdtemp, realpath, rm, writeFile } from "node:fs/promises";
+import { realpath } from "node:fs/promises";
 import type { AddressInfo, Server, Socket } from "node:net";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import type { AuthContext, Connection, ParsedKey, ServerConfig } from "ssh2";
 import ssh2 from "ssh2";
+import { makeDirectory } from "../../files/make-directory.ts";
+import { mkdtempSync, rm, rmSync, writeFile } from "../../files/write.ts";
 import type { Login } from "../../ssh/index.ts";
 import type { CommandSettings, Commands } from "./commands.ts";
 import { createCommands } from "./commands.ts";
@@ -56,7 +57,7 @@ export interface DemoHost {
  * @throws Error when the temporary directory or the port cannot be had
  */
 export async function startDemoHost(options: DemoHostOptions = {}): Promise<DemoHost> {
-  const root = await realpath(await mkdtemp(join(tmpdir(), "conn3x-demo-")));
+  const root = await realpath(mkdtempSync(join(tmpdir(), "conn3x-demo-")));
   removeAtExit(root);
   const user = userInfo().username;
   const hostKey = generateKeyPair();
@@ -140,7 +141,7 @@ function removeAll(): void {
 /** Directories and the stand-in tools. */
 async function furnish(root: string, units: readonly string[]): Promise<void> {
   const unitDirectory = join(root, "etc/systemd/system");
-  await Promise.all([mkdir(join(root, "bin")), mkdir(unitDirectory, { recursive: true })]);
+  for (const directory of [join(root, "bin"), unitDirectory]) makeDirectory(directory);
   await writeFile(join(root, "bin/systemctl"), systemctlScript, { mode: 0o755 });
   await Promise.all(
     units.map((unit) =>

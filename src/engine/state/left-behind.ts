@@ -1,11 +1,12 @@
 /**
  * @module Removes what killed processes left beside a state file while they wrote it or took its lock.
  */
-import { promises as fs } from "node:fs";
+import { readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { type ProcessIdentity, processIsGone } from "../../files/process-identity.ts";
 import { readRegular } from "../../files/read-regular.ts";
 import { temporaryNamesOf } from "../../files/replace-file.ts";
+import { rm } from "../../files/write.ts";
 
 /** Milliseconds after which half a lock file is certainly not being written any more. */
 const longEnough = 60_000;
@@ -18,11 +19,11 @@ export async function removeLeftBehind(statePath: string): Promise<void> {
   const replacing = temporaryNamesOf(`(?:${name}|${name}\\.backup|\\.${name}\\.journal)`);
   // Of `lockState`: others may be taking their turn.
   const locking = new RegExp(`^\\.${name}\\.lock\\.info(\\.takeover)?\\.[0-9a-f-]{36}$`);
-  const entries = await fs.readdir(directory).catch(() => []);
+  const entries = await readdir(directory).catch(() => []);
   for (const entry of entries) {
     const path = join(directory, entry);
     if (replacing.test(entry) || (locking.test(entry) && (await isAbandoned(path)))) {
-      await fs.rm(path, { force: true }).catch(() => undefined);
+      await rm(path, { force: true }).catch(() => undefined);
     }
   }
 }
@@ -31,7 +32,7 @@ async function isAbandoned(path: string): Promise<boolean> {
   try {
     const owner = ownerOf(String(await readRegular(path)));
     if (owner !== undefined) return await processIsGone(owner);
-    return Date.now() - (await fs.stat(path)).mtimeMs > longEnough;
+    return Date.now() - (await stat(path)).mtimeMs > longEnough;
   } catch {
     return false;
   }

@@ -13,13 +13,13 @@
  * second lock beside it. One of another machine or another program is not: it cannot be known here whether it still runs.
  */
 import { randomUUID } from "node:crypto";
-import { promises as fs } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { processIdentity, processIsGone } from "../../files/process-identity.ts";
 import { readRegular } from "../../files/read-regular.ts";
+import { link, open, rename, rm } from "../../files/write.ts";
 import { removeLeftBehind } from "./left-behind.ts";
 import { type LockInfo, lockedProblem, lockInfo, lockInfoIn, lockLines } from "./lock-info.ts";
 
@@ -110,7 +110,7 @@ async function takeOver({ path, text: stale }: HeldLock, text: string): Promise<
     await replaceWhole(path, text);
     return undefined;
   } finally {
-    await fs.rm(guard, { force: true });
+    await rm(guard, { force: true });
   }
 }
 
@@ -122,7 +122,7 @@ async function newInfo({ statePath, operation }: LockRequest): Promise<LockInfo>
 async function createWhole(path: string, text: string): Promise<boolean> {
   const temporary = await writeBeside(path, text);
   try {
-    await fs.link(temporary, path);
+    await link(temporary, path);
     return true;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
@@ -130,7 +130,7 @@ async function createWhole(path: string, text: string): Promise<boolean> {
     if (code !== "EPERM" && code !== "ENOTSUP" && code !== "ENOSYS") throw error;
     return await createPlainly(path, text);
   } finally {
-    await fs.rm(temporary, { force: true });
+    await rm(temporary, { force: true });
   }
 }
 
@@ -148,9 +148,9 @@ async function createPlainly(path: string, text: string): Promise<boolean> {
 async function replaceWhole(path: string, text: string): Promise<void> {
   const temporary = await writeBeside(path, text);
   try {
-    await fs.rename(temporary, path);
+    await rename(temporary, path);
   } catch (error) {
-    await fs.rm(temporary, { force: true });
+    await rm(temporary, { force: true });
     throw error;
   }
 }
@@ -164,13 +164,13 @@ async function writeBeside(path: string, text: string): Promise<string> {
 
 /** A disk without room takes the name and not the content: then the name goes, too. */
 async function writeNew(path: string, text: string): Promise<void> {
-  const file = await fs.open(path, "wx", 0o600);
+  const file = await open(path, "wx", 0o600);
   try {
     await file.writeFile(text);
     await file.close();
   } catch (error) {
     await file.close().catch(() => undefined);
-    await fs.rm(path, { force: true });
+    await rm(path, { force: true });
     throw error;
   }
 }
@@ -193,7 +193,7 @@ async function isStale(info: LockInfo): Promise<boolean> {
 
 async function release(path: string, id: string): Promise<readonly Diagnostic[]> {
   const held = await readLock(path);
-  if (held?.info?.ID === id) await fs.rm(path, { force: true });
+  if (held?.info?.ID === id) await rm(path, { force: true });
   return [];
 }
 
@@ -210,7 +210,7 @@ export async function forceUnlockFile(statePath: string, id: string): Promise<Di
     if (held === undefined) return notLocked(statePath);
     const of = held.info?.ID;
     if (of !== id) return otherLock(of ?? `not said: remove ${path}`);
-    await fs.rm(path);
+    await rm(path);
     return undefined;
   } catch (error) {
     return errorDiagnostic("The state cannot be unlocked", `${path}: ${systemErrorSentence(error)}`);

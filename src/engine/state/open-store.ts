@@ -1,8 +1,8 @@
 /**
  * @module Opens the state on disk: reads it, and takes in what an interrupted run left in its journal.
  */
-import { promises as fs } from "node:fs";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { truncate } from "../../files/write.ts";
 import { Begun } from "./begun.ts";
 import { neededNoMore } from "./errored-state.ts";
 import { backendAt } from "./file-backend.ts";
@@ -49,7 +49,7 @@ async function open(backend: StateBackend): Promise<OpenedStore> {
   if (read.kind === "misfit") return { problem: misfit(backend, file, read.base) };
   applyEntries(state, read.entries);
   // What a killed process left of its last line must not run into what is appended.
-  await fs.truncate(backend.journal, Buffer.byteLength(journal.slice(0, journal.lastIndexOf("\n") + 1)));
+  await truncate(backend.journal, Buffer.byteLength(journal.slice(0, journal.lastIndexOf("\n") + 1)));
   const begun = withoutStored(read.begun, state);
   const writer = new StoreWriter(backend, file, state, hash, begun);
   const problems = await writer.takeIn(read.base.lineage, read.entries.length > 0);

@@ -3,9 +3,8 @@
  * state was stored before, it is what a failing disk has left of that.
  */
 import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { readRegular } from "../../files/read-regular.ts";
+import { readRegular, streamFile } from "../../files/read-regular.ts";
 
 export type StateFileText =
   | { readonly text: string | undefined; readonly problem?: undefined }
@@ -27,7 +26,7 @@ export async function hashIfThere(path: string): Promise<string | undefined> {
   const hash = createHash("sha256");
   let isEmpty = true;
   try {
-    for await (const chunk of createReadStream(path)) {
+    for await (const chunk of streamFile(path)) {
       hash.update(chunk);
       isEmpty = false;
     }

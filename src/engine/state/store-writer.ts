@@ -4,11 +4,11 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { promises as fs } from "node:fs";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { PlainError } from "../../diagnostics/unexpected-error.ts";
 import { replaceFile } from "../../files/replace-file.ts";
+import { rm } from "../../files/write.ts";
 import { type InstanceKey, instanceAddress, resourceAddress } from "../../values/address.ts";
 import type { Begun } from "./begun.ts";
 import type { EncodedText } from "./encoded.ts";
@@ -154,7 +154,7 @@ export class StoreWriter implements StateStore {
       ...[...this.begun.updates()].map(({ resource, key }) => updateLine(resource, key)),
     ];
     try {
-      if (open.length === 0) await fs.rm(path, { force: true });
+      if (open.length === 0) await rm(path, { force: true });
       else await replaceFile(path, this.#header() + open.join(""), { mode: 0o600 });
       this.#headed = open.length > 0;
     } catch (error) {

@@ -4,6 +4,7 @@
 import { statSync } from "node:fs";
 import { homedir } from "node:os";
 import { posix, resolve } from "node:path";
+import { checkConfiguredPath, isBoundaryError } from "../../files/boundary.ts";
 import { readRegularSync } from "../../files/read-regular.ts";
 import { boolType, setOf, stringType } from "../../values/type.ts";
 import { boolValue, setValue, stringValue } from "../../values/value.ts";
@@ -23,10 +24,31 @@ function expandHome(path: string): string {
   return path === "~" || path.startsWith("~/") ? homedir() + path.slice(1) : path;
 }
 
+/** Resolves a function's path argument. @throws an error if `-untrusted` forbids reading it */
+function readablePath(baseDirectory: string, path: string): string {
+  const absolute = resolve(baseDirectory, expandHome(path));
+  checkConfiguredPath(absolute, "read");
+  return absolute;
+}
+
+/** Runs a read, and converts a refusal by the boundary to an error about the first argument. */
+function withinBoundary<T>(path: string, read: () => T): T | FunctionError {
+  try {
+    return read();
+  } catch (error) {
+    if (!isBoundaryError(error)) throw error;
+    return refused(path, error);
+  }
+}
+
+const refused = (path: string, error: unknown): FunctionError =>
+  functionError(`failed to read ${JSON.stringify(path)}: ${(error as Error).message}`, 0);
+
 function readBytes(baseDirectory: string, path: string): Uint8Array | FunctionError {
   try {
-    return readRegularSync(resolve(baseDirectory, expandHome(path)));
+    return readRegularSync(readablePath(baseDirectory, path));
   } catch (error) {
+    if (isBoundaryError(error)) return refused(path, error);
     const code = error instanceof Error && "code" in error ? error.code : undefined;
     if (code === "EISDIR") return functionError(`${JSON.stringify(path)} is a directory, not a file`, 0);
     if (code === "EINVAL") return functionError(`${JSON.stringify(path)} is no regular file`, 0);
@@ -52,7 +74,7 @@ export function readText(baseDirectory: string, path: string): string | Function
 }
 
 function exists(baseDirectory: string, path: string): boolean | FunctionError {
-  const status = statSync(resolve(baseDirectory, expandHome(path)), { throwIfNoEntry: false });
+  const status = statSync(readablePath(baseDirectory, path), { throwIfNoEntry: false });
   if (status === undefined) return false;
   return status.isFile() || functionError(`${JSON.stringify(path)} is a directory, not a file`, 0);
 }
@@ -80,7 +102,7 @@ export function fileFunctions(baseDirectory: string): readonly EagerFunction[] {
       params: [parameter("path", stringType)],
       returnType: boolType,
       call: ([path]) => {
-        const found = exists(baseDirectory, text(path));
+        const found = withinBoundary(text(path), () => exists(baseDirectory, text(path)));
         return typeof found === "boolean" ? boolValue(found) : found;
       },
     },
@@ -88,11 +110,12 @@ export function fileFunctions(baseDirectory: string): readonly EagerFunction[] {
       name: "fileset",
       params: [parameter("path", stringType), parameter("pattern", stringType)],
       returnType: setOf(stringType),
-      call: ([path, pattern]) => {
-        const files = matchingFiles(resolve(baseDirectory, expandHome(text(path))), text(pattern));
-        if (isFunctionError(files)) return { ...files, argument: 1 };
-        return setValue(stringType, files.map(stringValue));
-      },
+      call: ([path, pattern]) =>
+        withinBoundary(text(path), () => {
+          const files = matchingFiles(readablePath(baseDirectory, text(path)), text(pattern));
+          if (isFunctionError(files)) return { ...files, argument: 1 };
+          return setValue(stringType, files.map(stringValue));
+        }),
     },
     stringFunction("abspath", ["path"], (path) => resolve(baseDirectory, path)),
     stringFunction("pathexpand", ["path"], expandHome),

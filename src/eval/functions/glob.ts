@@ -3,6 +3,7 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { checkConfiguredPath } from "../../files/boundary.ts";
 import { globRegExp } from "../../regexp/glob.ts";
 import { isGoRegExp } from "../../regexp/go-regexp.ts";
 import { type FunctionError, functionError } from "../function-definition.ts";
@@ -15,6 +16,7 @@ export function matchingFiles(directory: string, pattern: string): readonly stri
   const visit = (relative: string): void => {
     for (const name of names(join(directory, relative))) {
       const path = relative === "" ? name : `${relative}/${name}`;
+      if (!isReadable(join(directory, path))) continue;
       const status = statSync(join(directory, path), { throwIfNoEntry: false });
       if (status?.isDirectory()) visit(path);
       else if (status?.isFile() && matcher.test(path)) found.push(path);
@@ -22,6 +24,16 @@ export function matchingFiles(directory: string, pattern: string): readonly stri
   };
   visit("");
   return found;
+}
+
+/** With `-untrusted`, `.git` and links that leave the checkout match nothing. */
+function isReadable(path: string): boolean {
+  try {
+    checkConfiguredPath(path, "read");
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function names(directory: string): readonly string[] {

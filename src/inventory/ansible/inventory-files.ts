@@ -3,6 +3,7 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
+import { checkConfiguredPath } from "../../files/boundary.ts";
 import { readRegularSync } from "../../files/read-regular.ts";
 import { systemReason } from "../../ssh/index.ts";
 import { errorAt } from "../inventory-error.ts";
@@ -111,7 +112,9 @@ export class InventoryFiles {
 
   #access<T>(path: string, use: (absolute: string) => T): T {
     try {
-      return use(resolve(this.#directory, path));
+      const absolute = resolve(this.#directory, path);
+      checkConfiguredPath(absolute, "read");
+      return use(absolute);
     } catch (error) {
       throw errorAt(path, `cannot be read: ${systemReason(error)}`);
     }

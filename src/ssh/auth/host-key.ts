@@ -3,10 +3,11 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { appendFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { systemErrorAdvice } from "../../diagnostics/system-error.ts";
+import { checkConfiguredPath, isBoundaryError } from "../../files/boundary.ts";
 import { makeDirectory } from "../../files/make-directory.ts";
+import { appendFile } from "../../files/write.ts";
 import { canonicalHostName } from "../../script/known-hosts-name.ts";
 import { fingerprint, hashHostName, keyType } from "../../script/ssh-keys.ts";
 import type { ReachedLogin } from "../config/reached-login.ts";
@@ -239,15 +240,20 @@ async function record(login: ReachedLogin, name: string, key: Buffer): Promise<v
   const text = await readIfThere(login, file);
   const glue = text === "" || text.endsWith("\n") ? "" : "\n";
   const names = login.hashKnownHosts ? hashHostName(name, randomBytes(20)) : name;
+  const line = `${names} ${keyType(key)} ${key.toString("base64")}`;
   try {
+    // This also excludes the default file: the checkout chooses the name, and through a jump host the key.
+    checkConfiguredPath(file, "write");
     makeDirectory(dirname(file), 0o700);
-    await appendFile(file, `${glue}${names} ${keyType(key)} ${key.toString("base64")}\n`, { mode: 0o600 });
+    await appendFile(file, `${glue}${line}\n`, { mode: 0o600 });
   } catch (error) {
     throw new HostError(
       "login_settings",
       login.host,
       `the key of ${login.host} cannot be recorded in ${file}: ${systemReason(error)}`,
-      systemErrorAdvice(error),
+      isBoundaryError(error)
+        ? `With -no-exec or -untrusted, keys are recorded only in the configuration directory. Set host_key, or verify the key on the host and add this line yourself:\n    ${line}`
+        : systemErrorAdvice(error),
     );
   }
 }

@@ -2,14 +2,48 @@
  * @module What `ssh_config` files say about one host, as ssh(1) would find it: the first value of each keyword counts.
  */
 import { dirname, isAbsolute, join } from "node:path";
+import { checkConfiguredPath } from "../../files/boundary.ts";
+import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-text.ts";
 import { systemReason } from "../system-reason.ts";
 import { BadLine, type ConfigLine, parseConfig } from "./config-lines.ts";
 import { includedFiles } from "./include-files.ts";
 import { matchesPatterns } from "./patterns.ts";
 
+export const userConfig = "~/.ssh/config";
+
 /** Read after the user's own file. */
 export const systemConfig = "/etc/ssh/ssh_config";
+
+/** Returns whether a file is one that `ssh` reads by default, which a checkout cannot have supplied. */
+export const isOperatorConfig = (file: string): boolean =>
+  file === systemConfig || file === expandHome(userConfig);
+
+/**
+ * Checks that a checkout may name a file as an `ssh_config` file.
+ *
+ * @param shown the name in the error
+ * @throws UnusableFile if `-untrusted` forbids reading it
+ */
+export function checkConfigPath(path: string, shown = path): void {
+  try {
+    checkConfiguredPath(path, "read");
+  } catch (error) {
+    throw new UnusableFile(`${shown} cannot be read: ${systemReason(error)}`);
+  }
+}
+
+/**
+ * Returns the files that an `Include` pattern matches. An error names the pattern, because it must not reveal other file names.
+ *
+ * @param isTrusted whether the pattern comes from the operator's own files
+ * @throws UnusableFile if `-untrusted` forbids reading one of the files
+ */
+export function permittedIncludes(pattern: string, isTrusted: boolean): readonly string[] {
+  const files = includedFiles(pattern);
+  if (!isTrusted) for (const path of [pattern, ...files]) checkConfigPath(path, pattern);
+  return files;
+}
 
 /** Whom the files are asked about. */
 export interface ConfigQuery {
@@ -55,6 +89,8 @@ interface Pass {
   readonly final: boolean;
   readonly values: Map<string, ConfigValue[]>;
   readonly warnings: Set<string>;
+  /** Whether the files are the operator's own, which may include any other file. */
+  readonly isTrusted: boolean;
   wantsFinal: boolean;
 }
 
@@ -65,7 +101,17 @@ interface Pass {
 export async function lookUp(files: readonly string[], query: ConfigQuery): Promise<ConfigFindings> {
   const values = new Map<string, ConfigValue[]>();
   const warnings = new Set<string>();
-  const pass: Pass = { query, host: query.host, final: false, values, warnings, wantsFinal: false };
+  const isTrusted = files.every(isOperatorConfig);
+  if (!isTrusted) for (const file of files) checkConfigPath(file);
+  const pass: Pass = {
+    query,
+    host: query.host,
+    final: false,
+    isTrusted,
+    values,
+    warnings,
+    wantsFinal: false,
+  };
   for (const file of files) await readInto(pass, file, baseOf(file, query), true, 0);
   const hostName = hostNameOf(pass).toLowerCase();
   if (pass.wantsFinal) {
@@ -133,7 +179,7 @@ async function include(
   }
   for (const word of line.words) {
     const path = word.replace(/^~(?=\/|$)/, pass.query.home);
-    for (const file of includedFiles(isAbsolute(path) ? path : join(base, path))) {
+    for (const file of permittedIncludes(isAbsolute(path) ? path : join(base, path), pass.isTrusted)) {
       await readInto(pass, file, base, true, depth + 1);
     }
   }

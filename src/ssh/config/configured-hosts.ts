@@ -2,10 +2,16 @@
  * @module The hosts that an `ssh_config` file names.
  */
 import { resolve } from "node:path";
-import { readRegularSync } from "../../files/read-regular.ts";
+import { readLoginFileSync } from "../../files/read-regular.ts";
 import { systemReason } from "../system-reason.ts";
-import { baseOf, linesOf, UnusableFile } from "./config-lookup.ts";
-import { includedFiles } from "./include-files.ts";
+import {
+  baseOf,
+  checkConfigPath,
+  isOperatorConfig,
+  linesOf,
+  permittedIncludes,
+  UnusableFile,
+} from "./config-lookup.ts";
 import { matchesPatterns } from "./patterns.ts";
 
 /**
@@ -18,8 +24,10 @@ import { matchesPatterns } from "./patterns.ts";
 export function configuredHosts(file: string, patterns: readonly string[], home: string): readonly string[] {
   const names = new Set<string>();
   const files = new Set([file]);
+  const isTrusted = isOperatorConfig(file);
+  if (!isTrusted) checkConfigPath(file);
   const included = (word: string) =>
-    includedFiles(resolve(baseOf(file, { home }), word.replace(/^~(?=\/|$)/, home)));
+    permittedIncludes(resolve(baseOf(file, { home }), word.replace(/^~(?=\/|$)/, home)), isTrusted);
   for (const current of files) {
     for (const { keyword, words } of linesOf(read(current), current)) {
       if (keyword === "host") for (const word of words) names.add(word);
@@ -31,7 +39,7 @@ export function configuredHosts(file: string, patterns: readonly string[], home:
 
 function read(file: string): string {
   try {
-    return readRegularSync(file).toString();
+    return readLoginFileSync(file).toString();
   } catch (error) {
     throw new UnusableFile(`${file} cannot be read: ${systemReason(error)}`);
   }

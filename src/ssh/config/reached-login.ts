@@ -16,10 +16,11 @@ import {
   settingOf,
 } from "./algorithms.ts";
 import type { ConfigFindings, ConfigValue } from "./config-lookup.ts";
-import { lookUp, systemConfig, UnusableFile } from "./config-lookup.ts";
+import { lookUp, systemConfig, UnusableFile, userConfig } from "./config-lookup.ts";
 import { isKeyword } from "./keywords.ts";
 import { matchesPatterns } from "./patterns.ts";
 import { expandPath, expandTokens, type TokenValues } from "./tokens.ts";
+import { checkUntrustedLogin } from "./untrusted-login.ts";
 
 /** Settings that only an `ssh_config` file can make stand beside those of the login. */
 export interface ReachedLogin extends Login {
@@ -50,7 +51,6 @@ export interface ReachedLogin extends Login {
 /** What `ssh` tries when no key is named, in its order (ssh_config(5), IdentityFile), as far as we can use them. */
 const defaultIdentities = ["~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa"];
 
-const userConfig = "~/.ssh/config";
 const standardKnownHosts = ["~/.ssh/known_hosts", "~/.ssh/known_hosts2"];
 const globalKnownHosts = ["/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_hosts2"];
 
@@ -73,6 +73,7 @@ const withoutEffect: Readonly<Record<string, string>> = {
 export async function reachedLogin(login: Login): Promise<ReachedLogin> {
   checkLoginNames(login);
   const found = await findings(login);
+  checkUntrustedLogin(login, found, [...defaultIdentities, ...standardKnownHosts, ...globalKnownHosts]);
   const read = reader(login, found);
   const isSet = (name: keyof Login): boolean => !login.defaulted?.includes(name);
   const address = found.hostName;

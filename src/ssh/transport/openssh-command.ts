@@ -2,8 +2,8 @@
  * @module The jump path of the system's `ssh`: the arguments of each `ssh` on it. Every host of it has a small
  * program of its own, which the next one runs as its ProxyCommand, so that it can have settings of its own.
  */
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { writeFile } from "../../files/write.ts";
 import { quote } from "../../script/script.ts";
 import type { Passphrases } from "../auth/asked-passphrases.ts";
 import { reachedLogin } from "../config/reached-login.ts";

@@ -2,7 +2,7 @@
  * @module How the system's `ssh` gets passwords and passphrases: it asks a program (ssh(1), SSH_ASKPASS), which answers from
  * its environment. So they are in no argument and in no file.
  */
-import { writeFile } from "node:fs/promises";
+import { writeFile } from "../../files/write.ts";
 import type { Login } from "../login/login.ts";
 
 type Secrets = Pick<Login, "password" | "passphrase">;

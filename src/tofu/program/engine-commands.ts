@@ -2,9 +2,9 @@
  * @module The engine's own commands: `init`, `validate`, changes of the
  * state.
  */
-import { writeFileSync } from "node:fs";
 import type { Configuration } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { writeFileSync } from "../../files/write.ts";
 import { isJsonObject } from "../../values/json/json-text.ts";
 import { subjectsOf } from "../plan/subjects.ts";
 import { takeInJournal } from "../state/external-state.ts";

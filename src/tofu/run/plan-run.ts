@@ -1,7 +1,6 @@
 /**
  * @module Runs the engine's `plan` and `apply`.
  */
-import { writeFileSync } from "node:fs";
 import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -13,6 +12,7 @@ import {
   type Plan,
   schemaMarks,
 } from "../../engine/index.ts";
+import { writeFileSync } from "../../files/write.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { buildPlan } from "../plan/build-plan.ts";

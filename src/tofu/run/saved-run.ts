@@ -2,7 +2,6 @@
  * @module Plans of the engine in files. The file is the engine's own, so that the engine can show and apply it by itself;
  * what only we know of the plan is beside it, as one more entry of the archive that such a file is.
  */
-import { promises as fs } from "node:fs";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../diagnostics/system-error.ts";
 import type { Plan } from "../../engine/index.ts";
@@ -38,7 +37,7 @@ export async function saveEnginePlan(
   facts: SavedFacts,
 ): Promise<readonly Diagnostic[]> {
   try {
-    const plan = await fs.readFile(from);
+    const plan = await readRegular(from);
     const text = JSON.stringify({ version, ...facts, diagnostics: facts.diagnostics.map(lasting) });
     // An encrypted plan is not an archive, and reasons have values that must stay encrypted.
     const file = withZipEntry(plan, entryName, Buffer.from(text)) ?? plan;

@@ -3,10 +3,13 @@
  * backend and finding nothing there, a plan would make everything anew.
  */
 
+import { existsSync } from "node:fs";
 import type { Backend, Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import type { Report } from "../../../diagnostics/report.ts";
+import { systemErrorText } from "../../../diagnostics/system-error.ts";
+import { type Access, checkConfiguredPath, isCheckoutUntrusted } from "../../../files/boundary.ts";
 import { defaultStatePath } from "../default-path.ts";
 import { fileBackend } from "../file-backend.ts";
 import { BackendError, type StateBackend } from "../state-backend.ts";
@@ -40,6 +43,7 @@ export async function configuredBackend(
   const written =
     incomplete && backend === undefined && record !== undefined ? record : writtenBackend(backend, report);
   if (problems.length > 0) return { problems };
+  if (isCheckoutUntrusted() && remoteBackends.has(written.type)) return { problems: [untrustedBackend] };
   const change = changeSince(record, written);
   if (change !== undefined) return { problems: [notReady(change, written)] };
   const usable = backendFor(written, record?.given ?? {}, environment, report);
@@ -61,7 +65,8 @@ export function backendFor(
   report: Report,
 ): StateBackend | undefined {
   const backend = remoteBackends.get(type);
-  if (backend === undefined) return fileBackend(String(block.path ?? defaultStatePath));
+  if (backend === undefined) return localBackend(String(block.path ?? defaultStatePath));
+  if (isCheckoutUntrusted()) return refusedBackend(untrustedBackend);
   let isRight = true;
   const noting: Report = (diagnostic) => {
     isRight = false;
@@ -70,6 +75,42 @@ export function backendFor(
   const settings = withEnvironment({ ...block, ...given }, backend.spec, environment, noting);
   return isRight ? backend.backend(settings, environment, noting) : undefined;
 }
+
+/** Returns the backend for a path that the configuration chose. It can be locked, and so written, only inside the boundary. */
+function localBackend(path: string): StateBackend {
+  const backend = fileBackend(path);
+  const unreadable = checkStatePath(path, "read");
+  if (unreadable !== undefined) return refusedBackend(unreadable);
+  // Stored objects are not validated like the configuration, yet a refresh passes them to scripts on hosts.
+  if (isCheckoutUntrusted() && [path, backend.journal].some((file) => existsSync(file)))
+    return refusedBackend(untrustedState(path));
+  const problem = checkStatePath(path, "write");
+  return problem === undefined ? backend : { ...backend, lock: async () => ({ problem }) };
+}
+
+function checkStatePath(path: string, access: Access): Diagnostic | undefined {
+  try {
+    checkConfiguredPath(path, access);
+    return undefined;
+  } catch (error) {
+    const detail = `${path}: ${systemErrorText(error)}. If this is your state, pass its real path with -state=PATH.`;
+    return errorDiagnostic("Unsafe state path", detail);
+  }
+}
+
+const trustedCopy =
+  "Run conn3x state pull in a trusted checkout, save the output outside this one, and pass it with -state=PATH.";
+
+const untrustedBackend = errorDiagnostic(
+  "Remote backend not allowed with -untrusted",
+  `The checkout chooses the backend's address, which would receive the credentials in the environment. ${trustedCopy}`,
+);
+
+const untrustedState = (path: string): Diagnostic =>
+  errorDiagnostic(
+    "State in the checkout not allowed with -untrusted",
+    `${path} or its journal may have been committed by the checkout's author. ${trustedCopy}`,
+  );
 
 export type BackendChange = "new" | "other";
 

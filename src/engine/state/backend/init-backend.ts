@@ -3,7 +3,6 @@
  * that is asked for, and remembers.
  */
 
-import { promises as fs } from "node:fs";
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { Report } from "../../../diagnostics/report.ts";
@@ -11,6 +10,7 @@ import { SourceFile } from "../../../diagnostics/source.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
 import { scopeOf } from "../../../eval/scope.ts";
 import { readRegularSync } from "../../../files/read-regular.ts";
+import { rm } from "../../../files/write.ts";
 import { parseFile } from "../../../hcl/parse/parse.ts";
 import { defaultStatePath } from "../default-path.ts";
 import { pushState } from "../edit.ts";
@@ -165,7 +165,7 @@ async function putAside(before: StateBackend): Promise<readonly Diagnostic[]> {
   if (before.isRemote) return [];
   try {
     await before.backUp();
-    await fs.rm(before.name);
+    await rm(before.name);
     return [];
   } catch (error) {
     return [

@@ -2,11 +2,11 @@
  * @module The backend's settings as `init` got them, for later commands: `.conn3x/backend.json`, readable for its owner
  * only, since a login may be in it.
  */
-import { rmSync } from "node:fs";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
 import { makeDirectory } from "../../../files/make-directory.ts";
 import { replaceFile } from "../../../files/replace-file.ts";
+import { rmSync } from "../../../files/write.ts";
 import { textIfThere } from "../state-file-text.ts";
 import type { Settings } from "./settings.ts";
 import { localDirectory } from "./state-server.ts";

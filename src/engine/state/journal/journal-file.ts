@@ -1,10 +1,11 @@
 /**
  * @module The journal as an open file: lines are appended wholly or not at all, and made durable for all who wait.
  */
-import { closeSync, fdatasync, fstatSync, ftruncateSync, openSync, writeSync } from "node:fs";
+import { closeSync, fdatasync, fstatSync, ftruncateSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { syncDirectory } from "../../../files/replace-file.ts";
+import { openSync } from "../../../files/write.ts";
 
 const syncData = promisify(fdatasync);
 

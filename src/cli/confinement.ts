@@ -1,0 +1,126 @@
+/**
+ * @module Applies the file boundary and `-untrusted` to a command, before anything of the configuration is read.
+ */
+import { dirname, join } from "node:path";
+import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import { systemErrorSentence } from "../diagnostics/system-error.ts";
+import { type Access, confineFiles, grantAccess, isBoundaryError } from "../files/boundary.ts";
+import { findWorkingTree, isProtected } from "../files/checkout.ts";
+import { isInside, resolvePath } from "../files/resolve-path.ts";
+import { mayStartPrograms } from "../programs/start.ts";
+import type { Command } from "./command.ts";
+import { selectedAnalyzers } from "./command-line/analyzer-options.ts";
+import type { OptionSpec, Options } from "./command-line/option.ts";
+import { noExecFlag } from "./programs.ts";
+
+/** The commands that change neither a host nor the state. Any other one, also a new one, is refused with `-untrusted`. */
+const untrustedCommands = [
+  "init",
+  "validate",
+  "lint",
+  "fmt",
+  "compile",
+  "plan",
+  "drift",
+  "show",
+  "output",
+  "console",
+  "graph",
+  "state list",
+  "state show",
+  "state pull",
+];
+
+/** A path on the command line or in the environment, and how the command uses it. */
+type NamedPath = readonly [path: string | undefined, access: Access, extent: "file" | "directory"];
+
+/**
+ * Checks that `-chdir` does not follow a committed link out of its checkout, which would move the boundary.
+ *
+ * @returns the reason for a refusal
+ */
+export function checkDirectoryChange(
+  directory: string,
+  options: Options<OptionSpec>,
+): Diagnostic | undefined {
+  const start = process.cwd();
+  try {
+    const { links, target } = resolvePath(directory);
+    const leaves = (link: string): boolean => {
+      const isSuspect = noExecFlag(options) !== undefined && isInside(link, start);
+      const checkout = findWorkingTree(dirname(link)) ?? (isSuspect ? start : undefined);
+      return checkout !== undefined && (!isInside(target, checkout) || isProtected(target, checkout));
+    };
+    if (!links.some(leaves)) return undefined;
+    const detail = `-chdir=${directory} follows a symbolic link in the checkout that leads out of it. If that is intended, pass the link's target instead.`;
+    return errorDiagnostic("Unsafe path", detail);
+  } catch (error) {
+    return errorDiagnostic("No such directory", `-chdir=${directory}: ${systemErrorSentence(error)}`);
+  }
+}
+
+/**
+ * Confines the writes of a command that starts no programs, and of `lint`. With `-untrusted` it also confines reads. Other
+ * commands can run the checkout's programs, so a boundary would not protect anything. Call it after `limitPrograms`.
+ *
+ * @returns the reason for a refusal
+ */
+export function confineCommand(
+  { name }: Command,
+  options: Options<OptionSpec>,
+  args: readonly string[],
+): Diagnostic | undefined {
+  const isUntrusted = options.flag("untrusted");
+  const refusal = isUntrusted ? checkUntrustedCommand(name, options) : undefined;
+  if (refusal !== undefined || (mayStartPrograms() && name !== "lint")) return refusal;
+  // Compiled files belong beside their circuits, and modules are commonly siblings of the configuration directory.
+  confineFiles({ isUntrusted, writesInCheckout: name === "compile" && !isUntrusted });
+  for (const [path, access, extent] of namedPaths(name, options, args)) {
+    try {
+      if (path) grantAccess(path, access, extent);
+    } catch (error) {
+      // The command reports other errors when it uses the path.
+      if (isBoundaryError(error))
+        return errorDiagnostic("Unsafe path", `${path}: ${systemErrorSentence(error)}`);
+    }
+  }
+  return undefined;
+}
+
+function checkUntrustedCommand(name: string, options: Options<OptionSpec>): Diagnostic | undefined {
+  if (!untrustedCommands.includes(name))
+    return errorDiagnostic(
+      "Command not allowed with -untrusted",
+      `conn3x ${name} does not accept -untrusted. These commands do: ${untrustedCommands.join(", ")}. Review the checkout, then run the command without the flag.`,
+    );
+  if (options.declaring<OptionSpec>("ask-become-pass")?.flag("ask-become-pass") !== true) return undefined;
+  return errorDiagnostic(
+    "Option not allowed with -untrusted",
+    "The checkout chooses the hosts, so it could send the password of -ask-become-pass to any server. Plan with a login that needs no password.",
+  );
+}
+
+/** `fmt` grants its arguments itself, because it skips a link instead of failing. */
+function namedPaths(
+  command: string,
+  options: Options<OptionSpec>,
+  args: readonly string[],
+): readonly NamedPath[] {
+  const declared = (name: string) => options.declaring<OptionSpec>(name);
+  const value = (name: string) => declared(name)?.value(name);
+  const { TF_DATA_DIR: dataDirectory } = process.env;
+  const read = [
+    ...["var-file", "backend-config"].flatMap((name) => declared(name)?.list(name) ?? []),
+    ...(declared("analyzer") ? selectedAnalyzers(options).names : []),
+    command === "plan" ? value("diff") : undefined,
+    command === "show" ? args[0] : undefined,
+    dataDirectory && join(dataDirectory, "environment"),
+  ];
+  return [
+    ...read.map((path): NamedPath => [path, "read", "file"]),
+    ...["state", "findings", "plan-json"].map((name): NamedPath => [value(name), "write", "file"]),
+    [value("out"), "write", command === "compile" ? "directory" : "file"],
+    [value("log"), "write", "directory"],
+    [command === "circuits copy" ? args[1] : undefined, "write", "directory"],
+  ];
+}

@@ -1,0 +1,73 @@
+/**
+ * @module Restricts what an untrusted checkout (`-untrusted`) can do on hosts during a plan. Conn3x's own queries run, but
+ * scripts do not, and no program on a host interprets text from the checkout.
+ *
+ * A refresh reads objects from the state, which the operator supplies. All other reads use settings from the checkout.
+ */
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { isCheckoutUntrusted } from "../../files/boundary.ts";
+import type { Found } from "../../resources/reading.ts";
+import type { Plain, PlainObject } from "../../values/plain.ts";
+import { Failure } from "../context.ts";
+import type { FactReader, Readable } from "./fact-reader.ts";
+
+/**
+ * Kinds whose follow-up query passes settings to a program that acts on them: `git ls-remote` connects with the host's
+ * credentials, and `sshd`, `ssh` and `visudo` follow includes and quote them in errors. The query only detects errors early.
+ */
+const interpretingKinds = ["conn3x_git", "conn3x_sshd", "conn3x_ssh_config_option", "conn3x_sudoers"];
+
+/** Creates the error for something that `-untrusted` forbids. @param reason a clause without a full stop */
+export const untrustedFailure = (reason: string): Failure =>
+  new Failure(
+    errorDiagnostic(
+      "Not allowed with -untrusted",
+      `${reason}. Review the checkout, then plan without -untrusted.`,
+    ),
+  );
+
+/** Wraps a reader. A forbidden read is reported as unreadable in a refresh, and otherwise throws a `Failure`. */
+export const restrictReads = (reader: FactReader): FactReader => ({
+  async read(session, kind, object, look) {
+    if (look === "refresh")
+      return runsScript(kind) || hasGuardScript(kind, object)
+        ? notRun
+        : reader.read(session, kind, object, look);
+    if (runsScript(kind))
+      throw untrustedFailure(
+        `Planning ${kind.type} would run a script or send a request from the checkout on the host`,
+      );
+    if (isRemoteServer(object.login_host))
+      throw untrustedFailure(
+        "login_host would send the host's database credentials to a server that the checkout chooses",
+      );
+    const { type, facts } = kind;
+    return reader.read(session, interpretingKinds.includes(type) ? { type, facts } : kind, object, look);
+  },
+});
+
+/** With `-untrusted`, removes the details of plan checks whose kind reads file contents, because they can quote those. */
+export function withholdContents<F, S extends Plain>(
+  { facts }: Readable<F, S>,
+  diagnostics: readonly Diagnostic[],
+): readonly Diagnostic[] {
+  if (!isCheckoutUntrusted() || facts.hidesAnswer !== true) return diagnostics;
+  const detail = "Details are not shown with -untrusted, because they can quote a file on the host.";
+  return diagnostics.map(({ withoutValues: _, ...diagnostic }) => ({ ...diagnostic, detail }));
+}
+
+const notRun: Found<never> = {
+  state: "unreadable",
+  why: "is read by a script or request, which -untrusted does not allow",
+};
+
+/** Only queries that run the user's script or request need their own channel. */
+const runsScript = <F, S extends Plain>({ facts }: Readable<F, S>): boolean => facts.ownChannel !== undefined;
+
+/** Guards run in a refresh and in an apply, but not when a change is planned. */
+const hasGuardScript = ({ type }: { readonly type: string }, { unless, only_if }: PlainObject): boolean =>
+  type === "conn3x_command" && (typeof unless === "string" || typeof only_if === "string");
+
+/** libpq accepts a list of hosts, so a socket path must not contain a comma. */
+const isRemoteServer = (host: Plain | undefined): boolean =>
+  typeof host === "string" && !/^(?:localhost|127\.0\.0\.1|::1|\/[^,]*)$/.test(host);

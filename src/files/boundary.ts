@@ -1,0 +1,120 @@
+/**
+ * @module The rules that keep a checkout from reaching other files on the controller. `write.ts` applies them to every write
+ * and `read-regular.ts` to reads. Nothing is restricted until {@link confineFiles} is called.
+ *
+ * A path is checked before it is used, in a separate system call. That is sufficient because the attacker only supplies files
+ * and has no process on the controller.
+ */
+import { basename, dirname } from "node:path";
+import { findWorkingTree, isProtected } from "./checkout.ts";
+import { isInside, type ResolvedPath, resolvePath, systemError } from "./resolve-path.ts";
+
+export type Access = "read" | "write";
+
+export interface Confinement {
+  /** Whether reads are confined as well, to the checkout: `-untrusted`. */
+  readonly isUntrusted: boolean;
+  /** Whether writes may reach the whole checkout instead of only the configuration directory. */
+  readonly writesInCheckout: boolean;
+}
+
+interface Boundary {
+  /** The Git working tree around the configuration directory, or else that directory. */
+  readonly checkout: string;
+  /** The directory to which each access is confined; undefined if it is unrestricted. */
+  readonly roots: Readonly<Record<Access, string | undefined>>;
+  readonly grants: Map<string, Grant>;
+}
+
+/** A path that the operator or Conn3x chose. */
+interface Grant {
+  readonly path: ResolvedPath;
+  readonly access: Access;
+  readonly extent: "file" | "directory";
+}
+
+let boundary: Boundary | undefined;
+
+/** Confines file access for the rest of this process. The working directory must be the configuration directory. */
+export function confineFiles({ isUntrusted, writesInCheckout }: Confinement): void {
+  const directory = process.cwd();
+  const checkout = findWorkingTree(directory) ?? directory;
+  const roots = { read: isUntrusted ? checkout : undefined, write: writesInCheckout ? checkout : directory };
+  boundary = { checkout, roots, grants: new Map() };
+}
+
+/** Returns whether `-untrusted` is in effect. */
+export const isCheckoutUntrusted = (): boolean => boundary?.roots.read !== undefined;
+
+/**
+ * Permits access to a path that the checkout did not choose, wherever it is. Write access includes read access.
+ *
+ * @param extent a `file` includes its backup, lock, journal and temporary files; a `directory` includes its contents
+ * @throws an error with the code `ERR_CHECKOUT_LINK` if the path follows a symbolic link in a checkout
+ */
+export function grantAccess(path: string, access: Access, extent: Grant["extent"]): void {
+  if (boundary === undefined || (boundary.roots[access] === undefined && access === "read")) return;
+  const resolved = resolvePath(path);
+  if (access === "read" && isWithin(resolved, resolved.target, boundary.checkout)) return;
+  if (followsCheckoutLink(resolved, boundary))
+    throw systemError("ERR_CHECKOUT_LINK", "the path follows a symbolic link in the checkout");
+  boundary.grants.set(`${access} ${extent} ${resolved.entry}`, { path: resolved, access, extent });
+}
+
+/**
+ * Checks that a path is inside the boundary or was granted.
+ *
+ * @param subject `entry` for operations that do not follow a link in the last component
+ * @throws an error for which {@link isBoundaryError} is true, or the file system's error
+ */
+export function checkAccess(path: string, access: Access, subject: "entry" | "target" = "target"): void {
+  const root = boundary?.roots[access];
+  if (boundary === undefined || root === undefined) return;
+  const resolved = resolvePath(path);
+  if (isWithin(resolved, resolved[subject], root)) return;
+  const isGranted = [...boundary.grants.values()].some((grant) => covers(grant, resolved, access));
+  if (!isGranted || followsCheckoutLink(resolved, boundary)) throw refusal(resolved[subject], access, root);
+}
+
+/** Like {@link checkAccess}, for a path that the configuration chose. Grants do not apply to it. */
+export function checkConfiguredPath(path: string, access: Access): void {
+  const root = boundary?.roots[access];
+  if (root === undefined) return;
+  const resolved = resolvePath(path);
+  if (!isWithin(resolved, resolved.target, root)) throw refusal(resolved.target, access, root);
+}
+
+/** Returns whether an error is a refusal by this module. */
+export const isBoundaryError = (error: unknown): boolean =>
+  String((error as NodeJS.ErrnoException).code).startsWith("ERR_CHECKOUT_");
+
+/** Links in `/proc` are excluded because the kernel does not follow their text: proc(5), `/proc/pid/root`. */
+const isWithin = ({ links }: ResolvedPath, path: string, root: string): boolean =>
+  isInside(path, root) && !isProtected(path, root) && !links.some((link) => isInside(link, "/proc"));
+
+const followsCheckoutLink = ({ links }: ResolvedPath, { checkout }: Boundary): boolean =>
+  links.some((link) => isInside(link, checkout) || findWorkingTree(dirname(link)) !== undefined);
+
+function covers({ path, access, extent }: Grant, { entry, target }: ResolvedPath, wanted: Access): boolean {
+  if (wanted === "write" && access === "read") return false;
+  if (extent === "file") return isCompanion(entry, path.entry) || isCompanion(entry, path.target);
+  // The missing parents of a directory have to be created.
+  return isInside(target, path.target) || (wanted === "write" && isInside(path.target, target));
+}
+
+/** Returns whether `path` is `file`, or is named after it as `FILE.backup` and `.FILE.journal` are. */
+function isCompanion(path: string, file: string): boolean {
+  const stem = (one: string): string => `${basename(one).replace(/^\.+/, "")}.`;
+  return dirname(path) === dirname(file) && stem(path).startsWith(stem(file));
+}
+
+function refusal(path: string, access: Access, root: string): Error {
+  if (isInside(path, root) && isProtected(path, root))
+    return systemError(
+      "ERR_CHECKOUT_PROTECTED",
+      `the path is in .git or ~/.ssh, which a checkout may not ${access}`,
+    );
+  return access === "read"
+    ? systemError("ERR_CHECKOUT_READ", "the path leads outside the checkout, which -untrusted does not allow")
+    : systemError("ERR_CHECKOUT_WRITE", "the path leads outside the configuration directory");
+}

@@ -1,0 +1,43 @@
+/**
+ * @module Determines which directories belong to a checkout, whose author may be an attacker.
+ */
+import { existsSync } from "node:fs";
+import { homedir, userInfo } from "node:os";
+import { dirname, join, relative } from "node:path";
+import { isInside, resolvePath } from "./resolve-path.ts";
+
+/**
+ * Returns the top of the Git working tree that contains a resolved directory, if there is one. A working tree that contains the
+ * home directory is ignored: it holds the operator's dotfiles.
+ */
+export function findWorkingTree(directory: string): string | undefined {
+  if (existsSync(join(directory, ".git")))
+    return inHomes(".").some((home) => isInside(home, directory)) ? undefined : directory;
+  return directory === "/" ? undefined : findWorkingTree(dirname(directory));
+}
+
+/**
+ * Returns whether a resolved path below `root` is in `.git` or `~/.ssh`. These belong to the operator even inside a checkout:
+ * they hold credentials, and settings that start programs.
+ */
+export const isProtected = (path: string, root: string): boolean =>
+  /(?:^|\/)\.git(?:\/|$)/i.test(relative(root, path)) ||
+  inHomes(".ssh").some((directory) => isInside(path, directory));
+
+const resolvedInHomes = new Map<string, readonly string[]>();
+
+/** Resolves a name in both home directories: `HOME`, and the one in passwd, which OpenSSH uses. */
+function inHomes(name: string): readonly string[] {
+  const paths =
+    resolvedInHomes.get(name) ??
+    [homedir, () => userInfo().homedir].flatMap((home) => {
+      try {
+        return resolvePath(join(home(), name)).target;
+      } catch {
+        // The user has no passwd entry, or cannot access the directory.
+        return [];
+      }
+    });
+  resolvedInHomes.set(name, paths);
+  return paths;
+}

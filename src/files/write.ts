@@ -1,0 +1,54 @@
+/**
+ * @module The only module that creates, changes or removes files on the controller. Each function behaves like Node's function
+ * of the same name, after checking its paths against the boundary (`boundary.ts`). A refusal is thrown, or rejected, like an
+ * error of the file system.
+ */
+import * as fs from "node:fs";
+import { checkAccess, grantAccess } from "./boundary.ts";
+
+/** For each leading path argument: whether the operation follows a symbolic link in the last component. */
+type Subjects = readonly ("entry" | "target")[];
+type Operation = (...args: never[]) => unknown;
+
+function checked<F extends Operation>(operation: F, ...subjects: Subjects): F {
+  return ((...args: never[]) => {
+    for (const [index, subject] of subjects.entries()) {
+      // A file descriptor was checked when it was opened.
+      if (typeof args[index] !== "number") checkAccess(String(args[index]), "write", subject);
+    }
+    return operation(...args);
+  }) as F;
+}
+
+function checkedAsync<F extends Operation>(operation: F, ...subjects: Subjects): F {
+  const run = checked(operation, ...subjects);
+  return (async (...args: never[]) => run(...args)) as F;
+}
+
+export const appendFile = checkedAsync(fs.promises.appendFile, "target");
+export const link = checkedAsync(fs.promises.link, "target", "entry");
+export const open = checkedAsync(fs.promises.open, "target");
+export const rename = checkedAsync(fs.promises.rename, "entry", "entry");
+export const rm = checkedAsync(fs.promises.rm, "entry");
+export const truncate = checkedAsync(fs.promises.truncate, "target");
+export const writeFile = checkedAsync(fs.promises.writeFile, "target");
+
+export const appendFileSync = checked(fs.appendFileSync, "target");
+export const chmodSync = checked(fs.chmodSync, "target");
+export const mkdirSync = checked(fs.mkdirSync, "entry");
+export const openSync = checked(fs.openSync, "target");
+export const renameSync = checked(fs.renameSync, "entry", "entry");
+export const rmSync = checked(fs.rmSync, "entry");
+export const writeFileSync = checked(fs.writeFileSync, "target");
+
+/** Opens a directory read-only, to sync it. That changes no file, so it is not checked. */
+export const openDirectory = (path: string): Promise<fs.promises.FileHandle> =>
+  fs.promises.open(path === "" ? "." : path, fs.constants.O_RDONLY);
+
+/** Creates a private directory and grants access to it. @param prefix must not come from the configuration */
+export function mkdtempSync(prefix: string): string {
+  grantAccess(prefix, "write", "file");
+  const path = fs.mkdtempSync(prefix);
+  grantAccess(path, "write", "directory");
+  return path;
+}
