@@ -86,8 +86,9 @@ function filesOf(path: string, recursive: boolean, problems: Diagnostic[]): read
 
 function formatFile(path: string, work: Work): void {
   const { terminal, options } = work.context;
-  // Checked before reading, because -diff and syntax errors print the content.
-  if (!isPermitted(path, work, () => checkAccess(path, "write"))) return;
+  // Checked before reading, because -diff and syntax errors print the content. Reading anything but a file fails.
+  const check = () => statSync(path).isFile() && checkAccess(path, "write");
+  if (!isPermitted(path, work, check)) return;
   const text = read(path, work);
   // What the compiler wrote is its own affair, and bears a checksum.
   if (text === undefined || readHeader(text) !== undefined) return;
