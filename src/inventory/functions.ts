@@ -45,7 +45,7 @@ const expandHome = (path: string): string => path.replace(/^~(?=\/|$)/, homedir(
 const ansibleInventory: ProviderFunction = {
   name: "ansible_inventory",
   describe:
-    "The hosts of an Ansible inventory, with their groups and variables. `group_vars` and `host_vars` beside it, and those beside the playbooks, are merged with Ansible's precedence. Connection variables (`ansible_host`, `ansible_user`, `ansible_become` …) become login settings, all others `vars`. What cannot be taken over (plug-ins, scripts, Jinja, login passwords, vaulted values without a password) is an error that names file and line.",
+    "The hosts of an Ansible inventory, with their groups and variables. `group_vars` and `host_vars` beside it, and those beside the playbooks, are merged with Ansible's precedence. Connection variables (`ansible_host`, `ansible_user`, `ansible_become` …) become login settings, all others `vars`. Unquoted values that would change as numbers (`0400`, `1.10`, `22:22`) stay strings, unlike in Ansible; `yes` and `no` are booleans in YAML, as in Ansible. What cannot be taken over (plug-ins, scripts, Jinja, login passwords, vaulted values without a password) is an error that names file and line.",
   example: `locals {
   inventory = provider::conn3x::ansible_inventory("inventory/production", { ignore = ["ansible_become_pass"] })
   web       = { for name, host in local.inventory : name => host if contains(host.groups, "web") }

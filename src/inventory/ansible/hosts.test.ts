@@ -32,6 +32,24 @@ test("the playbooks are where the configuration is, unless another directory is 
   expect(() => read(files, { playbookDirectory: "play" })).toThrow("play: playbook_dir must be a directory");
 });
 
+test.each(["0400", "02750", "027", "000", "1.10", "8.0", "22:22"])(
+  "keeps %s as written, because a number would become another string",
+  (text) => {
+    const inventories = [
+      { "h.yml": `all:\n  hosts:\n    a:\n      x: ${text}` },
+      { hosts: "a", "group_vars/all.yml": `x: ${text}` },
+      { hosts: `a x=${text}` },
+      { hosts: `a\n[all:vars]\nx=${text}` },
+    ];
+    for (const files of inventories) expect(read(files).a).toHaveProperty("vars", { x: text });
+  },
+);
+
+test("an explicit tag still makes a number", () => {
+  const files = { hosts: "a", "host_vars/a": "x: [!!int 0400, !!float 1.10, !!int 1:30]" };
+  expect(read(files).a).toHaveProperty("vars", { x: [256, 1.1, 90] });
+});
+
 test("a file from Windows", () => {
   expect(read({ hosts: "\uFEFF[web]\r\na x=1\r\n" })).toEqual({
     a: { address: "a", groups: ["web"], vars: { x: 1 } },

@@ -2,6 +2,7 @@
  * @module Values in INI inventories: Ansible passes each to Python's `ast.literal_eval`, and keeps the text where that fails.
  */
 import type { Plain } from "../../values/plain.ts";
+import { hasRedundantZeros } from "../../values/redundant-zeros.ts";
 
 class NoLiteral extends Error {}
 
@@ -19,7 +20,10 @@ const escapes: Readonly<Record<string, string>> = {
   '"': '"',
 };
 
-/** `8080` is a number, `True` a boolean and `['a', 1]` a list; `true`, `0644` and `1.2.3` are strings. */
+/**
+ * `8080` is a number, `True` a boolean and `['a', 1]` a list; `true`, `0644` and `1.2.3` are strings. Unlike in Ansible,
+ * `1.10` and `000` are strings too, so that they keep their digits.
+ */
 export function pythonLiteral(text: string): Plain {
   const tokens = (text.match(/'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|#.*|[\w.+-]+|\S/g) ?? []).filter(
     (token) => !token.startsWith("#"),
@@ -70,6 +74,7 @@ function scalar(token: string): Plain {
   if (constant !== undefined) return constant;
   if (/^['"]./.test(token))
     return token.slice(1, -1).replace(/\\(x[\da-fA-F]{2}|u[\da-fA-F]{4}|.)/g, unescaped);
+  if (/^0+$|\./.test(token) && hasRedundantZeros(token)) return token;
   if (/^[-+]?(0+|[1-9](_?\d)*|0x(_?[\da-f])+|0o(_?[0-7])+|0b(_?[01])+)$/i.test(token)) return integer(token);
   if (/^[-+]?((\d+\.\d*|\.\d+)(e[-+]?\d+)?|\d+e[-+]?\d+)$/i.test(token) && Number.isFinite(Number(token)))
     return Number(token);

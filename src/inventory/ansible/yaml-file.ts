@@ -1,9 +1,11 @@
 /**
- * @module A YAML or JSON file as Ansible reads it: PyYAML's scalars (`yes` is true, `0644` is 420, `y` is a string), merge keys,
- * `!vault` and `!unsafe`. These differ from `yamldecode`, which follows OpenTofu.
+ * @module A YAML or JSON file as Ansible reads it: PyYAML's scalars (`yes` is true, `y` is a string), merge keys,
+ * `!vault` and `!unsafe`. These differ from `yamldecode`, which follows OpenTofu. Unlike in Ansible, `0644`, `1.10` and
+ * `22:22` stay strings: as numbers they would reach a host as "420", "1.1" and "1342".
  */
 import type { Document, LineCounter, Scalar } from "yaml";
 import type { Plain } from "../../values/plain.ts";
+import { hasRedundantZeros } from "../../values/redundant-zeros.ts";
 import { errorAt, type InventoryError } from "../inventory-error.ts";
 import { hasJinja, type Variable, type Variables } from "./inventory.ts";
 import { integer } from "./python-literal.ts";
@@ -141,6 +143,7 @@ function scalarValue({ value, type, tag }: Scalar): Plain {
   if (/^(~|null|Null|NULL|)$/.test(text)) return null;
   if (/^(yes|Yes|YES|true|True|TRUE|on|On|ON)$/.test(text)) return true;
   if (/^(no|No|NO|false|False|FALSE|off|Off|OFF)$/.test(text)) return false;
+  if (tag === undefined && (hasRedundantZeros(text) || text.includes(":"))) return text;
   if (/^[-+]?0[0-7_]+$/.test(text)) return integer(text.replace("0", "0o0"));
   if (/^[-+]?(0|[1-9][\d_]*|0x[\da-fA-F][\da-fA-F_]*|0b[01][01_]*)$/.test(text)) return integer(text);
   const digits = text.replaceAll("_", "");
