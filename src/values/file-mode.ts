@@ -9,6 +9,16 @@ export const setIdBits = 0o6000;
 
 export const isOctalMode = (text: string): boolean => /^0?[0-7]{3,4}$/.test(text);
 
+/**
+ * Tests whether an octal mode may instead be the decimal value of another mode. Engines convert a number to a string before
+ * the provider sees it, so the octal number 0400 of YAML, JSON or JavaScript arrives as "256".
+ *
+ * A converted number has no leading zero and is at most 4095. It also cannot have 6 or 7 as the owner's digit, unless it
+ * stands for a set-id or sticky mode without practical use ("644" is 01204). So "644" and "2750" are not ambiguous.
+ */
+export const isAmbiguousMode = (text: string): boolean =>
+  /^[1-7][0-7]{2,3}$/.test(text) && Number(text) <= 0o7777 && !/[67]..$/.test(text);
+
 type Letters = Readonly<Record<string, number>>;
 
 const classes: Letters = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };

@@ -12,6 +12,7 @@ import { type BlockSchema, isConfigurable } from "../../schema/schema.ts";
 import { readDynamic, typeOfBlocks } from "../declare/dynamic-block.ts";
 import { isNeverNull, isNullLiteral } from "../hosts/literal.ts";
 import { buildAt } from "../lower/build.ts";
+import { checkNumberStrings } from "./number-strings.ts";
 
 export interface SettingsContext {
   /** For messages: `file`. */
@@ -98,6 +99,8 @@ function checkAttribute(
       "It is found by Conn3x, for other places to refer to. Remove it.",
     );
   }
+  const isSecret = attribute.sensitive === true || attribute.writeOnly !== undefined;
+  checkNumberStrings(item.expression, attribute.type, isSecret, report);
   return item;
 }
 

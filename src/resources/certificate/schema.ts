@@ -6,7 +6,7 @@ import { isIP } from "node:net";
 import { bool, number, oneOf, string, stringList, stringMap } from "../../schema/schema.ts";
 import { each, entries, matching, wholeNumber } from "../checks.ts";
 import { hostPath } from "../paths/checks.ts";
-import { absolutePath } from "../paths/settings.ts";
+import { absolutePath, ambiguousModeProblem } from "../paths/settings.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { driftList } from "../software/settings.ts";
 import { sameSet } from "../string-sets.ts";
@@ -140,7 +140,9 @@ export const certificateSchema = hostResource(
     key_mode: string({
       optional: true,
       describe: "Permission bits of the key's file. Unset: a new one gets `0600`.",
-      check: matching(/^0?[4-7][0-7]{2}$/, 'octal permission bits such as "0640"'),
+      check: (mode, show) =>
+        ambiguousModeProblem(mode, show) ??
+        matching(/^0?[4-7][0-7]{2}$/, 'octal permission bits such as "0640"')(mode, show),
     }),
     triggers: {
       ...stepTriggers,

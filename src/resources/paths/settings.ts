@@ -2,10 +2,10 @@
  * @module Settings that everything at a path has, their meaning, and the operations that set them.
  */
 
-import { type Occupies, string } from "../../schema/schema.ts";
+import { type Occupies, type Show, string } from "../../schema/schema.ts";
 import { keepingCapabilities } from "../../script/capabilities.ts";
 import { raw, type Script, script } from "../../script/script.ts";
-import { isOctalMode, setIdBits } from "../../values/file-mode.ts";
+import { isAmbiguousMode, isOctalMode, setIdBits } from "../../values/file-mode.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Identifier, NamedNeed } from "../kind.ts";
 import type { ScriptOperation } from "../operation.ts";
@@ -39,6 +39,13 @@ export const pathId: Identifier = { from: ["path"], of: (object) => String(objec
 /** An import's identity is the path. */
 export const importPath = (identity: string): PlainObject => ({ path: identity });
 
+/** Returns the validation message for a mode that may be a converted number, or undefined for any other string. */
+export function ambiguousModeProblem(mode: string, show: Show): string | undefined {
+  if (!isAmbiguousMode(mode)) return undefined;
+  const readings = `: "0${mode}" for these digits, or "${formatMode(Number(mode))}" if ${mode} is the decimal value of an octal number`;
+  return `is ambiguous, because it may be a number that was converted to a string. Write it in quotes with a leading zero${show(readings)}`;
+}
+
 /** @param standard what a new object gets: `0644` */
 export const fileMode = (standard: string) =>
   string({
@@ -48,7 +55,7 @@ export const fileMode = (standard: string) =>
     describe: `Permission bits in octal: \`0640\`. Unset: a new one gets \`${standard}\`, independent of the umask, an existing one keeps its own.`,
     check: (mode, show) =>
       isOctalMode(mode)
-        ? undefined
+        ? ambiguousModeProblem(mode, show)
         : `must be octal permission bits such as "0644"${show(`, not "${mode}"`)}`,
     equivalent: (a, b) => parseMode(a) === parseMode(b),
   });

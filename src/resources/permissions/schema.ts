@@ -3,14 +3,16 @@
  */
 import { bool, type Show, string } from "../../schema/schema.ts";
 import { areCompatibleModes, isIdempotent, isOctalMode, parseModeChange } from "../../values/file-mode.ts";
-import { absolutePath, group, owner, parseMode } from "../paths/settings.ts";
+import { absolutePath, ambiguousModeProblem, group, owner, parseMode } from "../paths/settings.ts";
 import { hostResource } from "../settings.ts";
 
 function badMode(mode: string, show: Show): string | undefined {
   const change = parseModeChange(mode);
   if (change === undefined)
     return `must be octal, such as "0640", or symbolic with u, g, o or a in front of each part, such as "a+x,go-w"${show(`, not "${mode}"`)}`;
-  return isIdempotent(change) ? undefined : "must give the same result when it is applied twice";
+  return isIdempotent(change)
+    ? ambiguousModeProblem(mode, show)
+    : "must give the same result when it is applied twice";
 }
 
 /** Nothing is computed: a value that was only found would be put back after another step of the run has changed it. */

@@ -1,0 +1,38 @@
+/**
+ * @module Warns about number literals that lose digits when they are converted to a string: `version = 1.10` is "1.1".
+ */
+import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Report } from "../../diagnostics/report.ts";
+import type { Expression } from "../../hcl/tree.ts";
+import { BigFloat } from "../../values/big-float.ts";
+import { hasRedundantZeros } from "../../values/redundant-zeros.ts";
+import type { Type } from "../../values/type.ts";
+
+/**
+ * Reports each such literal in a setting that takes a string, or a collection of strings.
+ *
+ * @param type the type of the setting
+ * @param isSecret whether the warning must leave out the value
+ */
+export function checkNumberStrings(
+  expression: Expression,
+  type: Type,
+  isSecret: boolean,
+  report: Report,
+): void {
+  if ("element" in type) {
+    for (const element of elements(expression)) checkNumberStrings(element, type.element, isSecret, report);
+    return;
+  }
+  if (type.kind !== "string" || expression.kind !== "number" || !hasRedundantZeros(expression.text)) return;
+  const { text } = expression;
+  const detail = isSecret
+    ? "This setting takes a string, and the number loses its leading or trailing zeros. Write it in quotes."
+    : `This setting takes a string, and the number ${text} becomes the string "${BigFloat.parse(text)}". Write "${text}" in quotes to keep every digit.`;
+  report(warningDiagnostic("Number loses digits as a string", detail, { range: expression }));
+}
+
+function elements(expression: Expression): readonly Expression[] {
+  if (expression.kind === "tuple") return expression.items;
+  return expression.kind === "object" ? expression.items.map(({ value }) => value) : [];
+}
