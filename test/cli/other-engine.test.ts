@@ -118,14 +118,14 @@ describe("a configuration with errors", () => {
   });
 });
 
-test("a state that is pushed reaches the engine in a file of its own, which goes with the session", async () => {
-  const engine = fakeEngine(around, `"state push"*) for last; do :; done; cat "$last"; stat -c %a "$last";;`);
+test("a state that is pushed reaches the engine on standard input, so that no unencrypted copy is written", async () => {
+  const engine = fakeEngine(around, `"state push"*) cat;;`);
   write("web.circuit.hcl", circuit);
   const { status, stdout } = await conn3x(["state", "push", "-force", `-engine=${engine}`, "-"], {
     input: '{"version": 4}',
   });
-  expect([status, stdout]).toEqual([0, '{"version": 4}600\n']);
-  expect(calls()).toMatch(/^state push -force /);
+  expect([status, stdout]).toEqual([0, '{"version": 4}']);
+  expect(calls()).toMatch(/^state push -force .* -$/m);
   expect(readdirSync(temporary)).toEqual([]);
 });
 

@@ -4,7 +4,6 @@
  */
 import type { Configuration } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { writeFileSync } from "../../files/write.ts";
 import { isJsonObject } from "../../values/json/json-text.ts";
 import { subjectsOf } from "../plan/subjects.ts";
 import { takeInJournal } from "../state/external-state.ts";
@@ -63,7 +62,7 @@ export interface StateCommand {
   /** `rm`, `mv` or `push`, with its options. */
   readonly words: readonly string[];
   readonly args: readonly string[];
-  /** What the engine gets in a file, named last; for what came from standard input, which the engine does not read. */
+  /** The state to push. It is passed on standard input, because a temporary file would be an unencrypted copy. */
   readonly input?: string;
   /** Milliseconds. */
   readonly lockTimeout: number;
@@ -88,41 +87,35 @@ export function changeEngineState(
   const prepare = needsInitialising(configuration)
     ? preparation({ configuration, statePath, lockTimeout })
     : () => takeInJournal({ configuration, statePath }, lockTimeout);
-  return asked(options, prepare, ({ file }) => {
-    const stateFlag = statePath === undefined ? [] : [`-state=${statePath}`];
-    const files = input === undefined ? [] : [writtenTo(file("input"), input)];
-    return ["state", ...words, `-lock-timeout=${lockTimeout}ms`, ...stateFlag, ...args, ...files];
-  });
+  const stateFlag = statePath === undefined ? [] : [`-state=${statePath}`];
+  const files = input === undefined ? [] : ["-"];
+  const command = ["state", ...words, `-lock-timeout=${lockTimeout}ms`, ...stateFlag, ...args, ...files];
+  return asked(options, prepare, command, input);
 }
 
 /** Has the engine end a lock, likewise, without asking. What is left to be taken in stays: that would take the lock. */
 export function unlockEngineState(options: SessionOptions, id: string): Promise<EngineOutput> {
   const { configuration } = options;
   const prepare = needsInitialising(configuration) ? () => refreshOutputs(configuration) : undefined;
-  return asked(options, prepare, () => ["force-unlock", "-force", id]);
+  return asked(options, prepare, ["force-unlock", "-force", id]);
 }
 
 async function asked(
   options: SessionOptions,
   prepare: SessionUse["prepare"],
-  commandIn: (session: EngineSession) => readonly string[],
+  command: readonly string[],
+  input?: string,
 ): Promise<EngineOutput> {
   const opened = await openSession(options, { ...(prepare && { prepare }), reads: false });
   if (opened.session === undefined) return { output: "", diagnostics: opened.problems };
   const { session } = opened;
   try {
-    const command = commandIn(session);
-    const { status, stdout, stderr } = await session.engine.run(command);
+    const { status, stdout, stderr } = await session.engine.run(command, input);
     const name = command.slice(0, command[0] === "state" ? 2 : 1).join(" ");
     return { output: stdout, diagnostics: status === 0 ? [] : ownWords(session, name, { status, stderr }) };
   } finally {
     await session.close();
   }
-}
-
-function writtenTo(path: string, text: string): string {
-  writeFileSync(path, text, { mode: 0o600 });
-  return path;
 }
 
 /** Errors for a command that failed or was stopped. */

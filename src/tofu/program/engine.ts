@@ -22,7 +22,7 @@ export interface Engine {
   /** Runs a command with `-json` and turns what it prints into events. */
   stream(args: readonly string[], events: EventSink): Promise<Streamed>;
   /** Runs a command for its output. */
-  run(args: readonly string[]): Promise<Ended>;
+  run(args: readonly string[], input?: string): Promise<Ended>;
   /** Runs a command that only answers, whatever arguments the user has for all commands. */
   ask(args: readonly string[], input?: string): Promise<Ended>;
 }
@@ -71,7 +71,7 @@ export function openEngine({
         status: ended.status,
       };
     },
-    run: (args) => runEngine({ program, args, environment: env, signal, hurry }),
+    run: (args, input) => runEngine({ program, args, input, environment: env, signal, hurry }),
     ask: (args, input) =>
       runEngine({ program, args, input, environment: questionEnvironment(environment), signal, hurry }),
   };
