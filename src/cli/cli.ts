@@ -10,6 +10,7 @@ import { optimizeLater } from "../v8/flags.ts";
 import { keepHeapSmall } from "../v8/heap.ts";
 import type { ExitCode } from "./command.ts";
 import { type Parsed, parseCommandLine } from "./command-line/command-line.ts";
+import { environmentArgumentsProblem } from "./command-line/environment-arguments.ts";
 import type { Options } from "./command-line/option.ts";
 import type { GlobalOption } from "./command-line/shared-options.ts";
 import { commandSet } from "./commands.ts";
@@ -55,7 +56,10 @@ async function called(parsed: Parsed, terminal: Terminal): Promise<ExitCode> {
     terminal.report([errorDiagnostic("No such directory", detail)]);
     return 1;
   }
-  const refused = limitPrograms(command, options) ?? confineCommand(command, options, args);
+  const refused =
+    limitPrograms(command, options) ??
+    confineCommand(command, options, args) ??
+    environmentArgumentsProblem(command, options, process.env);
   if (refused !== undefined) {
     terminal.report([refused]);
     return 1;

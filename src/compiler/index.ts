@@ -58,3 +58,4 @@ export { resourceName } from "./names.ts";
 export { setTwice } from "./json/body.ts";
 export { nativeText } from "./json/native-text.ts";
 export { parseJson } from "./json/parse.ts";
+export { requiredVersionProblem } from "./source/required-version.ts";

@@ -3,7 +3,7 @@
  */
 
 import type { Configuration } from "../../compiler/index.ts";
-import { fileBackend, type Peeked, peekState, type StateBackend, usableBackend } from "../../engine/index.ts";
+import { type Peeked, peekState, type StateBackend, usableBackend } from "../../engine/index.ts";
 import { chosenEngine } from "../../tofu/program/program.ts";
 import { type Options, parseDuration } from "../command-line/option.ts";
 import type { EngineOption, LockOption, StateOption } from "../command-line/shared-options.ts";
@@ -19,10 +19,8 @@ export async function stateBackendOf(
   options: Options<StateOption>,
   known?: Pick<Configuration, "backend" | "incomplete" | "foreign">,
 ): Promise<StateBackend> {
-  const path = options.value("state");
-  if (path !== undefined) return fileBackend(path);
   const configuration = known ?? (await readConfiguration({ lists: [] })).configuration;
-  return usableBackend(configuration, process.env);
+  return usableBackend(configuration, process.env, options.value("state"));
 }
 
 /** `-lock-timeout` in milliseconds: 0, no waiting, unless given. */

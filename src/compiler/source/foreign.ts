@@ -4,6 +4,7 @@
 import type { Block, Expression } from "../../hcl/tree.ts";
 import { literalKind } from "../check/literal-values.ts";
 import { isLocalSource, moduleSource, sourceOf } from "./module-source.ts";
+import { requiredVersionProblem } from "./required-version.ts";
 
 /** Every block type that may stand at the top of a file. */
 export const topLevelTypes: readonly string[] = [
@@ -108,7 +109,7 @@ function whyForeignSettings(block: Block): string | undefined {
     if (item.kind === "block" && isBackend(item)) continue;
     return `"${name}" in a ${block.type} block is not supported by the embedded engine in this version.`;
   }
-  return undefined;
+  return requiredVersionProblem(block);
 }
 
 /** Whether a block within a `terraform` block is a `backend` block with its one label. */

@@ -29,9 +29,10 @@ import {
 } from "./configured-backend.ts";
 import { type BackendRecord, readRecord, writeRecord } from "./record.ts";
 import { type BackendSpec, bodySettings, type Settings, textSettings } from "./settings.ts";
+import { stateRestriction } from "./state-restrictions.ts";
 
 export interface InitBackendOptions {
-  readonly configuration: Pick<Configuration, "backend" | "incomplete">;
+  readonly configuration: Pick<Configuration, "backend" | "incomplete" | "foreign">;
   readonly environment: NodeJS.ProcessEnv;
   /** Values of `-backend-config`: `NAME=VALUE`, or the path of a file with settings. */
   readonly given: readonly string[];
@@ -53,6 +54,8 @@ export interface InitialisedBackend {
 
 export async function initBackend(options: InitBackendOptions): Promise<InitialisedBackend> {
   const { configuration, environment, elsewhere } = options;
+  const restriction = stateRestriction(configuration, environment);
+  if (restriction !== undefined) return { diagnostics: [restriction] };
   const problems: Diagnostic[] = [];
   const report: Report = (diagnostic) => problems.push(diagnostic);
   const read = elsewhere === "leave" ? { record: undefined } : await readRecord();

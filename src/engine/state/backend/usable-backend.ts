@@ -4,20 +4,27 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
-import type { Block } from "../../../hcl/tree.ts";
+import { fileBackend } from "../file-backend.ts";
 import type { StateBackend } from "../state-backend.ts";
 import { isOwnBackend } from "./backends.ts";
 import { configuredBackend, refusedBackend } from "./configured-backend.ts";
+import { hasSettingsBlock, stateRestriction } from "./state-restrictions.ts";
 import { otherWorkspace } from "./workspace.ts";
 
 /**
  * The backend in the default workspace of the current directory. One that cannot be used refuses every use with a
  * diagnostic.
+ *
+ * @param statePath a state file to use instead of the configured backend and workspace
  */
 export async function usableBackend(
   configuration: Pick<Configuration, "backend" | "incomplete" | "foreign">,
   environment: NodeJS.ProcessEnv,
+  statePath?: string,
 ): Promise<StateBackend> {
+  const restriction = stateRestriction(configuration, environment);
+  if (restriction !== undefined) return refusedBackend(restriction);
+  if (statePath !== undefined) return fileBackend(statePath);
   const problem = otherWorkspace(environment) ?? backendOfOthers(configuration);
   if (problem !== undefined) return refusedBackend(problem);
   const { usable, problems } = await configuredBackend(configuration, environment);
@@ -29,7 +36,7 @@ function backendOfOthers({
   backend,
   foreign,
 }: Pick<Configuration, "backend" | "foreign">): Diagnostic | undefined {
-  const isCloud = foreign.some(({ block }) => isCloudBlock(block));
+  const isCloud = hasSettingsBlock({ foreign }, "cloud");
   const isElsewhere = backend !== undefined && !isOwnBackend(backend.type);
   if (!isCloud && !isElsewhere) return undefined;
   const name = isElsewhere ? `backend ${quoted(backend.type)}` : "cloud";
@@ -38,8 +45,3 @@ function backendOfOthers({
     `The state is in ${name}, where the embedded engine cannot look at it in this version. Use -engine=tofu. -state=PATH takes a state in a file.`,
   );
 }
-
-/** Whether it is `terraform { cloud { … } }`. */
-const isCloudBlock = ({ type, body }: Block): boolean =>
-  (type === "terraform" || type === "tofu") &&
-  body.items.some((item) => item.kind === "block" && item.type === "cloud");

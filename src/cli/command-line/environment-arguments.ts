@@ -1,0 +1,52 @@
+/**
+ * @module Rejects options in `TF_CLI_ARGS` that the embedded engine would otherwise ignore.
+ * Source: https://opentofu.org/docs/cli/config/environment-variables/#tf_cli_args-and-tf_cli_args_name
+ */
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { chosenEngine } from "../../tofu/program/program.ts";
+import type { Command } from "../command.ts";
+import type { Options } from "./option.ts";
+import type { EngineOption } from "./shared-options.ts";
+
+/** Ignoring these options changes neither the plan nor the state. CI systems often set them for all jobs. */
+const harmlessOptions: ReadonlySet<string> = new Set([
+  "auto-approve",
+  "compact-warnings",
+  "concise",
+  "consolidate-errors",
+  "consolidate-warnings",
+  "input",
+  "lock",
+  "lock-timeout",
+  "lockfile",
+  "no-color",
+  "plugin-dir",
+  "upgrade",
+]);
+
+/**
+ * Checks `TF_CLI_ARGS` and `TF_CLI_ARGS_command`. Ignoring `-target` or `-var-file` there would apply changes that the user
+ * did not request.
+ *
+ * @returns an error that names the first such option without its value, or undefined if there is none or the
+ *   command does not use the embedded engine
+ */
+export function environmentArgumentsProblem(
+  command: Pick<Command, "name">,
+  given: Options<never>,
+  environment: NodeJS.ProcessEnv,
+): Diagnostic | undefined {
+  const engineOption = given.declaring<EngineOption>("engine");
+  if (engineOption === undefined || chosenEngine(engineOption.value("engine"), environment) !== undefined)
+    return undefined;
+  for (const variable of ["TF_CLI_ARGS", `TF_CLI_ARGS_${command.name.replace(/[ -]/g, "_")}`]) {
+    const options = [...(environment[variable] ?? "").matchAll(/(?:^|\s)["']?--?([a-z][a-z-]*)/g)];
+    const name = options.map((match) => match[1]!).find((option) => !harmlessOptions.has(option));
+    if (name !== undefined)
+      return errorDiagnostic(
+        `Unsupported option in ${variable}`,
+        `${variable} contains -${name}, but the embedded engine takes options only from the command line. Move the option there and unset the variable, or use -engine=tofu.`,
+      );
+  }
+  return undefined;
+}

@@ -1,0 +1,46 @@
+/**
+ * @module Settings that forbid the embedded engine to read or write a state, wherever that state is stored.
+ */
+import { type Configuration, requiredVersionProblem } from "../../../compiler/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Block } from "../../../hcl/tree.ts";
+
+/**
+ * Checks for state encryption, which is not implemented, and for a `required_version` that the embedded engine does not
+ * satisfy. Commands such as `state push` never evaluate the configuration, so this is their only check.
+ *
+ * @returns the error, or undefined if the state may be used
+ */
+export function stateRestriction(
+  configuration: Pick<Configuration, "foreign">,
+  environment: NodeJS.ProcessEnv,
+): Diagnostic | undefined {
+  // OpenTofu also treats a blank value as unset. The value holds keys, so it is never shown.
+  if (environment.TF_ENCRYPTION?.trim())
+    return unsupportedEncryption("The environment variable TF_ENCRYPTION");
+  if (hasSettingsBlock(configuration, "encryption")) return unsupportedEncryption("An encryption block");
+  for (const block of settingsBlocks(configuration)) {
+    const problem = requiredVersionProblem(block);
+    if (problem !== undefined)
+      return errorDiagnostic("Unsupported required_version", problem, { range: block.header });
+  }
+  return undefined;
+}
+
+/** Tests whether a `terraform` block contains a block that the embedded engine does not support. */
+export const hasSettingsBlock = (
+  configuration: Pick<Configuration, "foreign">,
+  type: "cloud" | "encryption",
+): boolean =>
+  settingsBlocks(configuration).some(({ body }) =>
+    body.items.some((item) => item.kind === "block" && item.type === type),
+  );
+
+const settingsBlocks = ({ foreign }: Pick<Configuration, "foreign">): readonly Block[] =>
+  foreign.map(({ block }) => block).filter(({ type }) => type === "terraform" || type === "tofu");
+
+const unsupportedEncryption = (source: string): Diagnostic =>
+  errorDiagnostic(
+    "Unsupported state encryption",
+    `${source} configures encryption, but the embedded engine can store states and plans only in clear text. Nothing was changed. Use -engine=tofu, or remove the setting if this state does not need encryption.`,
+  );

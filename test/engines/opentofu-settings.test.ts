@@ -1,0 +1,113 @@
+/**
+ * Version constraints and state encryption, with OpenTofu as the reference.
+ */
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { compileFiles } from "../../src/compiler/testing/compile-files.ts";
+import { SourceFile } from "../../src/diagnostics/source.ts";
+import { bundleProgram, type Program } from "../cli/program.ts";
+import { openSite } from "../cli/site.ts";
+import { findEngines, titled } from "./engine.ts";
+
+let program: Program;
+beforeAll(async () => {
+  program = await bundleProgram();
+});
+
+const versions = "0.12 1 1.0 1.11 1.11.0 1.12 1.12.0 1.12.6 v1.12.6 1.12.7 1.12.6.0 1.12.6.1 1.13 2".split(
+  " ",
+);
+const constraints = [
+  ...["", "=", "!=", ">", ">=", "<", "<=", "~>"].flatMap((operator) =>
+    versions.map((version) => `${operator} ${version}`),
+  ),
+  ...[
+    ">=1.6,<2",
+    ">= 1.6, != 1.12.6",
+    "1.12.6+build",
+    ">= 1.6.0-beta1",
+    "",
+    ">= 1.6,",
+    "^1.12",
+    "1.x",
+    "== 1.12.6",
+  ],
+];
+
+const encryption = `
+key_provider "pbkdf2" "key" {
+  passphrase = "a passphrase for this test"
+  iterations = 200000
+}
+method "aes_gcm" "method" { keys = key_provider.pbkdf2.key }
+state {
+  method   = method.aes_gcm.method
+  enforced = true
+}
+plan {
+  method   = method.aes_gcm.method
+  enforced = true
+}`;
+
+describe.each(titled(findEngines().filter(({ name }) => name === "tofu")))("%s", (_, engine) => {
+  test("rejects the same version constraints as the embedded engine", async () => {
+    const { directory, remove } = await openSite();
+    onTestFinished(remove);
+    const text = constraints.map((one) => `terraform { required_version = "${one}" }\n`).join("");
+    const rejectedBy = async (source: string): Promise<readonly number[]> => {
+      writeFileSync(join(directory, "main.tofu"), source);
+      const { stdout } = await program.spawn(engine.program, ["validate", "-json"], { cwd: directory });
+      const { diagnostics } = JSON.parse(stdout) as { diagnostics: { range: { start: { line: number } } }[] };
+      return diagnostics.map(({ range }) => range.start.line - 1);
+    };
+    // OpenTofu reports invalid constraints only if no other constraint is unsatisfied.
+    const unsatisfied = await rejectedBy(text);
+    const rest = text.split("\n").map((line, index) => (unsatisfied.includes(index) ? "" : line));
+    const rejected = new Set([...unsatisfied, ...(await rejectedBy(rest.join("\n")))]);
+
+    const { foreign } = compileFiles([new SourceFile("main.tofu", text)], { directory, kinds: new Map() });
+    const ours = foreign.map(({ block }) => constraints[text.slice(0, block.start).split("\n").length - 1]);
+    expect(ours).toEqual(constraints.filter((_, index) => rejected.has(index)));
+  });
+
+  test("with TF_ENCRYPTION, no file holds a clear-text state or plan", { timeout: 180_000 }, async () => {
+    const site = await openSite();
+    onTestFinished(site.remove);
+    const temporary = join(site.directory, "tmp");
+    mkdirSync(temporary);
+    const secret = "state-HUSH-4711";
+    // Temporary files exist only while the engine runs, so a wrapper searches them around each of its commands.
+    const search = `grep -rlsF -D skip "$TF_VAR_secret" . >>leaks`;
+    const wrapper = join(site.directory, "tofu");
+    const script = `#!/bin/sh\n${search}\n'${engine.program}' "$@"\nstatus=$?\n${search}\nexit $status\n`;
+    writeFileSync(wrapper, script, { mode: 0o755 });
+    const env = {
+      CONN3X_ENGINE: wrapper,
+      TF_ENCRYPTION: encryption,
+      TF_VAR_secret: secret,
+      TMPDIR: temporary,
+    };
+    const conn3x = async (command: string, input = ""): Promise<string> => {
+      const { status, stdout, stderr } = await program.run(command.split(" "), {
+        cwd: site.directory,
+        env,
+        input,
+      });
+      expect(status, stderr).toBe(0);
+      return stdout;
+    };
+
+    await conn3x("plan -out=saved");
+    await conn3x("apply saved");
+    const state = await conn3x("state pull");
+    expect(state).toContain(secret);
+    await conn3x("state push -force -", state);
+
+    const read = (name: string): string => readFileSync(join(site.directory, name), "utf8");
+    expect(read("leaks")).toBe("");
+    for (const name of ["saved", "terraform.tfstate"])
+      expect(JSON.parse(read(name))).toHaveProperty("encrypted_data");
+    expect(readdirSync(temporary)).toEqual([]);
+  });
+});
