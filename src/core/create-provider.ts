@@ -69,6 +69,8 @@ export interface ProviderOptions {
   readonly plannedChanges?: PlannedChanges;
   /** What went wrong before the schema was complete: whoever asks for it gets these instead. */
   readonly problems?: readonly Diagnostic[];
+  /** Whether the engine omits the sensitive paths from requests, so that all settings are searched for registered secrets. */
+  readonly lacksSensitivePaths?: boolean;
 }
 
 export function createProvider({
@@ -77,6 +79,7 @@ export function createProvider({
   kinds = registeredKinds,
   plannedChanges = createPlannedChanges(),
   problems = [],
+  lacksSensitivePaths = false,
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
   // One listener for each host that is waited for.
@@ -106,7 +109,7 @@ export function createProvider({
     return kind;
   };
   const upgradeState = createStateUpgrader();
-  const secrets = createSecrets(sessions);
+  const secrets = createSecrets(sessions, lacksSensitivePaths);
   const hiding = <R extends { readonly diagnostics: readonly Diagnostic[] }>(
     response: R,
     own: readonly string[],

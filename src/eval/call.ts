@@ -2,12 +2,14 @@
  * @module Function calls. Arguments are counted, expanded and converted here, and nulls, unknowns and marks handled,
  * so that a function gets only what it declares.
  */
+
 import { didYouMean } from "../diagnostics/nearest.ts";
 import type { SourceRange } from "../diagnostics/source.ts";
 import type { Expression, FunctionCall } from "../hcl/tree.ts";
 import { convert, isConversionError } from "../values/convert.ts";
 import { unmark, unmarkDeep, withMarks } from "../values/marks.ts";
 import { formatPath, within } from "../values/path.ts";
+import { markedStrings, registerSecrets } from "../values/secret-registry.ts";
 import type { Type } from "../values/type.ts";
 import { isNull, isUnknown, type Mark, unknownValue, type Value } from "../values/value.ts";
 import { isElements, isWhollyKnown } from "../values/walk.ts";
@@ -174,7 +176,12 @@ function applied(
   if (isFunctionError(result)) {
     return reportError(mayQuoteMarked ? withoutReason(result) : result, args, call.name, call, at);
   }
-  return withMarks(result, new Set([...(result.marks ?? []), ...marks]));
+  const marked = withMarks(result, new Set([...(result.marks ?? []), ...marks]));
+  const { data } = marked;
+  // Functions such as format and join copy a secret into a longer string, as a template does.
+  if (marked.marks?.size && typeof data === "string")
+    registerSecrets(values.flatMap(markedStrings).filter((secret) => data.includes(secret)));
+  return marked;
 }
 
 /** A function's error may quote its arguments, which must not be shown when one of them is sensitive. */

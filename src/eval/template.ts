@@ -1,10 +1,12 @@
 /**
  * @module Templates: text with interpolations and directives.
  */
+
 import type { SourceRange } from "../diagnostics/source.ts";
 import type { TemplateFor, TemplateIf, TemplatePart } from "../hcl/tree.ts";
 import { convert, isConversionError } from "../values/convert.ts";
 import { withMarks } from "../values/marks.ts";
+import { registerSecrets } from "../values/secret-registry.ts";
 import { stringType } from "../values/type.ts";
 import { type Mark, stringValue, Unknown, unknownValue, type Value } from "../values/value.ts";
 import { choose } from "./conditional.ts";
@@ -84,6 +86,7 @@ class TextBuilder {
 
   append({ data, marks }: Value): void {
     for (const mark of marks ?? []) this.#marks.add(mark);
+    if (marks?.size && typeof data === "string") registerSecrets([data]);
     if (!this.#known) return;
     if (typeof data === "string") {
       this.#text += data;

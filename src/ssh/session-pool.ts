@@ -1,12 +1,14 @@
 /**
  * @module The sessions of one run.
  */
+
 import { advisedSession } from "./advised-session.ts";
 import { type Ask, createPassphrases } from "./auth/asked-passphrases.ts";
 import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
 import type { Login } from "./login/login.ts";
 import { newServer, type Server } from "./login/renewable-link.ts";
+import { sensitiveStrings } from "./login/sensitive-strings.ts";
 import type { SessionPool } from "./session.ts";
 import { newRun } from "./shell/operation-mark.ts";
 import { createConcealer } from "./trace/concealer.ts";
@@ -43,18 +45,29 @@ export interface SessionPoolOptions {
 export function createSessionPool(options: SessionPoolOptions = {}): SessionPool {
   const { tracing, reading } = options;
   const trace = tracing && concealing(tracing);
+  const sessions = new Map<string, HostSession>();
+  const loginMask = createConcealer("(sensitive value)");
+  /** Logins that are not in `loginMask` yet: most runs have no message to mask. */
+  const pending: Login[] = [];
+  const maskLogins = (text: string): string => {
+    for (const secret of pending.splice(0).flatMap(sensitiveStrings)) loginMask.add(secret);
+    return loginMask.conceal(text);
+  };
   const reached =
     options.transport ??
     createTransport({
       ...(trace && { report: trace.report }),
       ...(options.connections === undefined ? {} : { handshakes: options.connections }),
-      ...(options.warn && { warn: onceEach(options.warn) }),
+      ...(options.warn && {
+        warn: onceEach((warning) => options.warn?.({ ...warning, text: maskLogins(warning.text) })),
+      }),
       passphrases: createPassphrases(options.ask),
     });
   const sparing = sparingTransport(reached, openFilesLimit());
   const transport = trace ? tracedTransport(sparing.transport, trace.report) : sparing.transport;
   const create = (login: Login): HostSession => {
     const { refusalAdvice } = login;
+    pending.push(login);
     const session = createTraced(login);
     return refusalAdvice === undefined ? session : advisedSession(session, refusalAdvice);
   };
@@ -74,22 +87,17 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
   };
   const createTraced = (login: Login): HostSession => {
     if (trace === undefined) return createHostSession(login, transport, run, reading, serverOf(login));
-    const logName = trace.nameOf(login);
-    const session = createHostSession(
-      logName === undefined ? login : { ...login, logName },
-      transport,
-      run,
-      reading,
-      serverOf(login),
-    );
-    for (const secret of secretsOf(login)) trace.add(secret);
+    for (const secret of [...secretsOf(login), ...sensitiveStrings(login)]) trace.add(secret);
+    // A host without a name is labelled with its address, which may be sensitive.
+    const logName = trace.nameOf(login) ?? trace.conceal(login.host);
+    const session = createHostSession({ ...login, logName }, transport, run, reading, serverOf(login));
     return tracedSession(session, trace);
   };
-  const sessions = new Map<string, HostSession>();
   sparing.holders = () => sessions.values();
   const run = newRun(options.project ?? `${process.cwd()} ${process.env.TF_WORKSPACE ?? ""}`);
   return {
     ...(trace && { conceal: trace.add }),
+    maskLogins,
     session(given) {
       const { becomePassword } = options;
       const lacks = given.become && given.becomePassword === undefined && becomePassword !== undefined;

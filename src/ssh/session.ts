@@ -182,6 +182,8 @@ export interface SessionPool {
   session(login: Login): Session;
   /** Gets the secrets that no log may show. Absent where nothing is logged. */
   readonly conceal?: (secret: string) => void;
+  /** Masks the sensitive values in the settings of this pool's logins, such as an address or a part of a proxy command. */
+  readonly maskLogins?: (text: string) => string;
   /** Ends every connection cleanly. Requests that still wait fail with code `closed`. */
   close(): Promise<void>;
 }

@@ -3,5 +3,9 @@
  * cases each time, so that a red run is about the change; elsewhere on new ones each time.
  */
 import fc from "fast-check";
+import { clearSecretRegistry } from "../../src/values/secret-registry.ts";
+
+// Test files may share a process, and a secret of one file would be masked in the messages of the next.
+clearSecretRegistry();
 
 if (process.env.CI === "true") fc.configureGlobal({ seed: 20261130 });

@@ -3,6 +3,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { registerConfiguredSecrets } from "../configuration/register-secrets.ts";
 import { type AskedSecrets, askedSecrets, isUnanswered } from "../terminal/asked-secrets.ts";
 import { type HostLog, type HostLogTo, isLogProblem, openHostLog } from "../terminal/host-log.ts";
 import type { Options } from "./option.ts";
@@ -15,6 +16,7 @@ export async function poolOptions(
 ): Promise<{ readonly pool: AskedSecrets & HostLog } | { readonly problem: Diagnostic }> {
   const secrets = await askedSecrets(options);
   if (isUnanswered(secrets)) return { problem: secrets };
+  if (to.otherEngine) registerConfiguredSecrets(to.configuration, to.variables);
   const log = openHostLog(options, to);
   return isLogProblem(log) ? { problem: log } : { pool: { ...secrets, ...log } };
 }

@@ -193,7 +193,8 @@ async function runOn(
     }
     const output = { ...notRun(to), mayHaveBegun: error.started };
     relay(output);
-    report([{ ...hostError(error, true), host: to.host }]);
+    const problem = hostError(error, true);
+    report([{ ...problem, detail: sessions.maskLogins?.(problem.detail) ?? problem.detail, host: to.host }]);
     return output;
   }
 }

@@ -7,7 +7,8 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { BlockSchema } from "../../schema/schema.ts";
 import { createConcealer, type SessionPool } from "../../ssh/index.ts";
 import { memoize } from "../../values/memoize.ts";
-import type { Path } from "../../values/path.ts";
+import { at, type Path, within } from "../../values/path.ts";
+import { registerSensitiveSettings, secretParts } from "../../values/secret-registry.ts";
 import { textsOf } from "../../values/texts.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
@@ -24,6 +25,8 @@ export interface Secrets {
   hide(diagnostics: readonly Diagnostic[], own?: readonly string[]): readonly Diagnostic[];
 }
 
+const loginPath = at("ssh");
+
 /** What a diagnostic shows instead of a secret. */
 const mask = "(sensitive value)";
 
@@ -33,7 +36,11 @@ const mask = "(sensitive value)";
  */
 const sought = { least: 8, most: 64 * 1024 };
 
-export function createSecrets({ conceal }: Pick<SessionPool, "conceal">): Secrets {
+/** @param lacksSensitivePaths whether requests do not identify their sensitive settings, so that every setting is searched */
+export function createSecrets(
+  { conceal, maskLogins = (text) => text }: Pick<SessionPool, "conceal" | "maskLogins">,
+  lacksSensitivePaths = false,
+): Secrets {
   const everywhere = createConcealer(mask);
   /** Learned and not looked for yet: most runs have nothing to report. */
   const learned = new Set<string>();
@@ -42,10 +49,16 @@ export function createSecrets({ conceal }: Pick<SessionPool, "conceal">): Secret
       const values = paths
         .map((path) => getPath(object, path))
         .filter((value): value is Value => value !== undefined && value.data !== null);
+      // A login that is only in the state was not evaluated in this run.
+      const login = paths.flatMap((path) => (within(path, loginPath) ? (getPath(object, path) ?? []) : []));
+      registerSensitiveSettings(login.flatMap(textsOf));
       addSensitive(sensitivePart(schema), object, values);
-      const texts = values.flatMap(textsOf);
+      const texts = [
+        ...values.flatMap(textsOf),
+        ...(lacksSensitivePaths ? secretParts(textsOf(object)) : []),
+      ];
+      if (conceal !== undefined) for (const text of [...texts, ...secretParts(texts)]) conceal(text);
       for (const text of texts) {
-        conceal?.(text);
         if (text.length >= sought.least && text.length <= sought.most) learned.add(text);
       }
       return texts;
@@ -55,10 +68,10 @@ export function createSecrets({ conceal }: Pick<SessionPool, "conceal">): Secret
       for (const text of learned) everywhere.add(text);
       learned.clear();
       const here = createConcealer(mask);
-      for (const text of own) here.add(text);
+      for (const text of [...own, ...secretParts(own)]) here.add(text);
       const without = (text: string): string => everywhere.conceal(here.conceal(text));
       return diagnostics.map((diagnostic) => {
-        const [summary, detail] = [without(diagnostic.summary), without(diagnostic.detail)];
+        const [summary, detail] = [without(diagnostic.summary), maskLogins(without(diagnostic.detail))];
         const isClean = summary === diagnostic.summary && detail === diagnostic.detail;
         return isClean ? diagnostic : { ...diagnostic, summary, detail };
       });

@@ -1,12 +1,15 @@
 /**
  * @module Removes sensitive values from diagnostics of the provider, which does not know which values are sensitive.
  */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { createHiddenTexts, shortestHidden } from "../../diagnostics/hidden-texts.ts";
 import { withoutNearest } from "../../diagnostics/nearest.ts";
 import { secretForms } from "../../diagnostics/secret-forms.ts";
+import { secretVariants } from "../../diagnostics/secret-variants.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { formatPath, type Path, within } from "../../values/path.ts";
+import { secretParts } from "../../values/secret-registry.ts";
 import { textsOf } from "../../values/texts.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
@@ -19,8 +22,9 @@ export function withoutSecrets(
 ): readonly Diagnostic[] {
   if (marks.length === 0 || diagnostics.length === 0) return diagnostics;
   const hidden = createHiddenTexts("(sensitive value)");
-  for (const { path } of marks)
-    for (const text of textsAt(object, path)) secretForms(text).forEach(hidden.add);
+  const secrets = marks.flatMap(({ path }) => textsAt(object, path));
+  for (const text of [...secrets, ...secretParts(secrets)].flatMap(secretVariants))
+    secretForms(text).forEach(hidden.add);
   const { hide } = hidden;
   // Where a setting has a text that is in many words, all that is reported of it is left out.
   const hidesSetting = ({ attribute = [] }: Diagnostic): boolean =>

@@ -4,6 +4,7 @@
 
 import { createHiddenTexts, shortestHidden } from "../../diagnostics/hidden-texts.ts";
 import { secretForms } from "../../diagnostics/secret-forms.ts";
+import { secretVariants } from "../../diagnostics/secret-variants.ts";
 
 export interface Concealer {
   /** Something that no text may show from now on. */
@@ -29,7 +30,7 @@ export function createConcealer(standsFor = mask): Concealer {
       if (secret === "") return;
       short ||= secret.length < shortestHidden;
       try {
-        for (const form of secretForms(secret)) hidden.add(form);
+        for (const form of secretVariants(secret).flatMap(secretForms)) hidden.add(form);
       } catch {
         failed = true;
       }

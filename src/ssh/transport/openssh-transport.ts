@@ -13,7 +13,7 @@ import { createGate } from "../gate.ts";
 import { HostError, lookAtIt } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { milliseconds } from "../milliseconds.ts";
-import { printable } from "../printable.ts";
+import { lastWords, printable } from "../printable.ts";
 import { systemReason } from "../system-reason.ts";
 import { logNameOf, type ReportHostEvent } from "../trace/host-event.ts";
 import { type CommandMeans, opensshCommand } from "./openssh-command.ts";
@@ -97,7 +97,7 @@ async function start(
     });
     let reported = "";
     master.stderr.on("data", (chunk: Buffer) => {
-      reported = (reported + chunk.toString("utf8")).slice(-2000);
+      reported = lastWords(reported + chunk.toString("utf8"), 2000);
     });
     const outcome = deferred<boolean>();
     const abort = (): void =>

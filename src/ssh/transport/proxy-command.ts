@@ -4,6 +4,7 @@
 
 import { Duplex } from "node:stream";
 import { startProgram } from "../../programs/start.ts";
+import { lastWords } from "../printable.ts";
 import { systemReason } from "../system-reason.ts";
 
 /** Characters of the command's complaints that are kept for messages. */
@@ -21,7 +22,7 @@ export function startProxyCommand(command: string): CommandStream {
   let reported = "";
   let end: string | undefined;
   child.stderr.on("data", (chunk: Buffer) => {
-    reported = (reported + chunk.toString("utf8")).slice(-longestComplaint);
+    reported = (reported + chunk.toString("utf8")).slice(-longestComplaint - 1);
   });
   const stream = new Duplex({
     read: () => child.stdout.resume(),
@@ -53,7 +54,7 @@ export function startProxyCommand(command: string): CommandStream {
   return {
     stream,
     complaint() {
-      const words = reported.trim().replace(/\s+/g, " ");
+      const words = lastWords(reported, longestComplaint).trim().replace(/\s+/g, " ");
       return end === undefined ? undefined : `${end}${words === "" ? "" : ` and said: ${words}`}`;
     },
   };

@@ -67,7 +67,7 @@ export async function attachProvider(
   const held = createHeldObjects();
   let applies = false;
   const open = (): Provider => {
-    const created = createProvider({ sessions: shared, plannedChanges });
+    const created = createProvider({ sessions: shared, plannedChanges, lacksSensitivePaths: true });
     const provider = refusingContradictions(created, held, () => applies);
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };

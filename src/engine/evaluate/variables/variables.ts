@@ -1,6 +1,7 @@
 /**
  * @module Values of input variables: given from outside or by default, in their declared types, checked.
  */
+
 import type { Variable } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { nearest } from "../../../diagnostics/nearest.ts";
@@ -12,6 +13,7 @@ import type { Expression } from "../../../hcl/tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsHidden, containsMark, withMarks } from "../../../values/marks.ts";
 import { formatPath } from "../../../values/path.ts";
+import { markedStrings, registerSecrets } from "../../../values/secret-registry.ts";
 import { boolType, stringType } from "../../../values/type.ts";
 import { isNull, unknownValue, type Value } from "../../../values/value.ts";
 import type { Problems } from "../problems.ts";
@@ -56,6 +58,7 @@ export function loadVariables(
     const value = variableValue(variable, given.get(variable.name), constraint, options, problems);
     values.set(variable.name, marked(value, variable));
   }
+  registerSecrets([...values.values()].flatMap(markedStrings));
   return values;
 }
 

@@ -1,0 +1,27 @@
+/**
+ * @module Finds the sensitive values of a configuration for OpenTofu and Terraform, which do not report them to providers.
+ */
+import { allDirectories, type Configuration } from "../../compiler/index.ts";
+import { createProvider } from "../../core/index.ts";
+import { type VariableInput, validateConfiguration } from "../../engine/index.ts";
+import { createSessionPool } from "../../ssh/index.ts";
+import { markPaths } from "../../values/marks.ts";
+import { markedStrings, registerSensitiveSettings } from "../../values/secret-registry.ts";
+
+/**
+ * Evaluates the configuration without contacting hosts and registers its sensitive values, so that the attached provider
+ * masks them. Values that come from resources are unknown here and are not registered. The engine reports any errors.
+ */
+export function registerConfiguredSecrets(
+  configuration: Configuration,
+  variables: readonly VariableInput[],
+): void {
+  const files = allDirectories(configuration).flatMap((directory) => directory.files);
+  if (!files.some(({ text }) => /sensitive|ephemeral/.test(text))) return;
+  const provider = createProvider({ sessions: createSessionPool() });
+  validateConfiguration(
+    { configuration, provider, variables },
+    (_resource, _subject, _key, { config, marks }) =>
+      registerSensitiveSettings(markedStrings(markPaths(config, marks))),
+  );
+}

@@ -1,0 +1,28 @@
+/**
+ * @module The spellings that a secret can have after a program has normalised or parsed it.
+ */
+import { isIPv6, SocketAddress } from "node:net";
+
+/** In characters. Longer secrets are files, which programs do not normalise as a whole. */
+const maxLength = 4096;
+
+/**
+ * Returns the secret and its variants for masking in messages and logs: with normalised whitespace, in lower case (as `ssh`
+ * prints host names), in upper case, as a canonical IPv6 address, and the host name and credentials of a URL.
+ */
+export function secretVariants(secret: string): readonly string[] {
+  if (secret.length > maxLength) return [secret];
+  const spellings = [secret, secret.trim(), secret.trim().replace(/\s+/g, " "), ...urlParts(secret)];
+  const address = isIPv6(secret)
+    ? [new SocketAddress({ address: secret.split("%")[0]!, family: "ipv6" }).address]
+    : [];
+  return [
+    ...new Set([...spellings.flatMap((one) => [one, one.toLowerCase(), one.toUpperCase()]), ...address]),
+  ];
+}
+
+function urlParts(text: string): readonly string[] {
+  if (!/^[a-z][\w+.-]*:\/\/\S+$/i.test(text) || !URL.canParse(text)) return [];
+  const { hostname, username, password, searchParams } = new URL(text);
+  return [hostname, username, password, ...searchParams.values()];
+}

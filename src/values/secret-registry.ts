@@ -1,0 +1,38 @@
+/**
+ * @module The sensitive strings that this process has evaluated.
+ *
+ * A mark covers a whole string: `"connect --token=${var.token}"` is sensitive, but the mark does not identify the token in
+ * it. A program may print the token alone, so the evaluator registers it here. The registry is only searched for the parts of
+ * given settings, so an entry has no effect on a run whose settings do not contain it.
+ */
+import { textsOf } from "./texts.ts";
+import type { Value } from "./value.ts";
+import { children } from "./walk.ts";
+
+/** Lengths in characters. Shorter strings cannot be masked, and longer ones are files, which are masked line by line. */
+const length = { min: 4, max: 16 * 1024 };
+
+const registered = new Set<string>();
+
+/** Returns the strings and numbers of a value that are marked as sensitive or ephemeral, at any depth. */
+export const markedStrings = (value: Value): readonly string[] =>
+  (value.marks?.size ?? 0) > 0 ? textsOf(value) : [...children(value)].flatMap(markedStrings);
+
+/** Registers strings that are secret as a whole. */
+export function registerSecrets(secrets: readonly string[]): void {
+  for (const secret of secrets)
+    if (secret.length >= length.min && secret.length <= length.max) registered.add(secret);
+}
+
+/** Registers the values of sensitive settings as a whole, except those whose secret parts are already registered. */
+export const registerSensitiveSettings = (settings: readonly string[]): void =>
+  registerSecrets(
+    settings.filter((setting) => !registered.has(setting) && secretParts([setting]).length === 0),
+  );
+
+/** Returns the registered secrets that occur in any of the strings. */
+export const secretParts = (strings: readonly string[]): readonly string[] =>
+  [...registered].filter((secret) => strings.some((string) => string.includes(secret)));
+
+/** Empties the registry, for test files that share a process. */
+export const clearSecretRegistry = (): void => registered.clear();
