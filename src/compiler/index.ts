@@ -59,3 +59,4 @@ export { setTwice } from "./json/body.ts";
 export { nativeText } from "./json/native-text.ts";
 export { parseJson } from "./json/parse.ts";
 export { requiredVersionProblem } from "./source/required-version.ts";
+export { isOverride } from "./source/source-set.ts";

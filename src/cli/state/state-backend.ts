@@ -17,7 +17,7 @@ import { readConfiguration } from "../configuration/configuration.ts";
  */
 export async function stateBackendOf(
   options: Options<StateOption>,
-  known?: Pick<Configuration, "backend" | "incomplete" | "foreign">,
+  known?: Pick<Configuration, "backend" | "incomplete" | "foreign" | "diagnostics">,
 ): Promise<StateBackend> {
   const configuration = known ?? (await readConfiguration({ lists: [] })).configuration;
   return usableBackend(configuration, process.env, options.value("state"));

@@ -32,7 +32,7 @@ import { type BackendSpec, bodySettings, type Settings, textSettings } from "./s
 import { stateRestriction } from "./state-restrictions.ts";
 
 export interface InitBackendOptions {
-  readonly configuration: Pick<Configuration, "backend" | "incomplete" | "foreign">;
+  readonly configuration: Pick<Configuration, "backend" | "incomplete" | "foreign" | "diagnostics">;
   readonly environment: NodeJS.ProcessEnv;
   /** Values of `-backend-config`: `NAME=VALUE`, or the path of a file with settings. */
   readonly given: readonly string[];

@@ -1,7 +1,7 @@
 /**
  * @module Settings that forbid the embedded engine to read or write a state, wherever that state is stored.
  */
-import { type Configuration, requiredVersionProblem } from "../../../compiler/index.ts";
+import { type Configuration, isOverride, requiredVersionProblem } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Block } from "../../../hcl/tree.ts";
 
@@ -12,7 +12,7 @@ import type { Block } from "../../../hcl/tree.ts";
  * @returns the error, or undefined if the state may be used
  */
 export function stateRestriction(
-  configuration: Pick<Configuration, "foreign">,
+  configuration: Pick<Configuration, "foreign" | "diagnostics">,
   environment: NodeJS.ProcessEnv,
 ): Diagnostic | undefined {
   // OpenTofu also treats a blank value as unset. The value holds keys, so it is never shown.
@@ -24,7 +24,8 @@ export function stateRestriction(
     if (problem !== undefined)
       return errorDiagnostic("Unsupported required_version", problem, { range: block.header });
   }
-  return undefined;
+  // An override file is reported and not parsed, but it may configure encryption or another backend.
+  return configuration.diagnostics.find(({ range }) => range !== undefined && isOverride(range.file.name));
 }
 
 /** Tests whether a `terraform` block contains a block that the embedded engine does not support. */

@@ -18,7 +18,7 @@ import { otherWorkspace } from "./workspace.ts";
  * @param statePath a state file to use instead of the configured backend and workspace
  */
 export async function usableBackend(
-  configuration: Pick<Configuration, "backend" | "incomplete" | "foreign">,
+  configuration: Pick<Configuration, "backend" | "incomplete" | "foreign" | "diagnostics">,
   environment: NodeJS.ProcessEnv,
   statePath?: string,
 ): Promise<StateBackend> {
