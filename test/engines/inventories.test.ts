@@ -1,7 +1,7 @@
 /**
  * The provider's functions give the same hosts in every engine, and circuits run on them.
  */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { capturedInventories } from "../../src/inventory/testing/captured.ts";
@@ -26,6 +26,8 @@ function writeSite({ host, directory, write }: Site): void {
     "hosts",
     `[web]\nweb1 ansible_host=${host.address} ansible_port=${host.port} ansible_user=${host.user} role=canary\n`,
   );
+  mkdirSync(join(directory, "host_vars"));
+  put("host_vars/web1.yml", "key_mode: 0400\n");
   put("ssh_config", `Include ${directory}/conf.d/*\nHost db-old other db*\n  User ${host.user}\n`);
   put("conf.d/db", `Host db1\n  HostName ${host.address}\n  Port ${host.port}\n`);
   write(`output "captured" {
@@ -49,6 +51,7 @@ circuit "web" {
     file {
       path    = "${host.root}/\${host.name}"
       content = jsonencode([host.groups, host.vars])
+      mode    = try(host.vars.key_mode, null)
     }
   }
 }
@@ -69,7 +72,8 @@ test.each(engines)("%s reads inventories and ssh_config", { timeout: 180_000 }, 
 
   const applied = await conn3x("apply", "-auto-approve");
   expect(applied.status, applied.stderr).toBe(0);
-  expect(readFileSync(site.path("web1"), "utf8")).toBe('[["web"],{"role":"canary"}]');
+  expect(readFileSync(site.path("web1"), "utf8")).toBe('[["web"],{"key_mode":"0400","role":"canary"}]');
+  expect(statSync(site.path("web1")).mode & 0o7777).toBe(0o400);
   expect(readFileSync(site.path("db1"), "utf8")).toBe("[[],{}]");
   const state = readFileSync(join(site.directory, "terraform.tfstate"), "utf8");
   expect(state).not.toContain("PRIVATE KEY");
@@ -81,6 +85,12 @@ test.each(engines)("%s reads inventories and ssh_config", { timeout: 180_000 }, 
     const input = 'provider::conn3x::ansible_inventory("hosts").web1.vars.role\n';
     expect((await program.run(["console"], { cwd: site.directory, input })).stdout).toBe('"canary"\n');
   }
+  // This is how `ansible-inventory --list` exports 0400.
+  writeFileSync(join(site.directory, "host_vars/web1.yml"), "key_mode: 256\n");
+  expect(await conn3x("plan")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("mode is ambiguous"),
+  });
   rmSync(join(site.directory, "hosts"));
   const failed = await conn3x("plan");
   expect(failed.status).toBe(1);
