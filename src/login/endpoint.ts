@@ -2,8 +2,10 @@
  * @module Where a login leads: address and port. And whether an instance is to be on another host than the one where it was
  * last seen: an address may be known only once the machine is there, so that nothing was read on it before.
  */
+
 import { BigFloat } from "../values/big-float.ts";
 import { at } from "../values/path.ts";
+import { maskIfSecret } from "../values/secret-registry.ts";
 import { isUnknown, type Value } from "../values/value.ts";
 import { getPath } from "../values/walk.ts";
 
@@ -19,8 +21,8 @@ export function endpointOf(ssh: Value | undefined): Endpoint | undefined {
   return port instanceof BigFloat ? `${address}:${port.toNumber()}` : undefined;
 }
 
-/** For messages: without the usual port. */
-export const endpointText = (endpoint: Endpoint): string => endpoint.replace(/:22$/, "");
+/** Formats an endpoint for messages: without the usual port, and masked if the address is sensitive. */
+export const endpointText = (endpoint: Endpoint): string => maskIfSecret(endpoint.replace(/:22$/, ""));
 
 /**
  * @param stored `ssh` block of the object as it is stored

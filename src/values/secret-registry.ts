@@ -34,5 +34,9 @@ export const registerSensitiveSettings = (settings: readonly string[]): void =>
 export const secretParts = (strings: readonly string[]): readonly string[] =>
   [...registered].filter((secret) => strings.some((string) => string.includes(secret)));
 
+/** Returns a setting for a message, or a placeholder if the setting contains a registered secret. */
+export const maskIfSecret = (setting: string): string =>
+  secretParts([setting]).length > 0 ? "(sensitive value)" : setting;
+
 /** Empties the registry, for test files that share a process. */
 export const clearSecretRegistry = (): void => registered.clear();

@@ -163,3 +163,22 @@ test.each(engines)("%s masks sensitive parts of steps", { timeout: 180_000 }, as
   site.write([declarations, ...stepCircuits(site)].join("\n"));
   expect(await runSilently(site, engine, ["apply", "-auto-approve"])).toContain("status 3");
 });
+
+test.each(engines)(
+  "%s masks the old and the new value of a sensitive address",
+  { timeout: 180_000, tags: ["exhaustive"] },
+  async (_, engine) => {
+    const site = await openSite();
+    onTestFinished(site.remove);
+    const withAddress = (address: string): void =>
+      site.write(
+        site.circuit.replace(`"${site.host.address}"`, `sensitive(base64decode("${btoa(address)}"))`),
+      );
+    withAddress("LocalHost");
+    const applied = await runSilently(site, engine, ["apply", "-auto-approve"]);
+    withAddress("Other-HUSH.invalid");
+    const planned = await runSilently(site, engine, ["plan"]);
+    expect(planned).toContain("Address of a host was edited");
+    expect(applied + planned).not.toMatch(/localhost/i);
+  },
+);

@@ -19,6 +19,7 @@ const forTests = [
   "foldInterval",
   "fnv1",
   "isSecretName",
+  "clearSecretRegistry",
 ];
 
 const files = ["src", "provider", "test/bench", "test/lab", "scripts"].flatMap((folder) =>

@@ -7,6 +7,7 @@ import { type Endpoint, endpointOf } from "../../login/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { containsHidden, unmarkDeep } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
+import { markedStrings, registerSensitiveSettings } from "../../values/secret-registry.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { getPath, isEntries, isWhollyKnown } from "../../values/walk.ts";
 import type { Loaded, LoadedResource } from "../evaluate/load.ts";
@@ -120,7 +121,11 @@ export function configuredLogins(loaded: Loaded): Logins {
   };
 }
 
-const withoutMarks = (value: Value): Value => (containsHidden(value) ? unmarkDeep(value).value : value);
+function withoutMarks(login: Value): Value {
+  if (!containsHidden(login)) return login;
+  registerSensitiveSettings(markedStrings(login));
+  return unmarkDeep(login).value;
+}
 
 /** What says who acts on the host once logged in, and how long it may take: a step may have settings of its own. */
 const actor = new Set(["become", "become_user", "become_method", "command_timeout"]);

@@ -3,12 +3,14 @@
  * kept in a file, or else what it says is done is named.
  * Source: OpenTofu and Terraform, `views/json_view.go`, `StateDump`
  */
+
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { replaceFile } from "../../files/replace-file.ts";
 import { instanceAddress, resourceAddress } from "../../values/address.ts";
 import { type Json, jsonText } from "../../values/json/json.ts";
+import { maskIfSecret } from "../../values/secret-registry.ts";
 import { arrayAt, keyAt, objectAt, textAt } from "../program/json.ts";
 
 /** The message that the state comes with. */
@@ -53,6 +55,6 @@ const instancesIn = (state: Json): readonly string[] =>
     return arrayAt(resource, "instances").map((instance) => {
       const address = textAt(objectAt(objectAt(instance, "attributes"), "ssh"), "address");
       const where = instanceAddress(resourceAddress({ module, type, name }), keyAt(instance, "index_key"));
-      return `    ${where}${address === undefined ? "" : ` on ${address}`}`;
+      return `    ${where}${address === undefined ? "" : ` on ${maskIfSecret(address)}`}`;
     });
   });

@@ -26,6 +26,7 @@ import {
 import { BigFloat } from "../../../values/big-float.ts";
 import { containsHidden, containsMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
+import { maskIfSecret } from "../../../values/secret-registry.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../../values/walk.ts";
 import type { Loaded, LoadedResource } from "../../evaluate/load.ts";
@@ -208,10 +209,10 @@ export function fromElsewhere(
   const from = getPath(state, at("ssh", "address"))?.data;
   const to = login && getPath(login, at("address"))?.data;
   if (to === undefined || from === to) return undefined;
-  return anotherHost(instanceAddress(resource, key), from, to);
+  return anotherHost(instanceAddress(resource, key), maskIfSecret(String(from)), maskIfSecret(String(to)));
 }
 
-const anotherHost = (address: string, from: unknown, to: unknown): Diagnostic =>
+const anotherHost = (address: string, from: string, to: string): Diagnostic =>
   warningDiagnostic(
     "Imported from another host",
     `The id of ${address} leads to ${from}, and the configuration to ${to}: the next plan makes it there, and no longer knows the one on ${from}.`,

@@ -1,9 +1,11 @@
 /**
  * @module Hosts whose address changed since their instances were made.
  */
+
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type Endpoint, endpointOf, endpointText } from "../../../login/index.ts";
 import { at } from "../../../values/path.ts";
+import { secretParts } from "../../../values/secret-registry.ts";
 import type { Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
 import type { Subject } from "../../evaluate/resources/subject.ts";
@@ -26,10 +28,12 @@ interface MovedInstance {
 export function leftBehind({ subject, login, movedFrom }: MovedInstance): Diagnostic | undefined {
   if (movedFrom === undefined || subject.role === "handler") return undefined;
   const { host } = subject;
-  const before = endpointText(movedFrom);
+  const now = endpointOf(login) ?? "";
+  // The old value of a sensitive address is not registered if the instance was not refreshed.
+  const before = secretParts([now]).length > 0 ? "another address" : endpointText(movedFrom);
   return warningDiagnostic(
     "Address of a host was edited",
-    `${host ?? subject.address} was at ${before} and is at ${endpointText(endpointOf(login) ?? "")} now. Unless that is the same machine, what was made at ${before} stays there, and nothing looks after it any more. To have it removed first, put the old address back, destroy, and edit then.`,
+    `${host ?? subject.address} was at ${before} and is at ${endpointText(now)} now. Unless that is the same machine, what was made at ${before} stays there, and nothing looks after it any more. To have it removed first, put the old address back, destroy, and edit then.`,
     host === undefined ? { address: subject.address } : { host },
   );
 }

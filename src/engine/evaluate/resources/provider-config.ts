@@ -1,12 +1,14 @@
 /**
  * @module The `provider "conn3x"` block: evaluated before anything is read.
  */
+
 import type { Configuration } from "../../../compiler/index.ts";
 import type { Provider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Block } from "../../../hcl/tree.ts";
 import { schemaType } from "../../../schema/schema.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
+import { markedStrings, registerSensitiveSettings } from "../../../values/secret-registry.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { Surroundings } from "../names/surroundings.ts";
 import { createWorld } from "../names/world.ts";
@@ -60,7 +62,9 @@ function evaluated(
   problems.reportAll(decoder.problems);
   // Locals found here may be of resources and hold nothing yet: they are not to be remembered.
   const world = createWorld(surroundings, nothingKnown, (problem) => problems.report(problem));
-  return unmarkDeep(decoder.decode(world.scope({}), (problem) => problems.report(problem)));
+  const config = decoder.decode(world.scope({}), (problem) => problems.report(problem));
+  registerSensitiveSettings(markedStrings(config));
+  return unmarkDeep(config);
 }
 
 const secondProvider = ({ header }: Block) =>

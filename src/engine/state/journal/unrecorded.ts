@@ -1,7 +1,9 @@
 /**
  * @module What was done on hosts and could be written nowhere: the next run does not know of it, so that a person has to.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { maskIfSecret } from "../../../values/secret-registry.ts";
 import type { StateInstance } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
 
@@ -60,5 +62,5 @@ export class Unrecorded {
 /** ` on 10.0.1.5`; empty where the object does not say. */
 function on(instance: StateInstance | undefined): string {
   const { ssh } = JSON.parse(instance?.attributes ?? "{}") as { ssh?: { address?: unknown } };
-  return typeof ssh?.address === "string" ? ` on ${ssh.address}` : "";
+  return typeof ssh?.address === "string" ? ` on ${maskIfSecret(ssh.address)}` : "";
 }
