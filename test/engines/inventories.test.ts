@@ -16,7 +16,8 @@ beforeAll(async () => {
 
 const captured = capturedInventories();
 const sources = captured.map(
-  ({ path, playbookDirectory = "." }) => `[${JSON.stringify(path)}, ${JSON.stringify(playbookDirectory)}]`,
+  ({ path, playbookDirectory = "conf.d" }) =>
+    `[${JSON.stringify(path)}, ${JSON.stringify(playbookDirectory)}]`,
 );
 
 function writeSite({ host, directory, write }: Site): void {
