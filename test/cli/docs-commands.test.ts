@@ -42,7 +42,19 @@ const options = new Set(
   ),
 );
 /** Short for `-ask-become-pass`; and options of other programs. */
-const others = ["K", "J", "generate-config-out", "-check", "-dry", "-serial"];
+const others = [
+  "concise",
+  "consolidate-errors",
+  "consolidate-warnings",
+  "lockfile",
+  "plugin-dir",
+  "K",
+  "J",
+  "generate-config-out",
+  "-check",
+  "-dry",
+  "-serial",
+];
 
 describe.each(pages)("%s", (page) => {
   const text = readFileSync(join(root, page), "utf8");
