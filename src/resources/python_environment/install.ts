@@ -2,11 +2,16 @@
  * @module The scripts that build, fill and empty a virtual environment. They run inside it, as its owner.
  */
 
-import { unescape as percentDecode } from "node:querystring";
 import { lines, raw, type Script, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { setting } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";
+import {
+  listRecordedFiles,
+  requireTrustedEnvironment,
+  requireTrustedReferences,
+  requireTrustedSettings,
+} from "./trust.ts";
 
 export interface EnvironmentChange {
   /** `configure` rewrites `pyvenv.cfg` and keeps the packages; `switch` rebuilds unless the interpreter is the same program. */
@@ -21,7 +26,8 @@ export interface EnvironmentChange {
  * Only what `venv` and pip make: people keep their application beside it, also in `bin` and `lib`. What a project has installed
  * outside site-packages is listed in its `RECORD`. `pyvenv.cfg` goes last, for a run that is killed.
  */
-export const emptyEnvironment: Script = script`sed -n 's|^\.\./\.\./\.\./\([^,]*\),.*|./\1|p' lib*/*/site-packages/*.dist-info/RECORD 2>/dev/null |
+export const emptyEnvironment: Script = script`${requireTrustedEnvironment}
+${listRecordedFiles} |
   while IFS= read -r file; do
     case $file in */../*) continue ;; esac
     rm -f "$file" || exit
@@ -54,22 +60,8 @@ function venv(want: PlainObject, how: EnvironmentChange["venv"]): Script {
       return script`if [ bin/python -ef "$(command -v ${python})" ]; then ${venv(want, "configure")}; else ${venv(want, "rebuild")}; fi`;
     case "rebuild":
       return script`${python} -I -c 'import ensurepip' || c3x_fail ${`${python} cannot make environments: install its venv package`}
-rm -rf bin/python bin/python3 bin/python3.* bin/activate lib/python3* && ${make} || exit`;
+rm -rf bin/python bin/python3 bin/python3.* bin/activate lib/python3.* && ${make} || exit`;
   }
-}
-
-/** The paths on the host that the settings take code from. What a requirements file names in turn is not among them. */
-export function localInputs(want: PlainObject): readonly string[] {
-  const locations = [
-    ...["python", "requirements_file", "index_url"].flatMap((name) => setting(want, name) ?? []),
-    ...stringsOf(want.find_links),
-    ...stringsOf(want.packages).flatMap((requirement) => /@ *(\S+)/.exec(requirement)?.[1] ?? []),
-  ];
-  return locations.flatMap((location) => {
-    if (location.startsWith("/")) return location;
-    const path = /^file:(?:\/\/[^/]*)?(\/[^#?]+)/.exec(location)?.[1];
-    return path === undefined ? [] : percentDecode(path);
-  });
 }
 
 export function installEnvironment(want: PlainObject, change: EnvironmentChange): Script {
@@ -85,14 +77,23 @@ export function installEnvironment(want: PlainObject, change: EnvironmentChange)
     ...links.flatMap((link) => ["--find-links", link]),
     ...(file === undefined ? [] : ["-r", file]),
   ];
-  // By pipes: the URL of a requirement may hold a token. Paths in a requirements file are meant from its directory.
-  const install = script`( ${file === undefined ? raw(":") : script`cd -- "$(dirname -- ${file})"`} &&
-  printf '%s\n' ${change.constraints} | { printf '%s\n' ${packages} | c3x_pip install ${options} -c /dev/fd/3 -r /dev/stdin; } 3<&0 ) || exit`;
+  // Paths in a requirements file are relative to its directory.
+  const inDirectory = (body: Script) =>
+    script`( ${file === undefined ? raw(":") : script`cd -- "$(dirname -- ${file})"`} || exit
+${body} ) || exit`;
+  // By pipes: the URL of a requirement may hold a token.
+  const install = inDirectory(
+    script`printf '%s\n' ${change.constraints} | { printf '%s\n' ${packages} | c3x_pip install ${options} -c /dev/fd/3 -r /dev/stdin; } 3<&0`,
+  );
   const installs = packages.length > 0 || file !== undefined ? [install] : [];
+  const runsPip = installs.length > 0 || change.uninstall.length > 0;
   return lines([
     script`environment=$PWD
 c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-version-check --no-cache-dir "$@"; }`,
+    requireTrustedEnvironment,
+    requireTrustedSettings(want),
     venv(want, change.venv),
+    ...(runsPip ? [inDirectory(requireTrustedReferences(file))] : []),
     // Nothing is uninstalled unless the new list can be installed; what another package still needs comes back after it.
     ...installs,
     ...(change.uninstall.length === 0

@@ -21,7 +21,7 @@ import { entriesOf, stringsOf } from "../plain-settings.ts";
 import { otherOwner, otherOwnerWarning, runAsOwner } from "../software/as-owner.ts";
 import { changesAny, driftDetails, isEdited, shortened, timeoutOf } from "../software/settings.ts";
 import { type EnvironmentFacts, type EnvironmentSubject, environmentFacts } from "./facts.ts";
-import { type EnvironmentChange, emptyEnvironment, installEnvironment, localInputs } from "./install.ts";
+import { type EnvironmentChange, emptyEnvironment, installEnvironment } from "./install.ts";
 import { projectOf, pythonEnvironmentSchema } from "./schema.ts";
 
 const exists = ({ condition }: EnvironmentFacts): boolean =>
@@ -138,7 +138,7 @@ function operateEnvironment(
       .filter((name) => !wanted.has(name)),
     constraints: isRepair ? entriesOf(prior?.versions).map(([name, version]) => `${name}==${version}`) : [],
   };
-  const install = runAsOwner(want, installEnvironment(want, change), localInputs(want));
+  const install = runAsOwner(want, installEnvironment(want, change));
   return [
     {
       do: "script",

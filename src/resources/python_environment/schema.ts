@@ -11,6 +11,7 @@ import { directoryOwner } from "../software/as-owner.ts";
 import { driftList, timeout, withoutPassword } from "../software/settings.ts";
 import { sameSet } from "../string-sets.ts";
 import { stepTriggers } from "../triggers.ts";
+import { checkRequirement } from "./requirement.ts";
 
 /** The project that a requirement (PEP 508) names, normalised (PEP 503). */
 export const projectOf = (requirement: string): string =>
@@ -19,30 +20,25 @@ export const projectOf = (requirement: string): string =>
     .toLowerCase()
     .replace(/[-_.]+/g, "-");
 
-const requirement = matching(
-  /^[A-Za-z0-9][\w.-]* *(\[[\w., -]*\])? *((==|[~!]=|[<>;@(]).*[^\\\n])?$/,
-  'a requirement such as "flask", "flask==3.0.3" or "shop @ file:///srv/shop"',
-);
-
 const location = (url: string, show: Show) =>
   withoutPassword(url, "put it into the owner's .netrc") ??
   matching(/^(\w+:\/)?\/\S+$/, "a URL or an absolute path")(url, show);
 
 export const pythonEnvironmentSchema = hostResource(
-  "A virtual environment of Python with packages from pip. The installed versions are recorded: a package that is removed or replaced on the host is drift, and so is an interpreter that an upgrade of the system has taken away. Packages that others add are left alone. A plan starts no Python and needs no network.",
+  "A virtual environment of Python with packages from pip. The installed versions are recorded: a package that is removed or replaced on the host is drift, and so is an interpreter that an upgrade of the system has taken away. Packages that others add are left alone. A plan starts no Python and needs no network. An apply fails if a user other than root and the owner can modify the environment, its interpreter, or a file or directory on the host that pip installs from.",
   {
     path: absolutePath(() => ({ what: "directory", followsLinks: true, fills: true })),
     packages: stringList({
       optional: true,
       describe:
-        "Requirements as pip takes them: `gunicorn`, `django>=5,<6`, `shop @ file:///srv/shop`. What satisfies one is not upgraded. A package that is dropped from the list is uninstalled, unless another one needs it.",
-      check: each(requirement),
+        "Requirements as pip takes them: `gunicorn`, `django>=5,<6`, `shop @ file:///srv/shop`. Each element is one PEP 508 requirement, optionally with `--hash`; other options of pip belong in `requirements_file`. What satisfies one is not upgraded. A package that is dropped from the list is uninstalled, unless another one needs it.",
+      check: each(checkRequirement),
       equivalent: sameSet,
     }),
     requirements_file: string({
       optional: true,
       describe:
-        "Path on the host of a `requirements.txt`. A change of it is drift; if an earlier step writes it, put that step's `revision` into `triggers`, so that it is installed in the same run. An environment of root refuses a file that other users can change.",
+        "Path on the host of a `requirements.txt`. A change of it is drift; if an earlier step writes it, put that step's `revision` into `triggers`, so that it is installed in the same run. The file, and the files and directories that it refers to, must be writable only by root and the environment's owner.",
       check: hostPath,
     }),
     triggers: stepTriggers,

@@ -13,7 +13,6 @@ import { goToHolder, into } from "../directory/enter.ts";
 import { warningAt } from "../obstacles.ts";
 import { setting } from "../paths/settings.ts";
 import { requireNotSquatted } from "../paths/squatted.ts";
-import { requireTrustedContent } from "../paths/trusted.ts";
 import { failures } from "../programs.ts";
 
 /** @param tool what runs as the owner */
@@ -93,10 +92,9 @@ c3x_limit=`;
 /**
  * A whole script: enters the object's directory, creates it if need be, and runs `body` there as its owner. If that fails,
  * directories that were created and are still empty are removed.
- *
- * @param inputs files and directories elsewhere that decide what `body` executes: root refuses those that others can change
+ * `body` must check the files that it executes: see `paths/trusted-tree.ts`.
  */
-export function runAsOwner(object: PlainObject, body: Script, inputs: readonly string[] = []): Script {
+export function runAsOwner(object: PlainObject, body: Script): Script {
   const owner = setting(object, "owner");
   return lines([
     failures,
@@ -104,14 +102,10 @@ export function runAsOwner(object: PlainObject, body: Script, inputs: readonly s
     asOwner,
     ...(owner === undefined ? [] : [giveIfEmpty(owner)]),
     script`c3x_find_owner
-${lines(inputs.map(requireTrustedInput))}
 c3x_as_user ${lines([failures, raw("umask 022"), body]).text} || exit
 trap - EXIT`,
   ]);
 }
-
-const requireTrustedInput = (path: string): Script =>
-  script`[ "$c3x_owner" != 0 ] || ${requireTrustedContent(path, "can be changed by other users, who could so run code as root: set owner, or keep it where only root can write")}`;
 
 /**
  * Begins a script in a directory, created if need be: `$c3x_made` is then more than 0, and a trap removes it if it stays empty.

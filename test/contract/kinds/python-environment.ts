@@ -10,6 +10,7 @@ export const contract: KindContract = {
   invalid: [
     [{ path: "a" }, "path"],
     [{ packages: ["--user"] }, "packages"],
+    [{ packages: ["shop==1.0\f/tmp/evil.whl"] }, "packages"],
     [{ packages: ["flask=3"] }, "packages"],
     [{ requirements_file: "r.txt" }, "requirements_file"],
     [{ python: "" }, "python"],

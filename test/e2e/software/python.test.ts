@@ -1,12 +1,14 @@
 /** `python_environment` with pip and wheels that the test makes. */
 import { beforeAll, expect, test } from "vitest";
-import type { PlainObject } from "../../../src/values/plain.ts";
+import { schemaType } from "../../../src/schema/schema.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { install, softwareStage } from "./stage.ts";
 
 describeLab("python", () => {
-  const { lab, sh, fails, settled, converge, imported, drifted, remove, planned, object } = softwareStage();
+  const { lab, sh, fails, settled, converge, imported, drifted, remove, planned, object, provider, ssh } =
+    softwareStage();
   beforeAll(() =>
     sh(String.raw`${install("python3-venv zip")}
 mkdir /srv/wheels; cd /tmp
@@ -75,12 +77,71 @@ printf '#!/bin/sh\\necho started >&2; exit 1' >python; chmod 755 python`);
     ];
     for (const input of inputs)
       expect(await fails("python_environment", { ...venv, ...input })).toContain("run code as root");
+    expect(
+      await fails("python_environment", { ...venv, requirements_file: "/srv/owned", owner: "deploy" }),
+    ).toContain("run code as deploy");
     const harmless: PlainObject[] = [
       { requirements_file: "/srv/closed", find_links: ["/srv/wheels/"] },
       { requirements_file: "/srv/owned", owner: "plain" },
     ];
     for (const input of harmless)
       expect(await fails("python_environment", { ...venv, ...input })).toContain("started");
+  });
+
+  test("refuses code from another user in the environment and in the files that pip reads", async () => {
+    const venv = {
+      path: "/opt/guarded",
+      find_links: ["/srv/wheels"],
+      requirements_file: "/srv/app/list.txt",
+    };
+    const site = "/opt/guarded/lib/python3.11/site-packages";
+    await sh("mkdir /srv/app; echo extra >/srv/app/list.txt; install -d -o plain /srv/theirs");
+    const stored = await settled("python_environment", venv);
+    await sh(`rm -r ${site}/extra*; cp -al /opt/guarded /opt/guarded.saved; cp -a /srv/wheels /srv/wheels.saved
+echo 'open("/tmp/ran", "w")' >/srv/theirs/sitecustomize.py`);
+    const list = (text: string) => `printf -- '${text}\\n' >/srv/app/list.txt`;
+    const attacks: readonly (readonly [prepare: string, refused: string])[] = [
+      [
+        `chown plain ${site}; su plain -c 'echo "import os; os.system(\\"touch /tmp/ran\\")" >${site}/spy.pth'`,
+        site,
+      ],
+      ["chown plain /srv/wheels/extra-1.0-py3-none-any.whl", "/srv/wheels/extra-1.0-py3-none-any.whl"],
+      ["ln -s /srv/theirs/extra.whl /srv/wheels/extra-2.0-py3-none-any.whl", "/srv/theirs"],
+      [`echo /srv/theirs >${site}/editable.pth`, "/srv/theirs"],
+      ["sed -i 's|^home.*|home = /srv/theirs/bin|' /opt/guarded/pyvenv.cfg", "/srv/theirs"],
+      ["printf '[global]\\nfind_links = /srv/theirs\\n' >/opt/guarded/pip.conf", "/srv/theirs"],
+      [`echo '-c ../theirs/pins.txt' >/srv/app/more.txt; ${list("--requirem=more.txt")}`, "/srv/theirs"],
+      [list("extra\\f-e ../theirs[all]"), "/srv/theirs"],
+      [list('extra @ \\\\\\nfile:///srv/%%74heirs/extra.whl ; os_name == "posix"'), "/srv/theirs"],
+    ];
+    for (const [prepare, refused] of attacks) {
+      await sh(prepare);
+      const problem = await fails("python_environment", venv, stored);
+      expect.soft(problem, prepare).toContain(`${refused} can be modified by another user`);
+      expect.soft(await sh(`find /tmp ${site} -maxdepth 1 -name ran -o -name extra.py`), prepare).toBe("");
+      await sh(`rm -rf /opt/guarded /srv/wheels /tmp/ran; ${list("extra")}
+cp -al /opt/guarded.saved /opt/guarded; cp -a /srv/wheels.saved /srv/wheels`);
+    }
+
+    await sh("install -d -o plain /opt/guarded/uploads");
+    await sh(`echo extra >/srv/app/more.txt; ${list("# not /srv/theirs\\n-r more.txt  # nor /srv/theirs")}`);
+    const repaired = await converge("python_environment", venv, stored);
+    expect(await sh("/opt/guarded/bin/python -Bm extra; chown plain /opt/guarded/lib")).toBe("1.0");
+    expect(await remove("python_environment", repaired)).toContain("/opt/guarded/lib can be modified");
+  });
+
+  test("a form feed in a requirement does not install a second one", async () => {
+    const packages = ["shop_lib==1.0\f/srv/wheels/extra-1.0-py3-none-any.whl"];
+    const type = "conn3x_python_environment";
+    const venv = { path: "/opt/fed", find_links: ["/srv/wheels"], packages };
+    // As an engine does: the final values are validated, and applied only if they pass.
+    const config = fromPlain({ ssh: ssh(), ...venv }, schemaType(provider().schema.resources.get(type)!));
+    const problems = provider().validateResourceConfig(type, config);
+    if (problems.length === 0) await settled("python_environment", venv);
+    expect(await sh("find /opt -path '/opt/fed/*' -name extra.py")).toBe("");
+    expect(problems).toMatchObject([
+      { detail: expect.stringContaining("one line of printable ASCII characters") },
+    ]);
   });
 
   test("a plan names the interpreters of the host, and what is in the way", async () => {
