@@ -9,6 +9,8 @@ import { setting } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { gitEnvironment, trustRootsRepository } from "./facts.ts";
 import { isCommit, isPgpKey } from "./schema.ts";
+import { prepareSwitch, updateSubmodules } from "./switch-tree.ts";
+import { gitTrustChecks } from "./trust.ts";
 
 /** Runs inside the directory, as its owner. */
 export function checkOut(want: PlainObject): Script {
@@ -16,32 +18,35 @@ export function checkOut(want: PlainObject): Script {
   const policy = want.local_changes ?? "refuse";
   return lines([
     gitEnvironment(want),
+    gitTrustChecks,
+    script`c3x_require_trusted_checkout . && c3x_require_trusted_url ${String(want.url)} || exit`,
     trustRootsRepository(String(want.url)),
     script`url=${String(want.url)} ref=${setting(want, "ref") ?? "HEAD"} commit=${setting(want, "commit") ?? ""} branch=${setting(want, "branch") ?? ""}
-depth=${String(want.depth ?? "")} force=${policy === "discard" ? "--force" : ""}`,
+depth=${String(want.depth ?? "")} discard=${policy === "discard" ? "--force" : ""}`,
     begin,
     ...(policy === "refuse" ? [refuseEdits] : []),
     isCommit(want.ref) ? raw("commit=$ref branch= source=") : resolve,
     ...(policy === "discard" ? [] : [findLocalCommits]),
     fetch,
     ...(keys.length === 0 ? [] : [verify(keys)]),
+    prepareSwitch,
     switchTree,
     ...(want.submodules === false ? [] : [updateSubmodules]),
   ]);
 }
 
 /** Until the tree is switched, a failure takes back the new repository, or the new URL. */
-const begin = script`keys= local_commits= old_url= created=
+const begin = script`keys= local_commits= old_url= created= interrupted= force=$discard
 c3x_undo() {
   [ -z "$keys" ] || rm -rf -- "$keys"
   if [ -n "$created" ]; then rm -rf .git; elif [ -n "$old_url" ]; then git config remote.origin.url "$old_url"; fi
 }
 trap c3x_undo EXIT
 trap 'exit 1' HUP INT TERM PIPE
-if ! [ -e .git ]; then created=y; git -c init.defaultBranch=main init -q || exit; fi
+if ! [ -e .git ]; then created=y; git -c init.defaultBranch=main init -q && c3x_require_trusted_checkout . || exit; fi
 if old_url=$(git config remote.origin.url); then git config remote.origin.url "$url"; else git remote add origin "$url"; fi || exit
 [ "$old_url" != "$url" ] || old_url=
-if [ -e .git/conn3x-switching ]; then force=--force; rm -f .git/index.lock; fi`;
+if [ -e .git/conn3x-switching ]; then force=--force; read -r interrupted <.git/conn3x-switching; rm -f .git/index.lock; fi`;
 
 const refuseEdits = script`if [ -z "$force" ]; then
   edits=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
@@ -104,26 +109,16 @@ c3x_is_signed_tag || messages=$(c3x_verify verify-commit "$commit") ||
 }
 
 /**
- * Where nothing was edited, a marker says that whatever differs after a kill or a full disk is ours to overwrite. It stays only
- * if tracked files were touched: a checkout that git refuses touches none. By default git would overwrite an ignored file,
- * such as a `.env`, that the new commit tracks.
+ * Where there are no edits to keep, a marker with the commit records that any difference after a kill or a full disk may be
+ * overwritten. It stays only if tracked files were touched: a checkout that git refuses touches none. By default git would overwrite
+ * an ignored file, such as a `.env`, that the new commit tracks.
  */
-const switchTree = script`created= old_url=
-c3x_is_clean() { [ -z "$(git status --porcelain --untracked-files=no --ignore-submodules=all)" ]; }
-if [ -d .git ] && c3x_is_clean; then : >.git/conn3x-switching; fi
+const switchTree = script`c3x_prepare_switch "$commit" "$force" "$interrupted"
+created= old_url= previous=$(git rev-parse -q --verify HEAD)
+if [ -d .git ] && { [ -n "$overwrite" ] || c3x_is_clean; }; then echo "$commit" >.git/conn3x-switching; fi
 if [ -n "$branch" ]; then set -- -B "$branch"; else set -- --detach; fi
-git checkout -q --no-overwrite-ignore $force "$@" "$commit" -- || { ! c3x_is_clean || rm -f .git/conn3x-switching; exit 1; }
+git checkout -q --no-overwrite-ignore --no-recurse-submodules $overwrite "$@" "$commit" -- ||
+  { ! c3x_is_clean || rm -f .git/conn3x-switching; exit 1; }
 [ ! -d .git ] || rm -f .git/conn3x-switching
-git update-ref refs/conn3x/applied "$commit" || exit
+[ -n "$local_commits" ] || git update-ref refs/conn3x/applied "$commit" || exit
 [ -z "$branch" ] || { git config "branch.$branch.remote" origin && git config "branch.$branch.merge" "$source"; } || exit`;
-
-const updateSubmodules = script`if [ -f .gitmodules ]; then
-  git submodule -q sync --recursive && git submodule -q update --init --recursive --checkout $force \${depth:+--depth "$depth"}
-fi`;
-
-/**
- * Succeeds if the checkout has nothing that its repository lacks: no edits, untracked or ignored files, commits or stashes.
- * A tag may have been made on the host: only those that were fetched as `ref`, recorded in `refs/conn3x/tags`, vouch for commits.
- */
-export const isDisposable: Script = script`${gitEnvironment({})}
-own=$(git status --porcelain --ignored --untracked-files=normal && git rev-list -1 --exclude='refs/conn3x/*' --all --not --remotes --exclude=refs/conn3x/replaced --glob='refs/conn3x/*') && [ -z "$own" ]`;

@@ -15,6 +15,7 @@ import { asOwner, reportOwner } from "../software/as-owner.ts";
 import { reportLocation, unsafeLocation } from "../software/unsafe-location.ts";
 import { rowsOf } from "../tool-output.ts";
 import { isCommit } from "./schema.ts";
+import { gitTrustChecks } from "./trust.ts";
 
 export interface GitFacts {
   readonly hasGit: boolean;
@@ -51,6 +52,7 @@ ${key === undefined ? raw("") : script`export GIT_SSH_COMMAND=${ssh}`}`;
 /**
  * Sets `c3x_upload` to the option, if any, with which `git fetch` and `git ls-remote` can read `url`. Some versions, Debian 12's
  * among them, refuse to fetch from a repository on the host that belongs to another user, even to root, who is trusted here.
+ * `c3x_require_trusted_url` must have passed: otherwise the path could be a link to any repository of root.
  */
 export function trustRootsRepository(url: string): Script {
   const path = /^(?:file:\/\/)?(\/.*)/.exec(url)?.[1];
@@ -61,6 +63,8 @@ export function trustRootsRepository(url: string): Script {
 }
 
 const status = script`${gitEnvironment({})}
+${gitTrustChecks}
+c3x_require_trusted_checkout . || exit
 git -c core.fsmonitor= -c core.quotePath=false status --porcelain=v2 --branch --untracked-files=no --no-renames || exit
 printf '# url %s\n' "$(git config remote.origin.url)"
 [ ! -f .gitmodules ] || git submodule status --recursive
@@ -141,6 +145,9 @@ export const remoteReferences: Closer<GitFacts> = {
   ask({ hasGit, checkout }, object, look) {
     const { url, ref, branch } = object;
     if (!hasGit || typeof url !== "string") return undefined;
+    const requireTrust = script`${gitTrustChecks}
+${checkout === undefined ? raw("") : raw("c3x_require_trusted_checkout . || exit")}
+c3x_require_trusted_url ${url} || exit`;
     const list = (names: readonly string[]) =>
       lines([
         checkout === undefined
@@ -148,7 +155,7 @@ export const remoteReferences: Closer<GitFacts> = {
 cd / && c3x_user=${setting(object, "owner") ?? ""}
 [ "$(id -u)" = 0 ] || c3x_user=`
           : lines([enter(String(object.path), true), asOwner, raw("c3x_find_owner")]),
-        script`c3x_as_user ${lines([gitEnvironment(object), trustRootsRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
+        script`c3x_as_user ${lines([gitEnvironment(object), requireTrust, trustRootsRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
       ]);
     if (look === "refresh" && checkout !== undefined && typeof branch === "string" && object.update !== false)
       return { ask: "slow", script: list([`refs/heads/${branch}`]), timeout: listTimeout };

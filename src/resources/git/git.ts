@@ -24,8 +24,9 @@ import { missingProgram } from "../programs.ts";
 import type { Detail } from "../shown.ts";
 import { asOwner, otherOwner, otherOwnerWarning, runAsOwner } from "../software/as-owner.ts";
 import { changesAny, driftDetails, isEdited, shortened, timeoutOf } from "../software/settings.ts";
-import { checkOut, isDisposable } from "./check-out.ts";
+import { checkOut } from "./check-out.ts";
 import { type Checkout, type GitFacts, type GitSubject, gitFacts, remoteReferences } from "./facts.ts";
+import { isDisposable } from "./is-disposable.ts";
 import { gitSchema, isCommit } from "./schema.ts";
 
 export const gitKind: StepKind<GitFacts, GitSubject> = {

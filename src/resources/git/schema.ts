@@ -24,23 +24,29 @@ const sshKey = matching(
 const checkedOut = { computed: true, observed: true, follows: ["path"] } as const;
 
 export const gitSchema = hostResource(
-  "A checkout of a Git repository. When the branch has moved, a plan shows the new commit, and the apply checks out exactly that one. Untracked files are left alone. Removing the step keeps a checkout with changed or untracked files or local commits, unless `on_remove` is `delete`.",
+  "A checkout of a Git repository. When the branch has moved, a plan shows the new commit, and the apply checks out exactly that one. Untracked and ignored files are never overwritten: the step fails if a commit needs their path. Removing the step keeps a checkout that has changed, untracked or ignored files, local commits, stashes or linked worktrees, also in a submodule, unless `on_remove` is `delete`. Git runs only if nobody but root and the owner can modify the directory, `.git` and the submodules. Other directories in the checkout may belong to other users, as long as an update does not write to them; discarding edits counts as writing to every tracked directory.",
   {
     path: absolutePath(() => ({ what: "directory", followsLinks: true, fills: true })),
     url: string({
       required: true,
       observed: true,
       describe:
-        "The repository, as the host reaches it: a URL, `USER@SERVER:PATH`, or an absolute path. It becomes the remote `origin`.",
+        "The repository, as the host reaches it: a URL, `USER@SERVER:PATH`, or an absolute path. It becomes the remote `origin`. A repository on the host is refused if a user other than root and the checkout's owner can modify it or the path to it; reach such a repository over SSH.",
       check: (url, show) =>
         withoutPassword(url, "use ssh_key_file, or a credential helper of the owner") ??
-        matching(/^(\/.*|\w[\w.@+-]*:(?!:).+)$/, "a URL, USER@SERVER:PATH or an absolute path")(url, show),
+        matching(/^(\/\P{Cc}*|\w[\w.@+-]*:(?!:)\P{Cc}+)$/u, "a URL, USER@SERVER:PATH or an absolute path")(
+          url,
+          show,
+        ),
     }),
     ref: string({
       optional: true,
       describe:
         "A branch, a tag, a full name such as `refs/pull/7/head`, or a commit with all of its digits. Default: the repository's default branch.",
-      check: matching(/^(?![-+/])(?!.*(\.\.|@\{))[^\s~^:?*[\\]+$/, "the name of a branch, a tag or a commit"),
+      check: matching(
+        /^(?![-+/])(?!.*(\.\.|@\{))[^\s\p{Cc}~^:?*[\\]+$/u,
+        "the name of a branch, a tag or a commit",
+      ),
     }),
     update: bool({
       optional: true,
@@ -63,7 +69,7 @@ export const gitSchema = hostResource(
       optional: true,
       hostEffect: false,
       describe:
-        "What becomes of edits of tracked files, and of commits made on the host. `refuse` (default): they are drift, and the step fails rather than lose them. `discard`: they are reverted. `keep`: edits are no drift, and stay as long as Git can carry them over.",
+        "What becomes of edits of tracked files, and of commits made on the host. `refuse` (default): they are drift, and the step fails rather than lose them. `discard`: they are reverted, while untracked and ignored files stay. `keep`: edits are no drift, and stay as long as Git can carry them over.",
     }),
     signed_by: stringList({
       optional: true,

@@ -16,6 +16,8 @@ export const contract: KindContract = {
     [{ url: "--upload-pack=x" }, "url"],
     [{ url: "ext::sh -c id" }, "url"],
     [{ url: "https://me:pw@example.com/a" }, "url"],
+    [{ url: "/srv/a\fb" }, "url"],
+    [{ ref: "a\u001bb" }, "ref"],
     [{ ref: "-x" }, "ref"],
     [{ ref: "a:b" }, "ref"],
     [{ depth: 0 }, "depth"],

@@ -95,17 +95,6 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect(await sh("git -C /opt/tagged show hotfix:version")).toBe("hotfix");
   });
 
-  test("an ignored file that the repository begins to track is lost only on request", async () => {
-    const code = await forked("ignoring");
-    const stored = await made("git", code);
-    await sh(`cd /opt/ignoring; echo .env >.git/info/exclude; echo mine >.env
-cd /srv/ignoring; echo theirs >.env; git add .; git commit -qm env`);
-    expect(await fails("git", code, stored)).toContain("would be overwritten");
-    expect(await sh("cat /opt/ignoring/.env")).toBe("mine");
-    await converge("git", { ...code, local_changes: "discard" }, stored);
-    expect(await sh("cat /opt/ignoring/.env")).toBe("theirs");
-  });
-
   test("nothing in a user's checkout runs as root", async () => {
     const code = { url, path: "/opt/theirs", ref: "v1" };
     const stored = await settled("git", { ...code, owner: "plain" });
@@ -135,7 +124,9 @@ cd /srv/ignoring; echo theirs >.env; git add .; git commit -qm env`);
     expect(await planned("git", { ...code, ref: "mian" })).toContain('Did you mean "main"?');
     await settled("git", code);
     await sh("chown -R plain /srv/bare.git");
-    expect(await fails("git", { url: code.url, path: "/opt/of-user" })).toContain("dubious ownership");
+    expect(await fails("git", { url: code.url, path: "/opt/of-user" })).toContain(
+      "/srv/bare.git can be modified by another user",
+    );
   });
 
   test("a checkout that was killed half-way is finished by the next apply", async () => {

@@ -1,0 +1,195 @@
+/** `git` with other users on the host, and with local data that it must keep. */
+import { beforeAll, describe, expect, test } from "vitest";
+import type { PlainObject } from "../../../src/values/plain.ts";
+import { describeLab } from "../../lab/for-tests.ts";
+import { busyboxFirst, softwareStage, unpack } from "./stage.ts";
+
+describeLab("git safety", () => {
+  const { sh, made, fails, converge, remove, driver } = softwareStage();
+  // `app` has the submodule `lib`, which has the submodule `deep`. The tag `next` starts to track an ignored `.env` in each.
+  beforeAll(() =>
+    sh(`${unpack("git acl")}
+for pair in user.name=Test user.email=test@localhost init.defaultBranch=main protocol.file.allow=always 'safe.directory=*'; do
+  git config --system "\${pair%=*}" "\${pair#*=}"
+done
+inner=
+for name in deep lib app; do
+  git init -q /srv/$name; cd /srv/$name; mkdir storage; echo 1 | tee version >storage/keep; printf '.env\\ncache\\n' >.gitignore
+  [ -z "$inner" ] || { git submodule -q add file:///srv/$inner; git -C $inner checkout -q first; }
+  git add .; git commit -qm first; git tag first
+  [ -z "$inner" ] || git -C $inner checkout -q next
+  echo theirs | tee .env >cache; git add -f .; git commit -qm next; git tag next
+  inner=$name
+done
+git init -q /root/private; cd /root/private; echo secret >secret; git add .; git commit -qm secret`),
+  );
+
+  let count = 0;
+  const checkOut = async (more: PlainObject = {}) => {
+    const code = { url: "/srv/app", ref: "first", path: `/opt/app${count++}`, ...more };
+    return { code, stored: await made("git", code), run: (text: string) => sh(`cd ${code.path}\n${text}`) };
+  };
+  const refusal = "can be modified by another user";
+  const exhaustive = { tags: ["exhaustive"] };
+
+  /** As `plain`: adds a filter to a configuration file. Git runs it for a file whose time has changed. */
+  const addFilter = (file: string) =>
+    `su plain -c 'printf "[filter \\"spy\\"]\\nclean = id -un >>/tmp/ran && cat\\n" >>${file}'`;
+  const refusesControl = async ([, prepare, owner]: readonly [string, string, string?]) => {
+    const { code, stored, run } = await checkOut({ owner: owner ?? null });
+    await run(`rm -f /tmp/ran; echo '* filter=spy' >/etc/gitattributes; ${prepare}
+touch -d tomorrow version lib/version lib/deep/version`);
+    const problems = [
+      (await driver("git").read(stored)).diagnostics.map(({ detail }) => detail).join(),
+      (await driver("git").apply(stored, undefined)).diagnostics.map(({ detail }) => detail).join(),
+    ];
+    expect(await sh(`rm /etc/gitattributes; ls ${code.path}/version; cat /tmp/ran 2>/dev/null || :`)).toBe(
+      `${code.path}/version`,
+    );
+    expect(problems).toEqual([expect.stringContaining(refusal), expect.stringContaining(refusal)]);
+  };
+  const ownRepository = (path: string) =>
+    `rm ${path}/.git; git init -q ${path}; git -C ${path} add version; git -C ${path} commit -qm own; chown -R plain ${path}; ${addFilter(`${path}/.git/config`)}`;
+
+  test.for<readonly [string, string, string?]>([
+    ["a submodule's directory", ownRepository("lib")],
+    ["a group-writable .git", `chgrp -R plain .git; chmod -R g+w .git; ${addFilter(".git/config")}`],
+    [
+      "an ACL in another user's checkout",
+      `setfacl -m u:plain:rw .git/config; ${addFilter(".git/config")}`,
+      "deploy",
+    ],
+    [
+      "an included file",
+      `git config include.path /home/plain/included; ${addFilter("/home/plain/included")}`,
+    ],
+  ])("a refresh and a destroy run nothing when a user controls %s", refusesControl);
+
+  describe("rare layouts", exhaustive, () =>
+    test.for<readonly [string, string, string?]>([
+      ["a nested submodule", ownRepository("lib/deep")],
+      [
+        "a linked file",
+        `mv .git/config /home/plain/linked; chown plain /home/plain/linked; ln -s /home/plain/linked .git/config; ${addFilter(".git/config")}`,
+      ],
+      ["the target of a gitfile", "mv .git /home/plain/moved; echo 'gitdir: /home/plain/moved' >.git"],
+      ["an alternate", "echo /home/plain/objects >.git/objects/info/alternates"],
+      ["the hooks", "git config core.hooksPath storage; chown plain storage"],
+    ])("a refresh and a destroy run nothing when a user controls %s", refusesControl),
+  );
+
+  test("accepts a user's directory in the checkout until git has to write to it", async () => {
+    const { code, stored, run } = await checkOut({ local_changes: "discard", url: "/srv/deep" });
+    await run("chown -R plain storage; git config core.hooksPath /dev/null");
+    const next = await converge("git", { ...code, ref: "next" }, stored);
+    expect(await run("cat .env")).toBe("theirs");
+    // A repository in place of a tracked file is no submodule, so git must not enter it.
+    await run(`rm -f /tmp/ran storage/keep; cp -r /srv/deep storage/keep; chown -R plain storage; cd storage/keep
+echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
+    expect(await fails("git", { ...code, ref: "next" }, next)).toContain(`/storage ${refusal}`);
+    await sh("[ ! -e /tmp/ran ]");
+  });
+
+  test.for([
+    ["a path", "/home/plain/app.git"],
+    ["an encoded URL", "file:///home/%70lain/app.git"],
+    ["a path to which git appends .git", "/home/plain/app"],
+    ["a missing path in /tmp", "/tmp/app"],
+    ["a submodule's URL", "/srv/redirected"],
+  ])("a user cannot redirect %s to a private repository", async ([, url]) => {
+    await sh(`su plain -c 'ln -sfn /root/private /home/plain/app.git; ln -sfn /root/private /tmp/app.git'
+[ -d /srv/redirected ] || { git init -q /srv/redirected; cd /srv/redirected; git submodule -q add /home/plain/app.git; git commit -qm app; }`);
+    const path = `/opt/leak${count++}`;
+    expect.soft(await fails("git", { url: url!, path })).toContain(refusal);
+    expect(await sh(`find /opt -path '${path}/*' -name secret`)).toBe("");
+  });
+
+  const keepsIgnoredFiles = async (policy: string, files: readonly string[]) => {
+    const { code, stored, run } = await checkOut({ local_changes: policy });
+    const next = { ...code, ref: "next" };
+    const edit = policy === "discard" ? "echo edited | tee version lib/version >lib/deep/version" : ":";
+    for (const file of files) {
+      await run(`mkdir -p $(dirname ${file}); echo mine >${file}; ${edit}`);
+      expect
+        .soft(await fails("git", next, stored), file)
+        .toMatch(/would be overwritten|would lose untracked/);
+      expect(await run(`cat ${file}; rm -r ${file.replace("/data", "")}`)).toBe("mine");
+    }
+    await made("git", next, await driver("git").read(stored));
+    expect(await run("echo $(cat version lib/deep/version lib/deep/.env)")).toBe("1 1 theirs");
+  };
+
+  test("discard reverts edits and overwrites no ignored file", () =>
+    keepsIgnoredFiles("discard", [".env", "lib/.env"]));
+
+  test.for(["refuse", "discard"])(
+    "local_changes = %s overwrites no ignored file at any depth",
+    exhaustive,
+    (policy) => keepsIgnoredFiles(policy, [".env", "cache/data", "lib/deep/.env"]),
+  );
+
+  test("discard overwrites no ignored file with BusyBox's tools", exhaustive, async ({ onTestFinished }) => {
+    onTestFinished(async () => void (await sh(busyboxFirst.off)));
+    await sh(busyboxFirst.on);
+    await keepsIgnoredFiles("discard", ["cache/data"]);
+  });
+
+  test("an update keeps a commit on a submodule's detached HEAD", async () => {
+    const { code, stored, run } = await checkOut();
+    await run("git -C lib commit -q --allow-empty -m hotfix");
+    expect.soft(await fails("git", code, stored)).toMatch(/hotfix\s+This commit was made on the host/);
+    expect(await run("git -C lib log -1 --format=%s")).toBe("hotfix");
+  });
+
+  test("discard keeps the files of a submodule that becomes a file", exhaustive, async () => {
+    await sh(
+      "cp -a /srv/lib /srv/flat; cd /srv/flat; git rm -q deep; touch deep; git add deep; git commit -qm flat",
+    );
+    const { code, stored, run } = await checkOut({ url: "/srv/flat", local_changes: "discard" });
+    await run("echo mine >deep/.env; echo edited >version");
+    expect.soft(await fails("git", { ...code, ref: "main" }, stored)).toContain("would be overwritten");
+    expect(await run("cat deep/.env")).toBe("mine");
+  });
+
+  const branch = "git checkout -qb mine; git commit -q --allow-empty -m mine; git checkout -q -";
+  const keepsCheckout = async ([, prepare]: readonly [string, string]) => {
+    const { stored, run } = await checkOut();
+    await run(prepare);
+    expect(await remove("git", stored)).toContain("was kept");
+    await run("test -d .git");
+  };
+
+  test.for<readonly [string, string]>([
+    ["an ignored file in a submodule", "echo mine >lib/deep/.env"],
+    ["an unpushed branch in a submodule", `cd lib/deep; ${branch}`],
+    ["an edited skip-worktree file", "git update-index --skip-worktree version; echo mine >version"],
+  ])("a removal keeps %s", keepsCheckout);
+
+  describe("rare local data", exhaustive, () =>
+    test.for<readonly [string, string]>([
+      [
+        "an edited assume-unchanged file",
+        "cd lib; git update-index --assume-unchanged version; echo mine >version",
+      ],
+      ["a stash in a submodule", "cd lib; echo mine >version; git stash -q"],
+      ["a branch of a deinitialised submodule", `(cd lib; ${branch}); git submodule -q deinit -f lib`],
+      [
+        "a file in a submodule that is not checked out",
+        "git submodule -q deinit -f lib; echo mine >lib/notes",
+      ],
+      ["a repository in a tracked directory", "cd storage; git init -q; git add .; git commit -qm mine"],
+      ["the repository of a linked worktree", "git worktree add -q --detach /opt/linked"],
+      [
+        "an edit in a submodule that git is told to ignore",
+        "git config submodule.lib.ignore all; echo mine >lib/version",
+      ],
+    ])("a removal keeps %s", keepsCheckout),
+  );
+
+  test("a removal deletes a checkout with submodules that has no local data", async () => {
+    const { code, stored, run } = await checkOut();
+    await run("git update-index --skip-worktree version");
+    expect(await remove("git", await made("git", { ...code, ref: "next" }, stored))).toBe("");
+    await sh(`[ ! -e ${code.path} ]`);
+  });
+});
