@@ -20,6 +20,7 @@ import { guarded, obstacle } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { setting } from "../paths/settings.ts";
 import { requireTrustedHolders } from "../paths/trusted.ts";
+import { requireTrustedTrees } from "../paths/trusted-tree.ts";
 import { entriesOf } from "../plain-settings.ts";
 import { missingProgram } from "../programs.ts";
 import { type AlternativesFacts, type AlternativesSubject, alternativesFacts } from "./facts.ts";
@@ -134,7 +135,10 @@ function operateAlternatives(want: PlainObject, facts: AlternativesFacts): reado
   // The tool would only warn, and leave the file.
   const select = script`if [ -e ${link} ] && ! [ -L ${link} ]; then printf '%s\n' ${`${link} is not a link, and is not replaced: remove or divert it first`} >&2; exit 1; fi
 ${install === undefined ? script`:` : script`update-alternatives --install ${install}`} && update-alternatives --set ${name} ${path}`;
-  return [run(`select ${path} for ${name}`, [link, ...followerLinks(want)], select)];
+  // Root runs the selected program under the group's name. Of a directory, such as a JDK's home, every file counts.
+  const targets = [path, ...entriesOf(want.followers).map(([, target]) => target)];
+  const body = lines([requireTrustedTrees(targets), select]);
+  return [run(`select ${path} for ${name}`, [link, ...followerLinks(want)], body)];
 }
 
 function removeAlternatives(

@@ -16,7 +16,12 @@ export const alternativesSchema = hostResource(
       describe: "Name of the group of alternatives: `editor`, `java`.",
       check: matching(/^\w[^\s/]*$/, 'a name such as "editor", without a slash'),
     }),
-    path: string({ required: true, observed: true, describe: "The program to select.", check: hostPath }),
+    path: string({
+      required: true,
+      observed: true,
+      describe: "The program to select. It must be writable only by root.",
+      check: hostPath,
+    }),
     link: string({
       optional: true,
       describe:

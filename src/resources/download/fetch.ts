@@ -9,6 +9,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import { entries, matching, oneLine, wholeNumber } from "../checks.ts";
 import { hostPath } from "../paths/checks.ts";
 import { setting } from "../paths/settings.ts";
+import { requireTrustedTrees } from "../paths/trusted-tree.ts";
 import { entriesOf } from "../plain-settings.ts";
 import { timeout, withoutPassword } from "../software/settings.ts";
 import { lookUp } from "./checksum-list.ts";
@@ -86,7 +87,7 @@ export const fetchSettings = {
   ca_file: string({
     ...transfer,
     describe:
-      "Path on the host of the certificates of the authorities to trust. Default: those of the system.",
+      "Path on the host of the certificates of the authorities to trust. Without `checksum`, a file that another user can modify is refused. Default: those of the system.",
     check: hostPath,
   }),
   proxy: string({
@@ -122,7 +123,10 @@ export const fetchAdvice = (settings: PlainObject): { readonly advice?: string }
 export function fetchTo(settings: PlainObject, file: Script): Script {
   const url = String(settings.url);
   const list = setting(settings, "checksum_url");
+  const authorities = setting(settings, "ca_file");
+  const isPinned = digestOf(settings.checksum) !== undefined;
   return lines([
+    requireTrustedTrees(authorities === undefined || isPinned ? [] : [authorities]),
     functions(settings),
     ...(list === undefined
       ? [get(settings, url, file), verifyChecksum(settings, file)]

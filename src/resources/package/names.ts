@@ -18,6 +18,8 @@ export function badName(name: string, show: Show): string | undefined {
   if (/[=<>]/.test(name))
     return `is a name alone${show(`, and "${name}" has more`)}: write a version as version`;
   if (name.endsWith("-")) return `must not end with "-", which tells apt to remove${show(`: "${name}"`)}`;
+  // dnf, yum, zypper and apk would install a file of that name from the working directory.
+  if (/\.(rpm|apk)$/.test(name)) return `must be the name of a package, not of a file${show(`: "${name}"`)}`;
   return /^[A-Za-z0-9][A-Za-z0-9+._-]*(:[a-z0-9-]+)?$/.test(name)
     ? undefined
     : `must be the exact name of a package${show(`, not "${name}"`)}`;

@@ -95,7 +95,8 @@ const settings = hostResource(
     trusted: bool({
       optional: true,
       standard: false,
-      describe: "True turns the verification of signatures off. Not with apk. Default false.",
+      describe:
+        "True turns the verification of signatures off. A repository on the host must then be writable only by root. Not with apk. Default false.",
     }),
     options: stringMap({
       optional: true,

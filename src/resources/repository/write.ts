@@ -8,9 +8,11 @@ import { lines, raw, type Script, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { fetchTo } from "../download/fetch.ts";
 import { withTool } from "../package/transaction.ts";
+import { requireTrustedTrees } from "../paths/trusted-tree.ts";
 import { failures } from "../programs.ts";
 import type { RepositoryFacts } from "./facts.ts";
 import { hasKey } from "./formats.ts";
+import { localSources } from "./local-sources.ts";
 
 export interface RepositoryChange {
   readonly definition: string;
@@ -56,6 +58,7 @@ export function writeRepository(
     patience,
     lines([
       failures,
+      requireTrustedTrees(localSources(want)),
       script`c3x_scratch=$(mktemp -d) || exit
 c3x_save() { [ ! -e "$1" ] || cp -p -- "$1" "$c3x_scratch/$2" || exit; }
 c3x_restore() { if [ -e "$c3x_scratch/$2" ]; then cp -p -- "$c3x_scratch/$2" "$1"; else rm -f -- "$1"; fi; }

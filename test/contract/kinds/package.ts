@@ -6,6 +6,7 @@ export const contract: KindContract = {
   type: "conn3x_package",
   valid: { name: "nginx" },
   invalid: [
+    [{ name: "shop.rpm" }, "name"],
     [{ name: "Not A Name" }, "name"],
     [{ name: null, names: ["a b"] }, "names"],
     [{ name: null }, "name"],

@@ -1,0 +1,96 @@
+/** The shared check of who can modify a tree, and the kinds that use it for an input on the host. */
+import { beforeAll, describe, expect, test } from "vitest";
+import { requireTrustedTrees } from "../../../src/resources/paths/trusted-tree.ts";
+import { script } from "../../../src/script/script.ts";
+import { describeLab } from "../../lab/for-tests.ts";
+import { softwareStage, unpack } from "./stage.ts";
+
+describeLab("local inputs", () => {
+  const { sh, fails, made } = softwareStage();
+  beforeAll(() =>
+    sh(`${unpack("acl")}
+mkdir /opt/busybox /opt/plain-tools; busybox --install -s /opt/busybox
+for tool in sh id awk find ls sed tr readlink; do ln -s "$(command -v $tool)" /opt/plain-tools; done
+printf %s ${script`${requireTrustedTrees(["/srv/top/tree"]).text}`.text} >/opt/check
+mkdir -p /srv/apt; touch /srv/apt/Packages; install -o plain /bin/true /srv/theirs; install -o plain /dev/null /srv/apt/shop.deb`),
+  );
+
+  /** The check runs as `deploy`. The kernel is the oracle: `attack` is a change that `plain` tries afterwards. */
+  const write = "echo >>/srv/top/tree/sub/file";
+  const cases: readonly (readonly [
+    title: string,
+    prepare: string,
+    attack: string,
+    needs?: "ls" | "getfacl",
+  ])[] = [
+    ["no change", ":", write],
+    ["a private group's write access", "chmod -R g+w /srv/top", write],
+    ["a sticky parent", "chmod 1777 ..", "mv /srv/top/tree /srv/top/old"],
+    ["a link to the system and a loop", "ln -s /bin/sh .; ln -s .. sub/up", write],
+    ["another owner", "chown plain sub/file", write],
+    ["write access for all", "chmod o+w sub/file", write],
+    ["a shared group", "chgrp plain sub/file; chmod g+w sub/file", write],
+    ["a member in the private group", "chmod g+w sub/file; gpasswd -a plain deploy >&2", write],
+    ["a writable parent", "chmod 777 ..", "mv /srv/top/tree /srv/top/old"],
+    ["a sticky directory inside", "chmod 1777 sub", "touch /srv/top/tree/sub/new"],
+    ["a link to a user's file", "ln -sf /srv/theirs sub/file", write],
+    ["a dangling link into /var/tmp", "ln -sf /var/tmp/new$$ sub/file", write],
+    ["a link with a line break in its name", "ln -s /srv/theirs 'sub/a\nb'", "echo >>/srv/top/tree/sub/a?b"],
+    ["an ACL", "setfacl -m u:plain:rw sub/file", write, "ls"],
+    ["a masked ACL", "setfacl -m u:plain:rw,m::r sub/file", write],
+    ["a default ACL", "setfacl -dm u:plain:rw sub", write, "getfacl"],
+  ];
+
+  describe.for([
+    { tools: "GNU tools", path: "/usr/bin", has: ["ls", "getfacl"] },
+    { tools: "GNU tools without getfacl", path: "/opt/plain-tools", has: ["ls"] },
+    { tools: "BusyBox", path: "/opt/busybox", has: [] },
+  ])("with $tools", ({ path, has }) => {
+    test.for(cases.filter(([, , , needs]) => needs === undefined || has.includes(needs)))(
+      "refuses a tree only if another user can modify it: %s",
+      { tags: has.includes("getfacl") ? [] : ["exhaustive"] },
+      async ([, prepare, attack, needs]) => {
+        const outcome =
+          await sh(`rm -rf /srv/top; mkdir -p /srv/top/tree/sub; cd /srv/top/tree; touch sub/file; chown -R deploy: .
+${prepare}
+setpriv --reuid deploy --regid deploy --clear-groups env PATH=${path} sh /opt/check && echo accepted || echo refused
+${needs === "getfacl" ? "rm sub/file; touch sub/file" : ""}
+setpriv --reuid plain --regid plain --init-groups bash -c '${attack}' && echo refused || echo accepted
+sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
+        const [verdict, expected] = outcome.split("\n");
+        expect(verdict).toBe(expected);
+      },
+    );
+  });
+
+  const repository = { name: "local", url: "file:/srv/apt", suites: ["./"], update_cache: false };
+  test.for([
+    ["repository", { ...repository, trusted: true }, "/etc/apt/sources.list.d/local.sources"],
+    ["repository", { ...repository, options: { Trusted: "yes" } }, "/etc/apt/sources.list.d/local.sources"],
+    [
+      "repository",
+      { ...repository, options: { "Signed-By": "/srv/theirs" } },
+      "/etc/apt/sources.list.d/local.sources",
+    ],
+    ["alternatives", { name: "tool", link: "/usr/bin/tool", path: "/srv/theirs" }, "/usr/bin/tool"],
+    [
+      "download",
+      { url: "https://127.0.0.1/a", path: "/opt/a", ca_file: "/srv/theirs", attempts: 1 },
+      "/opt/a",
+    ],
+    [
+      "archive",
+      { url: "https://127.0.0.1/a", path: "/opt/b", ca_file: "/srv/theirs", attempts: 1 },
+      "/opt/b",
+    ],
+  ] as const)("%s refuses an input that a user can modify: %j", async ([kind, settings, result]) => {
+    await sh(`rm -f ${result}`);
+    expect(await fails(kind, settings)).toContain("can be modified by another user");
+    await sh(`[ ! -e ${result} ]`);
+  });
+
+  test("a repository whose signatures are verified may belong to a user", async () => {
+    await made("repository", repository);
+    expect(await sh("cat /etc/apt/sources.list.d/local.sources")).toContain("file:/srv/apt");
+  });
+});
