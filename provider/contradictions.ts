@@ -94,7 +94,7 @@ function holderOf(
 }
 
 /** One object of one host, however its settings are. */
-function keyOf(type: string, object: Value): string {
+export function keyOf(type: string, object: Value): string {
   const [id, address, port] = [at("id"), at("ssh", "address"), at("ssh", "port")].map((path) =>
     isNull(object) ? null : (getPath(object, path)?.data ?? null),
   );

@@ -15,6 +15,7 @@ void runProviderProcess({
       { refusingInEachWalk },
       { reportingBesides },
       { warningOfTakeovers },
+      { guardRemovals },
       { deferringChangeableFacts },
       { loadPlugins },
     ] = await Promise.all([
@@ -23,13 +24,15 @@ void runProviderProcess({
       import("./contradictions.ts"),
       import("./reported-besides.ts"),
       import("./taking-over.ts"),
+      import("./guard-removals.ts"),
       import("./first-facts.ts"),
       import("../src/plugins/load-plugins.ts"),
     ]);
     // An engine starts its providers in the directory of the root module.
     const { problems } = await loadPlugins(process.cwd(), process.env);
     const provider = createProvider({ sessions: createSessionPool(), problems });
-    return warningOfTakeovers(reportingBesides(refusingInEachWalk(deferringChangeableFacts(provider))));
+    const checked = guardRemovals(refusingInEachWalk(deferringChangeableFacts(provider)));
+    return warningOfTakeovers(reportingBesides(checked));
   },
   version,
 });

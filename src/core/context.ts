@@ -37,6 +37,8 @@ export interface Context {
   /** What this run plans to change, by host. */
   readonly plannedChanges: PlannedChanges;
   readonly objects: RunObjects;
+  /** The lock keys, such as paths of files, under which this run has updated or removed an object. */
+  readonly changedLocks: Set<string | undefined>;
   readonly writes: FirstWrites;
   readonly renewals: Renewals;
   /** Hashes of secrets that are not stored. */

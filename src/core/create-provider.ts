@@ -96,6 +96,7 @@ export function createProvider({
     hashes: createSlowHashes(),
     plannedChanges,
     objects: createRunObjects(names),
+    changedLocks: new Set(),
     writes: createFirstWrites(),
     renewals: createRenewals(),
     stopping: stopping.signal,

@@ -43,4 +43,11 @@ export { upgradeState } from "./stored/upgrade-state.ts";
 export { contradictions } from "./objects/contradictions.ts";
 export { createHeldObjects, type HeldObjects } from "./objects/held-objects.ts";
 export { type Holder, wantedSettings } from "./objects/holder.ts";
-export { type HeldObject, identified, identitiesOf } from "./objects/same-object.ts";
+export { identified } from "./objects/same-object.ts";
+
+// Removals and adoptions that involve more than one instance, or that delete data.
+export { adoptionKeys, plansAdoption } from "./objects/adoption.ts";
+export { configuredWithId } from "./objects/configured-with-id.ts";
+export { describeDataLoss, removalDeletesData } from "./objects/data-loss.ts";
+export { findRetentions, type ManagedObject, ObjectClaims, type Retention } from "./objects/object-claims.ts";
+export { keepObject, type ObjectChange, removesObject } from "./objects/removes-object.ts";

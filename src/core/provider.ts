@@ -144,6 +144,10 @@ export interface ApplyRequest {
    * instance inherits whether Conn3x created the object.
    */
   readonly takesOver?: Uint8Array;
+  /** Whether the approved plan adopts an existing object. The apply then fails if the object is missing. Default: false. */
+  readonly adopts?: boolean;
+  /** For a removal: whether the object stays on the host, because another instance manages it. Default: false. */
+  readonly keepsObject?: boolean;
   /**
    * For a create: called before the host is changed, if it shows more than the plan knew about who makes the object and its
    * container. The argument replaces `plannedPrivate` in what the caller keeps for the case that the run is killed.

@@ -13,7 +13,7 @@ import type { ResourceSchema, Show } from "../schema/schema.ts";
 import type { Plain, PlainObject } from "../values/plain.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandAnswer, Operation } from "./operation.ts";
-import type { Around, Besides, Going, RunLogin } from "./plan-context.ts";
+import type { Around, Besides, DataLoss, Going, RunLogin } from "./plan-context.ts";
 import type { Closer, Facts, Found } from "./reading.ts";
 import type { InSeries } from "./series.ts";
 import type { ShownInPlan } from "./shown.ts";
@@ -25,6 +25,17 @@ export interface Identifier {
   /** The attributes that the id is made of: it is known as soon as they are. */
   readonly from: readonly string[];
   readonly of: (object: PlainObject) => string;
+  /**
+   * Returns an id that is equal for all spellings of one object on a host, and different for all other objects.
+   *
+   * @param facts the kind's facts about the object
+   */
+  readonly canonical?: (object: PlainObject, facts: unknown) => string;
+  /**
+   * Like {@link canonical}, for a name that copies of the object have too, such as the UUID of a file system. An equal alias
+   * prevents a deletion, but is not reported as a conflict. Undefined if the object has none.
+   */
+  readonly alias?: (facts: unknown) => string | undefined;
 }
 
 /** A file on the controller that a setting names. */
@@ -145,6 +156,8 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
   readonly planCheck?: (object: PlainObject, found: Found<F>, around?: Around) => readonly Diagnostic[];
   /** Side effects on objects that the step does not name, for the plan to show. */
   readonly besides?: (facts: F, object: PlainObject, going: Going) => Besides | undefined;
+  /** Set for kinds whose objects contain data, such as a database or a volume. */
+  readonly dataLoss?: DataLoss<F>;
   /** For a plan to show: content that changes and that no setting holds. Undefined: there is none, or it cannot be shown. */
   readonly contents?: (facts: F, object: PlainObject, local: LocalFiles) => Contents | undefined;
   /** Names of the objects that this one removes on purpose: other instances may then remove them as a side effect. */

@@ -11,6 +11,25 @@ export interface Besides {
   readonly removes: readonly string[];
 }
 
+/**
+ * Declares when a kind deletes data that no later apply can restore. Every plan format reports such a change.
+ *
+ * @template F the facts about the object
+ */
+export interface DataLoss<F> {
+  /** Where the data is, as it follows "all data in": `the database`. It must not contain the value of a setting. */
+  readonly location: string;
+  /** Whether removing the stored object with `on_remove = "delete"` deletes data. Default: it does. */
+  readonly onRemoval?: (prior: PlainObject) => boolean;
+  /**
+   * Whether creating or updating the object deletes data, as `state = "absent"` does. Default: it does not.
+   *
+   * @param want the planned object, which may contain unknown values
+   * @param facts undefined if the object could not be read during the plan
+   */
+  readonly onApply?: (want: PlainObject, facts: F | undefined) => boolean;
+}
+
 /** The other removals that this run plans on the host. */
 export interface Going {
   /** Names of the objects that other instances remove: see `StepKind.takesAway`. */

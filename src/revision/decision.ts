@@ -79,6 +79,8 @@ export type KeptBecause =
   | "there_before"
   | "shared"
   | "same_object"
+  /** It is a directory, and another instance manages a path in it. */
+  | "managed_contents"
   | "host_gone"
   | "forgotten";
 
@@ -109,9 +111,11 @@ export interface Decision {
   readonly removing?: string;
   /** What it does on the host to objects that it is not about, a line for each: `removes apache2 2.4.57-2`. Absent: nothing, or not known. */
   readonly besides?: readonly string[];
+  /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */
+  readonly deletesData?: true;
   /** Of a handler's update: whether it runs, since nothing is left that could run a new one. */
   readonly runs?: true;
-  /** Of a delete or a replacement: why what is on the host stays there. Absent where it is removed. */
+  /** Of a delete, a replacement, or an update whose `when` turns false: why what is on the host stays there. Absent where it is removed. */
   readonly keeps?: KeptBecause;
   /** Of a replacement: whether the new object is made before the old one is deleted. Absent: it is deleted first. */
   readonly createFirst?: boolean;

@@ -3,6 +3,7 @@
  * Source: https://opentofu.org/docs/internals/machine-readable-ui/#planned-change,
  * https://opentofu.org/docs/internals/json-format/#plan-representation
  */
+import { describeDataLoss } from "../core/index.ts";
 import type { PlannedChange } from "../engine/index.ts";
 import type { Action, Reason } from "../revision/decision.ts";
 import { formatPath } from "../values/path.ts";
@@ -58,7 +59,12 @@ export const shortReason = (change: PlannedChange): string | undefined =>
     .replace("replace_by_request", "requested");
 
 /** Our own reasons as plain data. */
-export const reasonData = ({
+export function reasonData(change: PlannedChange) {
+  const dataLoss = describeDataLoss(change);
+  return { ...decisionData(change), ...(dataLoss === undefined ? {} : { data_loss: dataLoss }) };
+}
+
+const decisionData = ({
   decision: { reasons, keeps, found, besides, dependencies = [] },
 }: PlannedChange) => ({
   ...(reasons[0] === undefined

@@ -14,6 +14,7 @@ import type { ApplyOutcome } from "../../src/engine/apply-outcome.ts";
 import type { Event } from "../../src/engine/event.ts";
 import type { Plan } from "../../src/engine/plan.ts";
 import { type Run, startRun } from "../../src/engine/run.ts";
+import type { SelectionNames } from "../../src/engine/select/names.ts";
 import { lockPath } from "../../src/engine/state/lock.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { createSessionPool } from "../../src/ssh/session-pool.ts";
@@ -40,6 +41,8 @@ export interface Configured {
   /** Further settings of the circuit's `ssh` block. */
   readonly ssh?: string;
   readonly mode?: Plan["mode"];
+  /** The part of the circuit that the run selects. Default: all of it. */
+  readonly selection?: SelectionNames;
   /** Called between plan and apply. */
   readonly between?: () => void;
   /** Ends the run in order, as ^C does. */
@@ -70,6 +73,7 @@ export async function openEmbedded(options: DemoHostOptions = {}): Promise<Embed
       lockTimeout: 0,
       events: (event) => events.push(event),
       parallelism: 10,
+      ...more.selection,
       ...(more.signal && { signal: more.signal }),
     });
     if (run.plan === undefined) await run.close();

@@ -4,6 +4,9 @@
 
 import { demoStage } from "../../src/kind/testing/demo-stage.ts";
 import { lifeCases } from "./kinds.ts";
+import { adoptionSuite } from "./suites/adoption-suite.ts";
 import { fullSuite } from "./suites/full-suite.ts";
 
-fullSuite(demoStage({ units: ["web.service", "worker.service"] }), lifeCases);
+const stage = demoStage({ units: ["web.service", "worker.service"] });
+fullSuite(stage, lifeCases);
+adoptionSuite(stage, lifeCases);

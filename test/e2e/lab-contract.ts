@@ -6,6 +6,7 @@ import { describe } from "vitest";
 import type { Stage } from "../../src/kind/testing/fixture.ts";
 import { contracts, labCases, lifeCases, ownedCases } from "../contract/kinds.ts";
 import { ownershipSuite } from "../contract/ownership-suite.ts";
+import { adoptionSuite } from "../contract/suites/adoption-suite.ts";
 import { fullSuite } from "../contract/suites/full-suite.ts";
 import type { labHosts } from "../lab/for-tests.ts";
 
@@ -42,6 +43,7 @@ export function labContractSuite(lab: ReturnType<typeof labHosts>, file: string)
   const lives = [...lifeCases.filter(({ type }) => contracts.get(type)!.labLife === undefined), ...labCases];
   describe("contract", () => {
     fullSuite(stage, lives.filter(runsHere), ["exhaustive"]);
+    adoptionSuite(stage, lives.filter(runsHere), ["exhaustive"]);
     ownershipSuite(
       stage,
       ownedCases.filter((row) => runsHere(row) && (row.lab === true || row.needsRoot === true)),

@@ -11,6 +11,8 @@ import { findEngines } from "../engines/engine.ts";
 import { openWorkspace } from "../engines/workspace.ts";
 import { describeLab, labHosts } from "../lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";
+import { basicCases } from "./removal/cases.ts";
+import { removalSuite } from "./removal/removal-suite.ts";
 
 const program = bundledProgram();
 
@@ -81,6 +83,8 @@ describeLab("one object under two names", () => {
     architecture = (await lab.hosts[0].must("dpkg --print-architecture")).trim();
   });
   afterAll(() => lab.hosts[0].must("rm -rf /run/c3x-one /run/c3x-two /lib/c3x-one"));
+
+  removalSuite(lab, basicCases);
 
   const login = () => `user             = "deploy"
     private_key_file = "${lab.lab.keyFile}"

@@ -2,6 +2,7 @@
  * @module Equal changes on many hosts become one entry. Values that name or number an instance (its revision, its id,
  * the revisions that trigger it, how its host is reached) may differ within an entry; all else must be equal.
  */
+import { describeDataLoss } from "../../core/index.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { PlannedChange } from "../../engine/index.ts";
 import { withKey } from "../../values/address.ts";
@@ -100,9 +101,15 @@ function wordsFor(change: PlannedChange, names: ReasonNames): Pick<Entry, "reaso
   const shown = besides.slice(0, besidesShown).map((text) => `  also ${text}`);
   const more =
     besides.length > besidesShown ? [`  also does so with ${besides.length - besidesShown} more`] : [];
+  const dataLoss = describeDataLoss(change);
   return {
     reason: describeChange(change, names),
-    notes: [...origins.map((origin) => `(${origin})`), ...shown, ...more],
+    notes: [
+      ...origins.map((origin) => `(${origin})`),
+      ...(dataLoss === undefined ? [] : [`  ${dataLoss}`]),
+      ...shown,
+      ...more,
+    ],
   };
 }
 

@@ -53,7 +53,9 @@ function describeSkipping(
     return role === "handler"
       ? "is left out because no step notifies it there"
       : "is left out because its when is false";
-  if (is) return "will be left out from now on, as if it were removed, because its when is false";
+  const { keeps = "no_object" } = decision;
+  const kept = keeps === "no_object" ? "" : `; it is kept on the host (${keeping[keeps]})`;
+  if (is) return `will be left out from now on, as if it were removed, because its when is false${kept}`;
   return was ? "will not be left out any more because its when is true" : undefined;
 }
 
@@ -86,6 +88,7 @@ export const keeping: Record<Exclude<KeptBecause, "no_object">, string> = {
   there_before: "Conn3x did not make it",
   shared: "another address holds it too",
   same_object: "the new one is the same object",
+  managed_contents: "another step manages a path in it",
   host_gone: 'the host does not answer, and on_host_gone = "forget"',
   forgotten: "a removed block says so",
 };

@@ -24,7 +24,7 @@ import {
 } from "../stored/private-data.ts";
 import { hashesOfApplied, setsWriteOnly, withWriteOnly } from "../stored/write-only.ts";
 import { complete, failed, idOf, sshOf, withNotes } from "./applied.ts";
-import { applyLock } from "./apply-lock.ts";
+import { applyLock, lockKey } from "./apply-lock.ts";
 import { expectAsPlanned } from "./as-planned.ts";
 import { claimedIn, withAdvice } from "./claims.ts";
 import {
@@ -120,6 +120,7 @@ export async function respond(
     const state = complete(result(kind, request.planned, after), () => revision(context, here, after));
     const made = plainObject(state);
     context.objects.wrote(hostOf(session), kind, made);
+    if (!isMaking(here)) context.changedLocks.add(lockKey(context, session, kind, want));
     const theirs = isMaking(here) ? new Set<string>() : othersIn(kind, here);
     const secrets = await hashesOfApplied(context.hashes, kind, { want, facts: after.facts }, data, theirs);
     const claimed = claimedIn(kind, request.config, storedOf(kind, request), made);

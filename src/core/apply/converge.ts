@@ -14,10 +14,12 @@ import type { Session } from "../../ssh/index.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull } from "../../values/value.ts";
 import type { Context } from "../context.ts";
+import { expectAdoptable } from "../objects/adoption.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { type AnyStep, exactNames } from "../read/ours.ts";
 import { decodePrivate } from "../stored/private-data.ts";
+import { lockKey } from "./apply-lock.ts";
 import { beginWriting } from "./as-planned.ts";
 import { changingOf } from "./changing.ts";
 import { goingOf, withClaims } from "./claims.ts";
@@ -80,7 +82,20 @@ export async function decideOperations(work: Work, found: Found<unknown>) {
   const going = goingOf(context, hostOf(session), kind, decodePrivate(kind.schema, request.plannedPrivate));
   const changing = prior && (await changingOf(context.hashes, kind, request));
   const want = found.state === "present" ? withoutOthers(work, found.facts) : work.want;
-  return { found, want, operations: kind.operate(want, found, prior, changing, going) };
+  const operations = kind.operate(want, found, prior, changing, going);
+  // Without operations nothing is created: the object is meant to be absent.
+  if (request.adopts && isMaking(request) && operations.length > 0 && !isPartOfChangedFile(work))
+    expectAdoptable(kind, want, found);
+  return { found, want, operations };
+}
+
+/**
+ * Returns whether the object is a part of a file that an earlier update or removal of this run has changed. That step may have
+ * deleted the part under another id, and failing would leave the host without it: without an authorized key, for example.
+ */
+function isPartOfChangedFile({ context, session, kind, want }: Work): boolean {
+  const key = kind.makesHolder && lockKey(context, session, kind, want);
+  return key !== undefined && context.changedLocks.has(key);
 }
 
 /** Where nothing was to be done, the kind itself has found everything as it is wanted. */

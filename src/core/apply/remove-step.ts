@@ -15,7 +15,7 @@ import type { AnyStep } from "../read/ours.ts";
 import { decodePrivate, isAnotherMachine, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withIntact } from "../stored/write-only.ts";
 import { failed, gone, sshOf, withNotes } from "./applied.ts";
-import { applyLock } from "./apply-lock.ts";
+import { applyLock, lockKey } from "./apply-lock.ts";
 import { beginWriting, expectAsPlanned } from "./as-planned.ts";
 import { goingOf, withClaims } from "./claims.ts";
 import { applyDiagnostic } from "./host-safety.ts";
@@ -31,6 +31,7 @@ export async function removeStep(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   if (wasSkipped(fieldsOf(request.prior))) return gone(request);
+  if (request.keepsObject) return { ...gone(request), kept: true };
   const prior = plainObject(request.prior);
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   if (keptOnRemoval(kind, prior, data) !== undefined) return gone(request);
@@ -96,6 +97,7 @@ async function remove(
   if (operations.length > 0) beginWriting(context, session);
   const host = hostOf(session);
   context.objects.left(host, kind, prior);
+  if (operations.length > 0) context.changedLocks.add(lockKey(context, session, kind, prior));
   const answers = await context.renewals.during(host, undefined, () =>
     perform(session, operations, progress),
   );

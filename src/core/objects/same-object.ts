@@ -16,6 +16,7 @@ import { fromPlain, toPlain } from "../../values/plain.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
 import { type Holder, isSkipped, named, pointing, wantedSettings } from "./holder.ts";
+import { aliasKey } from "./host-ids.ts";
 
 /** What one instance holds. */
 export type HeldObject = Pick<Holder, "type" | "planned" | "realNames">;
@@ -50,6 +51,22 @@ function heldNames({ type: { name, schema }, planned, realNames }: HeldObject): 
 /** Equal for one object at one address; whoever compares adds how that is reached. */
 export const identitiesOf = (held: HeldObject): readonly string[] =>
   heldNames(held).map(({ identity }) => identity);
+
+/**
+ * Returns every identity under which another instance may know the same objects. The configured spelling is included because
+ * the host may have been read for only one of two instances, as with `-refresh=false`.
+ */
+export function possibleIdentities({ type, planned, realNames }: HeldObject): readonly string[] {
+  const written = identitiesOf({ type, planned });
+  const id = fieldsOf(planned)?.get("id")?.data;
+  if (realNames === undefined || typeof id !== "string") return written;
+  const alias = realNames[aliasKey(id)];
+  return [
+    ...written,
+    ...identitiesOf({ type, planned, realNames }),
+    ...(alias === undefined ? [] : identitiesOf({ type, planned, realNames: { [id]: alias } })),
+  ];
+}
 
 /** Whether a host has exactly one such object, which therefore needs no identity: its name, its time zone. */
 const isSingle = ({ attributes }: ResourceSchema): boolean =>

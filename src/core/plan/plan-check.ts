@@ -102,6 +102,7 @@ export async function checkPlan(
     return {
       diagnostics: counting(showingUnsafePath(checked, String(object.id), found), others),
       ...besidesIn(kind, found, object, going),
+      ...(found.state === "present" && { facts: found.facts }),
       contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,
       ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
       ...(arriving ? foundAlready(kind, config, object, found, planned) : {}),

@@ -21,6 +21,8 @@ export interface PlanOutlook {
   readonly planned?: Value;
   /** What is done besides. */
   readonly besides?: Besides;
+  /** The kind's facts about the planned object; absent if it was not read. */
+  readonly facts?: unknown;
   /** Whether the host did not answer. */
   readonly unseen?: boolean;
   /** See {@link Found}. */

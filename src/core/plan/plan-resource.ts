@@ -11,8 +11,9 @@ import type { Decision } from "../../revision/decision.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { skips, wasSkipped } from "../../revision/skip.ts";
-import { isNull } from "../../values/value.ts";
+import { isNull, type Value } from "../../values/value.ts";
 import { sshOf } from "../apply/applied.ts";
+import { withAdvice } from "../apply/claims.ts";
 import { keptOnRemoval } from "../apply/keeps.ts";
 import { type Context, diagnosticOf } from "../context.ts";
 import { plainObject } from "../objects.ts";
@@ -47,6 +48,7 @@ export async function planResource(context: Context, request: PlanRequest): Prom
         ...(contents === undefined ? {} : { contents }),
         ...(outlook.removing === undefined ? {} : { removing: outlook.removing }),
         ...(besides.length === 0 ? {} : { besides }),
+        ...(applyDeletesData(kind, request.config, outcome, outlook) && { deletesData: true }),
         ...keeping(kind, request, decision),
       },
       diagnostics: [...diagnostics, ...outlook.diagnostics, ...(ending?.diagnostics ?? [])],
@@ -78,6 +80,18 @@ function keeping(kind: Kind, { config, prior, priorPrivate }: PlanRequest, { act
   if (wasSkipped(fieldsOf(prior))) return {};
   const keeps = keptOnRemoval(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate));
   return keeps === undefined ? {} : { keeps };
+}
+
+/** Whether bringing the object into its planned state deletes data. */
+function applyDeletesData(
+  kind: Kind,
+  config: Value,
+  { decision, planned }: Outcome,
+  { facts }: PlanOutlook,
+): boolean {
+  if (kind.role === "action" || kind.dataLoss?.onApply === undefined) return false;
+  if (decision.action === "none" || isNull(planned) || wasSkipped(fieldsOf(planned))) return false;
+  return kind.dataLoss.onApply(withAdvice(kind, plainObject(planned), config), facts);
 }
 
 /** What the plan shows to go besides goes with it; what an earlier one showed does not count. */

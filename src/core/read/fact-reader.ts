@@ -21,6 +21,7 @@ import { lookup } from "../../resources/split-query.ts";
 import { HostError, type Session } from "../../ssh/index.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { askHost, withoutAnswer, writtenUnless } from "../hosts/ask-host.ts";
+import { withHostIds } from "../objects/host-ids.ts";
 import { createKnownNames, type KnownNames } from "./known-names.ts";
 
 export interface FactReader {
@@ -38,7 +39,8 @@ export interface FactReader {
 }
 
 /** The part of a kind that takes part in reading. */
-export type Readable<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "closer">;
+export type Readable<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "closer"> &
+  Partial<Pick<StepKind<F, S>, "id">>;
 
 type AnyFacts = Query<unknown, Plain>;
 
@@ -72,7 +74,8 @@ export function createFactReader(names: KnownNames = createKnownNames()): FactRe
           ? await ask(session, type, lookup(facts, subject), acts ? `${type} acts` : type, acts)
           : await joined(facts.split(subject), (part) => ask(session, type, part, part.query, false));
       names.learn(hostOf(session), found.realNames);
-      return lookCloser(session, kind, object, found, look);
+      // These names are not learned for the whole host: a database and a user may have the same id.
+      return lookCloser(session, kind, object, withHostIds(kind.id, object, found), look);
     },
   };
 }

@@ -2,7 +2,7 @@
  * @module Creates or updates one instance.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
+import { type ApplyRequest, type ApplyResponse, plansAdoption } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { pack } from "../../values/packed.ts";
 import { at } from "../../values/path.ts";
@@ -203,6 +203,8 @@ export function applyRequest(acting: Acting, instance: PlannedInstance, plan: Fi
     ...(updates && { update: { changes: edits, dependencies: decision.dependencies ?? [], sensitivePaths } }),
     onBegin: (seen) => recordBegin(acting, instance, { ...plan, plannedPrivate: seen }),
     checked: true,
+    ...(plansAdoption(decision) && { adopts: true }),
+    ...(updates && acting.decided.forgotten.has(objectName(instance)) && { keepsObject: true }),
     ...takenOver(acting, instance),
   };
 }

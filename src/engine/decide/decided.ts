@@ -2,6 +2,8 @@
  * @module Everything that was decided, and the plan of it that is shown.
  */
 
+import { keepObject, type ObjectChange, type Retention, removesObject } from "../../core/index.ts";
+import { nullValue } from "../../values/value.ts";
 import { type Fleet, rolloutsOf } from "../evaluate/hosts/fleet.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import type { Expansion } from "../evaluate/resources/expansion.ts";
@@ -10,6 +12,7 @@ import type { Plan, PlannedChange, PlanPart } from "../plan.ts";
 import { dependantsOfReplaced } from "./dependants.ts";
 import { sharedObjects } from "./objects/shared-objects.ts";
 import { staysOnHost } from "./objects/stays-on-host.ts";
+import { unselectedObjects } from "./objects/unselected-objects.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import { objectName, type PlannedInstance, type PlannedRead, plannedChange } from "./planned-instance.ts";
 import type { Planning } from "./planning.ts";
@@ -41,30 +44,23 @@ export interface Decided {
 
 /** Puts together what was decided about each instance. */
 export function decided(
-  {
-    loaded,
-    mode,
-    selection,
-    moves,
-    refreshed,
-    begun,
-    deposed,
-    expansions,
-    planned,
-    reads,
-    unapplied,
-  }: Planning,
+  planning: Planning,
   deletes: readonly PlannedInstance[],
   outputs: Plan["outputs"],
   fleets: Decided["fleets"],
   problems: Problems,
 ): Decided {
+  const { loaded, mode, selection, moves, refreshed, begun, deposed, expansions, planned, reads, unapplied } =
+    planning;
   const others = withReasons([...loaded.resources.keys()].flatMap((address) => planned.get(address) ?? []));
-  const ending = [...deletes, ...replacedOf(others)];
-  const shared = sharedObjects(ending, others);
+  const ending = [...deletes, ...others].filter((instance) => removesObject(objectChange(instance)) !== "no");
+  const shared = sharedObjects(ending, others, unselectedObjects(planning, ending));
   const staying = ending.flatMap((instance) => {
-    const holder = shared.get(objectName(instance));
-    return holder === undefined ? [] : [{ address: instance.subject.address, holder }];
+    const retention = shared.get(objectName(instance));
+    const { subject, decision } = instance;
+    return retention === undefined
+      ? []
+      : [{ ...retention, address: subject.address, action: decision.action }];
   });
   for (const warning of staysOnHost(staying)) problems.report(warning);
   const left = deletes.filter(({ decision: { keeps } }) => keeps === "host_gone" || keeps === "forgotten");
@@ -136,13 +132,16 @@ function withDependants(
 }
 
 /** An object that something else holds too stays on its host. */
-function keptWhereShared(instance: PlannedInstance, shared: ReadonlyMap<string, string>): PlannedInstance {
-  const holder = shared.get(objectName(instance));
-  if (holder === undefined) return instance;
-  const keeps = holder === instance.subject.address ? "same_object" : "shared";
-  return { ...instance, decision: { ...instance.decision, keeps } };
+function keptWhereShared(instance: PlannedInstance, shared: ReadonlyMap<string, Retention>): PlannedInstance {
+  const retention = shared.get(objectName(instance));
+  return retention === undefined
+    ? instance
+    : { ...instance, decision: keepObject(objectChange(instance), retention.keeps) };
 }
 
-/** Instances whose old object ends. */
-const replacedOf = (instances: readonly PlannedInstance[]): readonly PlannedInstance[] =>
-  instances.filter(({ decision }) => decision.action === "replace");
+const objectChange = ({ type, decision, existing, planned }: PlannedInstance): ObjectChange => ({
+  type: type.name,
+  decision,
+  before: existing?.object ?? nullValue(planned.type),
+  after: planned,
+});

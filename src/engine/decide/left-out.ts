@@ -24,6 +24,10 @@ export class Unapplied {
     if (onHosts.get(host)?.push(instance) === undefined) onHosts.set(host, [instance]);
   }
 
+  all(): readonly InstanceToPlan[] {
+    return [...this.#instances.values()].flatMap((onHosts) => [...onHosts.values()].flat());
+  }
+
   /** The error for an instance that needs the values of one of them. */
   neededBy({ loaded, subject }: InstanceToPlan, { resources }: Loaded): Diagnostic | undefined {
     for (const address of loaded.uses) {

@@ -49,6 +49,11 @@ export const absentKind: StepKind<Entry, readonly [string, string]> = {
   asFound: ["path", "exists"],
   besides: (entry, object) =>
     isToGo(object, entry) ? { text: [`removes ${describeEntry(entry)}`], removes: [] } : undefined,
+  dataLoss: {
+    location: "the directory",
+    onApply: (want, entry) =>
+      Boolean(want.recurse) && (entry === undefined || (isToGo(want, entry) && entry.kind === "directory")),
+  },
   exclusive: pathId.of,
   ...guarded<Entry>({
     noun: "path",

@@ -3,8 +3,13 @@
  */
 import type { Occupant, Occupies, Show } from "../../schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { Unknown } from "../../values/value.ts";
 import type { NamedNeed } from "../kind.ts";
 import { stringsOf } from "../plain-settings.ts";
+
+/** Whether `state` is `absent`, or is only known after apply. */
+export const mayWantAbsent = (object: PlainObject): boolean =>
+  wantsAbsent(object) || object.state instanceof Unknown;
 
 export const wantsAbsent = ({ state }: PlainObject): boolean => state === "absent";
 

@@ -41,6 +41,7 @@ export const containerVolumeKind: StepKind<RecreatedFacts, EngineSubject> = {
   }
 }`,
   keepsUnlessAsked: true,
+  dataLoss: { location: "the volume" },
   ...recreatedKind<Volume>({
     noun: "volume",
     schema,

@@ -9,10 +9,14 @@ import { notKnownYet } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { knownSettings } from "../plain-settings.ts";
 import { AnswerError, type Facts, type Found } from "../reading.ts";
-import { loginNames } from "./settings.ts";
+import { loginNames, type ServerIdentity } from "./settings.ts";
 
 /** Runs SQL on the server that `login` names, prints a line for each row, and stops at the first error. */
-export type Client = (login: PlainObject, sql: string, purpose: "read" | "write") => Script;
+export interface Client {
+  (login: PlainObject, sql: string, purpose: "read" | "write"): Script;
+  /** A query for one row that identifies the running server, whichever address, port or socket was used to reach it. */
+  serverQuery: string;
+}
 
 /** `C` is what all objects on a server have in common. */
 export interface Queries<C, F> {
@@ -44,7 +48,7 @@ export const queryFacts = <C, F>(client: Client, queries: Queries<C, F>): Facts<
   ask: (subjects) =>
     lines(
       byServer(subjects).map((group) => {
-        const sql = [queries.common, ...group.map(queries.each)].map(
+        const sql = [client.serverQuery, queries.common, ...group.map(queries.each)].map(
           (query) => `${query}\nSELECT '${endRow}';`,
         );
         return client(group[0]!, sql.join("\n"), "read");
@@ -53,15 +57,18 @@ export const queryFacts = <C, F>(client: Client, queries: Queries<C, F>): Facts<
   parse(stdout, subjects) {
     const groups = byServer(subjects);
     const sections = stdout.toString("utf8").split(new RegExp(`(?<=^|\\n)${endRow}\\n`));
-    if (sections.length !== groups.length + groups.flat().length + 1)
+    if (sections.length !== 2 * groups.length + groups.flat().length + 1)
       throw new AnswerError("could not be read: the server did not answer every query");
     let next = 0;
     const rows = () => sections[next++]!.split("\n").slice(0, -1);
     const found = new Map<Subject, Found<F>>([[null, notKnownYet]]);
     for (const group of groups) {
+      const server: ServerIdentity = { serverId: rows().join(" ") };
       const common = queries.parseCommon(rows());
-      for (const subject of group)
-        found.set(subject, { state: "present", facts: queries.parse(rows(), common, subject) });
+      for (const subject of group) {
+        const facts = { ...queries.parse(rows(), common, subject), ...server };
+        found.set(subject, { state: "present", facts });
+      }
     }
     return subjects.map((subject) => found.get(subject)!);
   },

@@ -3,7 +3,7 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { wantsAbsent } from "../accounts/settings.ts";
+import { mayWantAbsent, wantsAbsent } from "../accounts/settings.ts";
 import type { StepKind } from "../kind.ts";
 import { asRefusal, lastingObstacle } from "../obstacles.ts";
 import { forgetFound } from "./settings.ts";
@@ -11,14 +11,19 @@ import { forgetFound } from "./settings.ts";
 type DatabaseKind<F> = StepKind<F, PlainObject | null>;
 
 interface Dropping<F> {
-  /** What a plan says of it. */
-  readonly text: string;
+  /** The side effect that a plan shows for an object without data. */
+  readonly text?: string;
+  /** For an object with data: see `DataLoss.location`. */
+  readonly dataLocation?: string;
   /** Why an existing one must stay. */
   readonly obstacles: (want: PlainObject, facts: F) => readonly Diagnostic[];
 }
 
 /** @param kind knows only objects that are to be present; its `isOurs` says whether one exists, and its `remove` drops it */
-export function droppable<F>(kind: DatabaseKind<F>, { text, obstacles }: Dropping<F>): DatabaseKind<F> {
+export function droppable<F>(
+  kind: DatabaseKind<F>,
+  { text, dataLocation, obstacles }: Dropping<F>,
+): DatabaseKind<F> {
   const exists = (facts: F, object: PlainObject) => kind.isOurs?.(facts, object) === true;
   const problems = (want: PlainObject, facts: F) => (exists(facts, want) ? obstacles(want, facts) : []);
   return {
@@ -36,7 +41,14 @@ export function droppable<F>(kind: DatabaseKind<F>, { text, obstacles }: Droppin
         forgetFound(kind.schema, diff);
     },
     besides: (facts, object) =>
-      wantsAbsent(object) && exists(facts, object) ? { text: [text], removes: [] } : undefined,
+      text && wantsAbsent(object) && exists(facts, object) ? { text: [text], removes: [] } : undefined,
+    ...(dataLocation && {
+      dataLoss: {
+        location: dataLocation,
+        onRemoval: (prior) => !wantsAbsent(prior),
+        onApply: (want, facts) => mayWantAbsent(want) && (facts === undefined || exists(facts, want)),
+      },
+    }),
     planCheck: (want, found, around) =>
       wantsAbsent(want) && found.state === "present"
         ? problems(want, found.facts)
@@ -52,7 +64,7 @@ export function droppable<F>(kind: DatabaseKind<F>, { text, obstacles }: Droppin
 
 /** @param system matches the names of the server's own databases */
 export const droppingDatabase = (system: RegExp): Dropping<unknown> => ({
-  text: "drops the database with all of its data",
+  dataLocation: "the database",
   obstacles: ({ name }) =>
     system.test(String(name))
       ? [

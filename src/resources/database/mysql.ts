@@ -66,6 +66,9 @@ printf '%s\n' ${session} ${sql} | "$@" --batch --skip-column-names --skip-force 
 )`;
 };
 
+// MariaDB has no `server_uuid`. Two servers on one machine cannot share a data directory.
+mysql.serverQuery = "SELECT @@hostname, @@port, @@socket, @@datadir, @@server_id;";
+
 /** Without a home, since a password in `~/.my.cnf` would win. */
 const withPassword = (password: string) => script`export HOME=/nonexistent MYSQL_PWD=${password}`;
 

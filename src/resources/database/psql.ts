@@ -56,6 +56,10 @@ ${login.login_user === null ? asPostgresIfRoot : asActingUser}
 )`;
 };
 
+// The cluster's system identifier would not do: replicas and restored base backups share it.
+psql.serverQuery =
+  "SELECT jsonb_build_array(extract(epoch FROM pg_postmaster_start_time()), current_setting('port'));";
+
 const client = "psql -XqAtw -v ON_ERROR_STOP=1 -d postgres";
 const input = script`printf '%s\n' "$c3x_sql"`;
 const asActingUser = script`${input} | ${raw(client)}`;

@@ -53,6 +53,12 @@ const serverNames = ["login_host", "login_port"];
 
 export const loginNames = [...serverNames, "login_user", "login_password"];
 
+/** The part of the facts of every database kind that identifies the server. */
+export interface ServerIdentity {
+  /** The result of `Client.serverQuery`. It is only compared within one run. */
+  readonly serverId: string;
+}
+
 /** An id that also names the server, where that is not the default one. */
 export const idOnServer = (from: readonly string[], of: (object: PlainObject) => string): Identifier => ({
   from: [...from, ...serverNames],
@@ -60,6 +66,7 @@ export const idOnServer = (from: readonly string[], of: (object: PlainObject) =>
     const { login_host: host, login_port: port } = object;
     return `${of(object)}${host || port ? ` at ${host ?? "localhost"}${port ? `:${port}` : ""}` : ""}`;
   },
+  canonical: (object, facts) => `${of(object)} on server ${(facts as ServerIdentity).serverId}`,
 });
 
 /** Plan logic: what was only found on one server is not wanted on the next. */

@@ -86,6 +86,7 @@ export const directoryKind: StepKind<DirectoryFacts, PathSubject> = {
   observe: observeDirectory,
   planCheck: checkDirectoryPlan,
   gone: going,
+  dataLoss: { location: "the directory" },
   besides: (facts, object) =>
     object.goes === true && facts.kind !== "dangling" && facts.extra !== undefined
       ? { text: facts.extra.map((name) => `removes ${onOneLine(name)}`), removes: [] }

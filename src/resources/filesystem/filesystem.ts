@@ -39,9 +39,15 @@ const uncheckedKind: StepKind<FilesystemFacts, FilesystemSubject> = {
     grow   = true
   }
 }`,
-  id: { from: ["device"], of: ({ device }) => String(device) },
+  id: { from: ["device"], of: ({ device }) => String(device), alias: uuidAlias },
   imported: (device) => ({ device }),
-  shown: { removal: () => "is erased with all its data" },
+  dataLoss: {
+    location: "the file system",
+    onApply: ({ type, overwrite }, facts) =>
+      facts === undefined
+        ? overwrite !== null
+        : facts.device.state === "used" && facts.device.type === overwrite && overwrite !== type,
+  },
   check,
   plan(diff) {
     if (diff.hasChange("type")) diff.setNewComputed("uuid");
@@ -79,6 +85,12 @@ export const filesystemKind = withIdentityCheck(uncheckedKind, {
   setting: "device",
   mismatch: (facts, { device, uuid }) => describeUuidMismatch(device, uuid, facts),
 });
+
+/** Recognises one device under several paths, such as `/dev/sdb` and a link in `/dev/disk/by-id`. */
+function uuidAlias(facts: unknown): string | undefined {
+  const { device } = facts as FilesystemFacts;
+  return device.state === "used" && device.uuid !== "" ? `UUID=${device.uuid}` : undefined;
+}
 
 function check({ type, label, grow }: PlainObject): readonly Diagnostic[] {
   const format = typeof type === "string" ? formats[type] : undefined;

@@ -40,7 +40,7 @@ const uncheckedKind: StepKind<LvmFacts, readonly string[]> = {
 }`,
   id: nameId,
   imported: importName,
-  shown: { removal: () => "loses its volumes with all their data" },
+  dataLoss: { location: "the logical volumes", onRemoval: ({ volumes }) => entriesOf(volumes).length > 0 },
   plan(diff) {
     if (diff.hasChange("devices")) diff.setNewComputed("device_uuids");
     if (diff.hasChange("volumes")) diff.setNewComputed("volume_uuids");

@@ -16,7 +16,7 @@ import { createHash } from "node:crypto";
 import type { PlainObject } from "../../values/plain.ts";
 import { groupWithId } from "../accounts/database.ts";
 import { planPicked } from "../accounts/plan-presence.ts";
-import { asAbsent, needsNamed, wantsAbsent } from "../accounts/settings.ts";
+import { asAbsent, mayWantAbsent, needsNamed, wantsAbsent } from "../accounts/settings.ts";
 import { accountsLock } from "../accounts/tools.ts";
 import type { StepKind } from "../kind.ts";
 import { importName, nameId } from "../name-id.ts";
@@ -56,6 +56,12 @@ export const userKind: StepKind<UserFacts, UserSubject> = {
   provides: (object) => (wantsAbsent(object) ? [] : [nameId.of(object)]),
   planCheck: checkUserPlan,
   besides: besidesUser,
+  dataLoss: {
+    location: "the home directory",
+    onRemoval: (prior) => prior.remove_home === true && !wantsAbsent(prior),
+    onApply: (want, facts) =>
+      Boolean(want.remove_home) && mayWantAbsent(want) && (facts === undefined || facts.user !== undefined),
+  },
   gone: asAbsent,
   keepsUnlessAsked: true,
   asFound: ["state"],

@@ -7,6 +7,7 @@
  * `show -json` leaves private data out, and the rest of a plan file has a format that engines change without notice.
  */
 import {
+  adoptionKeys,
   type Holder,
   type Provider,
   type ReadResponse,
@@ -47,6 +48,10 @@ export interface ProviderLog {
   keep(type: string, prior: Value, because: KeptBecause): void;
   /** Why {@link keep} was called for it, if it was. */
   keeps(type: string, prior: Value): KeptBecause | undefined;
+  /** Records that the plan adopts an object, so that the apply fails instead of creating it. */
+  adopt(type: string, planned: Value): void;
+  /** Returns the names that the host reported for a stored object, if it was read in this process. */
+  realNames(type: string, prior: Value): RealNames | undefined;
   /** An object's host is logged in to with this when it is deleted, instead of what is stored. */
   logIn(type: string, prior: Value, login: Value): void;
   /** What the host answers about an object is not shown: it holds what is sensitive beyond its schema. */
@@ -94,6 +99,7 @@ export function createProviderLog(
   const kept = new Set<string>();
   const idle = new Set<string>();
   const toKeep = new Map(remembered.keeps);
+  const adopted = new Set<string>();
   const logins = new Map<string, Value>();
   const fromReads = new Set<string>();
   const secrets = createSecretObjects();
@@ -150,12 +156,16 @@ export function createProviderLog(
           kept.add(key);
           return { state: request.planned, private: new Uint8Array(), diagnostics: [], kept: true };
         }
+        const adopts =
+          adopted.size > 0 && adoptionKeys(request.type, request.planned).some((one) => adopted.has(one));
         const sensitive = secrets.has(request.type, request.prior, request.planned);
         const login = isNull(request.planned) ? logins.get(key) : undefined;
         const response = await provider.applyResource({
           ...request,
           ...(sensitive && { sensitive }),
           ...(login && { login }),
+          ...(adopts && { adopts }),
+          ...(toKeep.has(key) && { keepsObject: true }),
         });
         if (response.kept === true) kept.add(key);
         if (response.idle) idle.add(objectKey(request.type, request.planned));
@@ -177,6 +187,10 @@ export function createProviderLog(
     wasIdle: (type, planned) => idle.size > 0 && idle.has(objectKey(type, planned)),
     keep: (type, prior, because) => void toKeep.set(objectKey(type, prior), because),
     keeps: (type, prior) => toKeep.get(objectKey(type, prior)),
+    adopt(type, planned) {
+      for (const key of adoptionKeys(type, planned)) adopted.add(key);
+    },
+    realNames: (type, prior) => realNames.get(objectKey(type, prior)),
     logIn: (type, prior, login) => void logins.set(objectKey(type, prior), login),
     holdBack: secrets.add,
     wants: (type, planned) => wants.get(objectKey(type, planned)),

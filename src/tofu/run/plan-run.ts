@@ -2,7 +2,7 @@
  * @module Runs the engine's `plan` and `apply`.
  */
 import type { Configuration } from "../../compiler/index.ts";
-import { providerSchema } from "../../core/index.ts";
+import { keepObject, plansAdoption, providerSchema, removesObject } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   type Coverage,
@@ -172,6 +172,8 @@ export function planFrom(json: Json, facts: PlanFacts, log: ProviderLog, loaded:
     subjects: subjectsOf(loaded.configuration),
   });
   holdBackSecrets(plan.changes, log);
+  for (const { type, decision, after } of plan.changes)
+    if (plansAdoption(decision)) log.adopt(type, unmarkDeep(after).value);
   logInToDelete(plan, log, storedLogins(loaded, facts.mode === "destroy"));
   return {
     ...plan,
@@ -212,10 +214,9 @@ function logInToDelete({ changes }: Plan, log: ProviderLog, logins: StoredLogins
 const withKept = (changes: Plan["changes"], log: ProviderLog): Plan["changes"] =>
   changes.map((change) => {
     const { type, before, decision } = change;
-    const ends = decision.action === "delete" || decision.action === "replace";
-    if (!ends || decision.keeps !== undefined) return change;
+    if (removesObject(change) === "no" || decision.keeps !== undefined) return change;
     const keeps = log.keeps(type, unmarkDeep(before).value);
-    return keeps === undefined ? change : { ...change, decision: { ...decision, keeps } };
+    return keeps === undefined ? change : { ...change, decision: keepObject(change, keeps) };
   });
 
 /**

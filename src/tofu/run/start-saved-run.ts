@@ -3,6 +3,7 @@
  */
 import { pluginChecksums, type Run, stale, withConfiguredDrift } from "../../engine/index.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";
+import { keepingShared } from "../plan/shared.ts";
 import { openSession } from "../program/session.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
 import { type PlanFacts, planFrom, planJsonOf } from "./plan-run.ts";
@@ -30,7 +31,9 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
       );
     }
     const { loaded } = knownConfiguration(options.configuration, options.inputs);
-    const plan = await withConfiguredDrift(planFrom(json, known, log, loaded), loaded);
+    const saved = await withConfiguredDrift(planFrom(json, known, log, loaded), loaded);
+    // A plan that the engine made by itself, or encrypted, does not record which objects are shared.
+    const plan = facts === undefined ? keepingShared(saved, log) : saved;
     return appliedOnce(session, options, path, plan, loaded);
   });
 }

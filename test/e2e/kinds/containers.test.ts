@@ -8,6 +8,8 @@ import { describeLab } from "../../lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";
 import { kindStage } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
+import { containerCases } from "../removal/cases.ts";
+import { removalSuite } from "../removal/removal-suite.ts";
 
 describeLab("containers", () => {
   const { lab, host, made, settled, apply, driver, planProblems, problem, object } = kindStage();
@@ -20,6 +22,7 @@ describeLab("containers", () => {
   }, 500_000);
 
   labContractSuite(lab, import.meta.filename);
+  removalSuite(lab, containerCases);
 
   describe.each([
     ["podman", 1],

@@ -8,6 +8,8 @@ import { describeLab } from "../../lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";
 import { kindStage } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
+import { mysqlCases } from "../removal/cases.ts";
+import { removalSuite } from "../removal/removal-suite.ts";
 
 describeLab("MariaDB", () => {
   const { lab, host, made, settled, driver, planProblems, object } = kindStage();
@@ -27,6 +29,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
   }, 500_000);
 
   labContractSuite(lab, import.meta.filename);
+  removalSuite(lab, mysqlCases);
 
   test("the examples, over what is imported", async () => {
     await sql(
@@ -160,13 +163,13 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     const step = (kind: string, name: string) =>
       `step "${kind}" {\nmysql_${kind} {\nname = "${name}"\nstate = "absent"\n}\n}\n`;
     const { run } = circuitStage(lab, step("user", "") + step("database", "te_t"));
-    expect(await run("apply -auto-approve")).toContain("drops the database with all of its data");
+    expect(await run("apply -auto-approve")).toContain("all data in the database is deleted");
     await run("plan -detailed-exitcode");
     expect(await sql("SELECT Host FROM mysql.user WHERE User = ''; SHOW DATABASES LIKE 'te_t'")).toBe(
       "elsewhere\ntext",
     );
     await sql("CREATE DATABASE te_t");
-    expect(await run("plan")).toContain("drops the database with all of its data");
+    expect(await run("plan")).toContain("all data in the database is deleted");
   }, 120_000);
 
   test("an account with a password becomes absent, and comes back", async () => {

@@ -10,6 +10,9 @@ import { describeLab } from "../../lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";
 import { kindStage } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
+import { postgresqlCases } from "../removal/cases.ts";
+import { dataLossPlanSuite } from "../removal/plan-suite.ts";
+import { removalSuite } from "../removal/removal-suite.ts";
 
 describeLab("PostgreSQL", () => {
   const { lab, host, made, settled, again, driver, planProblems } = kindStage();
@@ -26,6 +29,8 @@ describeLab("PostgreSQL", () => {
   }, 500_000);
 
   labContractSuite(lab, import.meta.filename);
+  removalSuite(lab, postgresqlCases, "default");
+  dataLossPlanSuite(lab, postgresqlCases[0]!);
 
   test("a role that was absent comes back without the rights that it was found with", async () => {
     await sql("CREATE ROLE former SUPERUSER");

@@ -5,6 +5,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { describeLab } from "../../lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
+import { storageCases } from "../removal/cases.ts";
+import { removalSuite } from "../removal/removal-suite.ts";
 import { attachDevice } from "./loop-devices.ts";
 import { systemStage } from "./stage.ts";
 import { swapStandIn } from "./stand-ins.ts";
@@ -39,6 +41,11 @@ describeLab("kinds of storage", () => {
     for (const release of releases) release();
   });
   labContractSuite(lab, import.meta.filename);
+
+  describe("on blank devices", () => {
+    beforeEach(async () => void (await blank()));
+    removalSuite(lab, storageCases);
+  });
 
   describe("mount", () => {
     beforeEach(async () => void (await blank()));

@@ -2,6 +2,7 @@
  * @module Why something happens, in a few words: `content edited`, `changed on the host, is put back`, `because config
  * changes`.
  */
+import { describeDataLoss } from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { kinds } from "../../../resources/index.ts";
 import type { Reason } from "../../../revision/decision.ts";
@@ -22,8 +23,10 @@ export interface Others {
 
 export function whyOf(change: PlannedChange, effect: Effect, others: Others): string {
   const { decision, movedFrom, importing, unread } = change;
+  const dataLoss = describeDataLoss(change);
   const clauses = [
     ...(decision.action === "none" ? [] : [happening(change, effect, others)]),
+    ...(dataLoss === undefined ? [] : [dataLoss]),
     ...(movedFrom === undefined ? [] : [before(change, movedFrom)]),
     ...(importing === undefined ? [] : [`imported by ${JSON.stringify(importing)}`]),
     ...(unread && decision.action !== "none" ? ["the host was not read"] : []),

@@ -13,6 +13,7 @@ function planned(kind: string, address: string, settings: PlainObject): PlannedI
     subject: { address },
     planned: object,
     marks: [],
+    decision: {},
     existing: { object },
   } as unknown as PlannedInstance;
 }
@@ -25,7 +26,7 @@ const file = (address: string, content: string, more: PlainObject = {}) =>
 test("a line that ends is its own, whatever other lines of its file stay", () => {
   expect(sharedObjects([line("old", "10.0.0.2 db")], [line("other", "10.0.0.3 cache")])).toEqual(new Map());
   expect(sharedObjects([line("old", "10.0.0.2 db")], [line("new", "10.0.0.2 db")])).toEqual(
-    new Map([["old", "new"]]),
+    new Map([["old", { holder: "new", keeps: "shared" }]]),
   );
 });
 

@@ -4,6 +4,7 @@
 
 import { splitResourceName } from "../../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Action, KeptBecause } from "../../../revision/decision.ts";
 import { type InstanceAddress, parseAddress, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { storedHostKey } from "../../../values/host-key.ts";
@@ -13,10 +14,27 @@ import { isIdentifier } from "../../../values/identifier.ts";
 export interface StayingObject {
   readonly address: string;
   readonly holder: string;
+  readonly keeps?: KeptBecause;
+  /** `update` if its `when` turns false. */
+  readonly action?: Action;
 }
 
 /** @returns a warning for each object, but one for all of a host, step or module that seems to have been renamed */
 export function staysOnHost(staying: readonly StayingObject[]): readonly Diagnostic[] {
+  const directories = staying.filter(({ keeps }) => keeps === "managed_contents");
+  // Alternative steps with opposite conditions are intended, so `when` causes no warning.
+  const same = staying.filter(({ keeps, action }) => keeps !== "managed_contents" && action !== "update");
+  return [...sameObjectWarnings(same), ...directories.map(keptForContents)];
+}
+
+const keptForContents = ({ address, holder }: StayingObject): Diagnostic =>
+  warningDiagnostic(
+    "Directory is not deleted",
+    `The directory of ${address} stays on the host with all of its contents, because ${holder} manages a path in it. To delete the directory, remove both steps in the same run.`,
+    { address },
+  );
+
+function sameObjectWarnings(staying: readonly StayingObject[]): readonly Diagnostic[] {
   const renamed = groupBy(staying, (object) => {
     const rename = renameOf(object);
     return rename === undefined ? "" : JSON.stringify(rename);

@@ -1,0 +1,118 @@
+/**
+ * @module Protects data under plain OpenTofu and Terraform. The provider warns of every change that deletes data, and reports
+ * the removal of an object that another instance of the same plan still declares.
+ *
+ * The provider cannot keep such an object, as `conn3x apply` does. The engine applies a plan with a new provider process, which
+ * is not called for unchanged instances. Failing the plan is the only way to prevent the deletion.
+ */
+import {
+  describeDataLoss,
+  type ManagedObject,
+  ObjectClaims,
+  type PlanRequest,
+  type PlanResponse,
+  type Provider,
+  type RealNames,
+  removalDeletesData,
+  removesObject,
+} from "../src/core/index.ts";
+import {
+  type Diagnostic,
+  errorDiagnostic,
+  hasErrors,
+  warningDiagnostic,
+} from "../src/diagnostics/diagnostic.ts";
+import { at } from "../src/values/path.ts";
+import { isNull, type Value } from "../src/values/value.ts";
+import { valueKey } from "../src/values/value-key.ts";
+import { getPath } from "../src/values/walk.ts";
+import { keyOf } from "./contradictions.ts";
+
+/** Returns a provider whose plans include these diagnostics. */
+export function guardRemovals(provider: Provider): Provider {
+  let claims = new ObjectClaims();
+  const namesFromReads = new Map<string, RealNames>();
+  const managedObject = (request: PlanRequest, object: Value, reported?: RealNames): ManagedObject => {
+    const { type, config } = request;
+    const realNames = reported ?? namesFromReads.get(keyOf(type, object));
+    return {
+      type: { name: type, schema: provider.schema.resources.get(type)! },
+      planned: object,
+      // The protocol has no addresses. Both plans of a replacement have the same configuration.
+      address: valueKey(config),
+      ...(realNames && { realNames }),
+    };
+  };
+  const check = (request: PlanRequest, { decision, planned, realNames }: PlanResponse) => {
+    const { type, prior } = request;
+    const change = { type, decision, before: prior, after: planned };
+    const diagnostics: Diagnostic[] = [];
+    const removes = decision.keeps === undefined && removesObject(change) === "yes";
+    const loss = describeDataLoss(change);
+    if (loss !== undefined) diagnostics.push(dataLossWarning(type, removes ? prior : planned, loss));
+    if (removes) {
+      const removed = managedObject(request, prior);
+      diagnostics.push(...stillDeclared([removed], claims.remove(removed)));
+    }
+    if (!isNull(planned)) {
+      const declared = managedObject(request, planned, realNames);
+      diagnostics.push(...stillDeclared(claims.declare(declared), [declared]));
+    }
+    return diagnostics;
+  };
+  return {
+    ...provider,
+    configure(config) {
+      // Each walk through the engine's graph starts with this call, and is a plan of its own.
+      claims = new ObjectClaims();
+      return provider.configure(config);
+    },
+    async readResource(request) {
+      const response = await provider.readResource(request);
+      if (response.realNames !== undefined)
+        namesFromReads.set(keyOf(request.type, response.state), response.realNames);
+      return response;
+    },
+    async planResource(request) {
+      const response = await provider.planResource(request);
+      if (hasErrors(response.diagnostics)) return response;
+      return { ...response, diagnostics: [...response.diagnostics, ...check(request, response)] };
+    },
+  };
+}
+
+/** The engine adds no address to the diagnostics of a resource that is no longer configured, so messages name the object. */
+function objectName(type: string, object: Value): string {
+  const id = getPath(object, at("id"))?.data;
+  return typeof id === "string" ? `${type} "${id}"` : type;
+}
+
+/** The summary names the object because engines show only one of the warnings that have the same summary. */
+const dataLossWarning = (type: string, object: Value, loss: string): Diagnostic =>
+  warningDiagnostic(
+    `Data will be deleted: ${objectName(type, object)}`,
+    `When this plan is applied, ${loss}. If you need the data, back it up or do not apply this plan.`,
+  );
+
+/** Returns an error for each removal that would delete the data of a declared object, and a warning for the other removals. */
+const stillDeclared = (removals: readonly ManagedObject[], declared: readonly ManagedObject[]) =>
+  removals.flatMap((removed): readonly Diagnostic[] => {
+    const holder = declared.find(({ address }) => address !== removed.address);
+    if (holder === undefined) return [];
+    const [old, kept] = [removed, holder].map(({ type, planned }) => objectName(type.name, planned));
+    const problem = `This plan removes ${old}, which deletes the object that another instance declares as ${kept}.`;
+    const advice = `Apply the change with conn3x apply -engine=tofu (or terraform), which keeps the object. Alternatively, undo the change, apply on_remove = "keep" to the old instance, and then make the change again. If the instance was only renamed, add a moved block.`;
+    return removalDeletesData(removed.type.name, removed.planned)
+      ? [
+          errorDiagnostic(
+            "Cannot delete an object that is still declared",
+            `${problem} Its data would be lost. ${advice}`,
+          ),
+        ]
+      : [
+          warningDiagnostic(
+            "Object that is still declared may be deleted",
+            `${problem} It may be missing until the next apply. ${advice}`,
+          ),
+        ];
+  });

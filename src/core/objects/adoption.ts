@@ -1,0 +1,50 @@
+/**
+ * @module Prevents an apply from creating an object that the plan was going to adopt. An empty database in place of the
+ * existing one would hide the loss of its data.
+ */
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { jumpPathOf } from "../../login/index.ts";
+import { kinds } from "../../resources/index.ts";
+import type { Found } from "../../resources/reading.ts";
+import type { Decision } from "../../revision/decision.ts";
+import { at } from "../../values/path.ts";
+import type { PlainObject } from "../../values/plain.ts";
+import type { Value } from "../../values/value.ts";
+import { getPath } from "../../values/walk.ts";
+import { Failure } from "../context.ts";
+import { type AnyStep, isOurs } from "../read/ours.ts";
+import { identitiesOf } from "./same-object.ts";
+
+/** Returns whether a decision adopts an existing object. A replacement does not: it may find the object that it deletes. */
+export const plansAdoption = ({ action, found }: Decision): boolean =>
+  found !== undefined && (action === "create" || action === "update");
+
+/**
+ * Returns keys that identify a planned object both in the plan and during the apply, when more of its values are known.
+ * External engines do not pass the instance's address or the first plan's private data to the apply.
+ */
+export function adoptionKeys(type: string, planned: Value): readonly string[] {
+  const schema = kinds.get(type)?.schema;
+  if (schema === undefined) return [];
+  const identities = identitiesOf({ type: { name: type, schema }, planned });
+  return identities.length === 0 ? [] : [`${identities.join()} ${jumpPathOf(getPath(planned, at("ssh")))}`];
+}
+
+/**
+ * Checks that an object which the plan adopts still exists. Kinds without `on_remove`, such as `command`, own no object.
+ *
+ * @throws Failure if the object is missing
+ */
+export function expectAdoptable(kind: AnyStep, want: PlainObject, found: Found<unknown>): void {
+  // The kind itself reports an object that cannot be read.
+  if (!("on_remove" in kind.schema.attributes) || found.state === "unreadable") return;
+  const exists =
+    found.state === "present" && isOurs(kind, found.facts, want) && (kind.isThere?.(found.facts) ?? true);
+  if (exists) return;
+  throw new Failure(
+    errorDiagnostic(
+      "Missing object to adopt",
+      `The plan was to adopt the existing ${kind.name} ${kind.id.of(want)}, but it no longer exists on the host. It was removed after the plan was made, possibly by an earlier step of this run. Conn3x did not create a new one. Restore it if you need its contents, then run plan and apply again. If it is still missing, that plan creates it.`,
+    ),
+  );
+}

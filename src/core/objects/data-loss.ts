@@ -1,0 +1,42 @@
+/**
+ * @module Describes the data that a planned change deletes, from the `dataLoss` declaration of its kind. Plans of all engines
+ * and the provider's warnings use the same text.
+ */
+import { kinds } from "../../resources/index.ts";
+import { fieldsOf } from "../../revision/proposal.ts";
+import { unmarkDeep } from "../../values/marks.ts";
+import { isUnknown, type Value } from "../../values/value.ts";
+import { plainObject } from "../objects.ts";
+import { type ObjectChange, removesObject } from "./removes-object.ts";
+
+function declarationFor(type: string) {
+  const kind = kinds.get(type);
+  return kind?.role === "step" ? kind.dataLoss : undefined;
+}
+
+/**
+ * Returns whether removing a stored object deletes data. This needs no response of the provider, which engines do not
+ * consult about the old object of a tainted instance or of `-replace`.
+ */
+export function removalDeletesData(type: string, stored: Value): boolean {
+  const declaration = declarationFor(type);
+  if (declaration === undefined) return false;
+  const prior = plainObject(unmarkDeep(stored).value);
+  return prior.on_remove === "delete" && (declaration.onRemoval?.(prior) ?? true);
+}
+
+/** Returns a clause such as "all data in the database is deleted", or undefined if the change deletes no data. */
+export function describeDataLoss(change: ObjectChange): string | undefined {
+  const { type, decision, before, after } = change;
+  const declaration = declarationFor(type);
+  if (declaration === undefined) return undefined;
+  const loss = `all data in ${declaration.location} is deleted`;
+  const removes = decision.keeps === undefined ? removesObject(change) : "no";
+  const isRemoved = removes !== "no" && removalDeletesData(type, before);
+  if (isRemoved && removes === "yes") return loss;
+  if (decision.deletesData) {
+    const state = fieldsOf(after)?.get("state");
+    return state !== undefined && isUnknown(state) ? `${loss} if state turns out to be "absent"` : loss;
+  }
+  return isRemoved ? `${loss} if when turns out to be false` : undefined;
+}

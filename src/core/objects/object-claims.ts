@@ -1,0 +1,165 @@
+/**
+ * @module Finds the instances that still declare an object which another instance removes. All engines and the provider use
+ * these rules.
+ *
+ * An instance claims keys for the objects that it declares. A removal has keys for the objects that it would delete. The two
+ * overlap if they have a key in common.
+ */
+import { jumpPathOf } from "../../login/index.ts";
+import type { KeptBecause } from "../../revision/decision.ts";
+import { fieldsOf, sameOnHost } from "../../revision/proposal.ts";
+import { attributesOf } from "../../schema/schema.ts";
+import { valuesEqual } from "../../values/equal.ts";
+import { at } from "../../values/path.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { getPath, isWhollyKnown } from "../../values/walk.ts";
+import { removalDeletesData } from "./data-loss.ts";
+import { isSkipped } from "./holder.ts";
+import { type HeldObject, possibleIdentities } from "./same-object.ts";
+import { type Claim, claimsOf } from "./shared-paths.ts";
+
+/** The stored or planned object of an instance, without marks. */
+export interface ManagedObject extends HeldObject {
+  /** The instance's address. Where that is not known, any text that distinguishes it from other instances. */
+  readonly address: string;
+  /** The host's name in its circuit. */
+  readonly host?: string | undefined;
+}
+
+/** The reason why a removed object stays on its host. */
+export interface Retention {
+  /**
+   * The address of the instance that still declares the object, or something in it. This is the removed instance's own address
+   * if its replacement only changes the spelling of an object with data, or is created before the old object is deleted.
+   */
+  readonly holder: string;
+  readonly keeps: Extract<KeptBecause, "shared" | "same_object" | "managed_contents">;
+}
+
+/** An index of declared objects and removals, which may be added in any order. */
+export class ObjectClaims {
+  readonly #declared = new Map<string, ManagedObject[]>();
+  readonly #removed = new Map<string, ManagedObject[]>();
+
+  /** Adds an object that exists after the apply. @returns the removals added so far that would delete it */
+  declare(object: ManagedObject): readonly ManagedObject[] {
+    return addAndMatch(object, declaredKeys(object), this.#declared, this.#removed);
+  }
+
+  /** Adds a stored object that is to be removed. @returns the declared objects added so far that it would delete */
+  remove(object: ManagedObject): readonly ManagedObject[] {
+    return addAndMatch(object, removedKeys(object), this.#removed, this.#declared);
+  }
+}
+
+/**
+ * Determines which removed objects must stay on their host because an instance still declares them.
+ *
+ * @param removed stored objects that the plan removes
+ * @param declared planned objects, including unchanged ones
+ * @returns for each removed object the reason to keep it, or undefined if it may be deleted
+ */
+export function findRetentions(
+  removed: readonly (ManagedObject & { readonly isDeletedLast?: boolean })[],
+  declared: readonly ManagedObject[],
+): readonly (Retention | undefined)[] {
+  const claims = new ObjectClaims();
+  for (const object of declared) claims.declare(object);
+  return removed.map((object) => {
+    const holders = claims
+      .remove(object)
+      .filter((one) => one.address !== object.address || object.isDeletedLast || isRespelled(object, one));
+    const keys = new Set(objectKeys(object));
+    const same = holders.filter((one) => objectKeys(one).some((key) => keys.has(key)));
+    const other = same.find(({ address }) => address !== object.address);
+    if (other !== undefined) return { holder: other.address, keeps: "shared" };
+    if (same.length > 0) return { holder: object.address, keeps: "same_object" };
+    return holders[0] && { holder: holders[0].address, keeps: "managed_contents" };
+  });
+}
+
+/** A replacement with an unchanged id, as with `-replace`, is meant to delete the object. */
+const isRespelled = (old: ManagedObject, replacement: ManagedObject): boolean =>
+  !valuesEqual(field(old, "id"), field(replacement, "id")) && removalDeletesData(old.type.name, old.planned);
+
+function addAndMatch(
+  object: ManagedObject,
+  keys: readonly string[],
+  own: Map<string, ManagedObject[]>,
+  opposite: ReadonlyMap<string, readonly ManagedObject[]>,
+): readonly ManagedObject[] {
+  for (const key of new Set(keys)) if (own.get(key)?.push(object) === undefined) own.set(key, [object]);
+  const matches = new Set(keys.flatMap((key) => opposite.get(key) ?? []));
+  return [...matches].filter((other) => !differOutsideId(object, other));
+}
+
+function declaredKeys(object: ManagedObject): readonly string[] {
+  if (isSkipped(object.planned)) return [];
+  const paths = pathClaims(object).filter(({ what }) => what !== "absent" && what !== "nothing");
+  return [
+    ...identityKeys(object),
+    ...paths.flatMap(fileKeys),
+    ...paths.flatMap((claim) =>
+      spellings(claim)
+        .flatMap(withAncestors)
+        .map((path) => treeKey(path, claim)),
+    ),
+  ];
+}
+
+function removedKeys(object: ManagedObject): readonly string[] {
+  // Other paths of the object, such as the unit file of a container, are no reason to keep all of it.
+  const paths = pathClaims(object).filter(({ configured }) => configured === field(object, "id").data);
+  const trees = removalDeletesData(object.type.name, object.planned)
+    ? paths.filter(({ what }) => what === "directory")
+    : [];
+  return [
+    ...identityKeys(object),
+    ...paths.flatMap(fileKeys),
+    ...trees.flatMap((claim) => spellings(claim).map((path) => treeKey(path, claim))),
+  ];
+}
+
+/** Returns the keys of the object itself, without those of the directories around it. */
+const objectKeys = (object: ManagedObject): readonly string[] => [
+  ...identityKeys(object),
+  ...pathClaims(object).flatMap(fileKeys),
+];
+
+/** The jump path may be edited together with the step, so the host's name in the circuit identifies the host as well. */
+function identityKeys(object: ManagedObject): readonly string[] {
+  const identities = possibleIdentities(object);
+  if (identities.length === 0) return [];
+  const jumpPath = jumpPathOf(getPath(object.planned, at("ssh")));
+  const routes = object.host === undefined ? [jumpPath] : [jumpPath, `host ${object.host}`];
+  return identities.flatMap((identity) => routes.map((route) => `${identity} ${route}`));
+}
+
+const pathClaims = (object: ManagedObject): readonly Claim[] =>
+  claimsOf({ ...object, marks: [], subject: object });
+
+const spellings = ({ path, written }: Claim): readonly string[] => [path, written];
+
+/** Kinds that write a whole file, such as `file` and `download`, manage the same object if their paths are equal. */
+const fileKeys = (claim: Claim): readonly string[] =>
+  claim.whole === undefined ? [] : spellings(claim).map((path) => `file ${path} ${claim.host}`);
+
+const treeKey = (path: string, { host }: Claim): string => `tree ${path} ${host}`;
+
+const withAncestors = (path: string): readonly string[] =>
+  [...path.matchAll(/(?<=.)(?:\/|$)/g)].map(({ index }) => path.slice(0, index));
+
+const field = ({ planned }: ManagedObject, name: string): Value => fieldsOf(planned)!.get(name)!;
+
+/** Equal ids still name different objects if another identifying setting differs, such as the `engine` of a volume. */
+function differOutsideId(a: ManagedObject, b: ManagedObject): boolean {
+  if (a.type.name !== b.type.name) return false;
+  const { schema } = a.type;
+  return attributesOf(schema).some(([name, attribute]) => {
+    if (!attribute.identity || (schema.attributes.id?.reveals?.includes(name) ?? true)) return false;
+    const values = [field(a, name), field(b, name)] as const;
+    const isSet = (value: Value) =>
+      isWhollyKnown(value) && (!isNull(value) || attribute.standard !== undefined);
+    return values.every(isSet) && !sameOnHost(attribute, ...values, undefined);
+  });
+}

@@ -1,0 +1,45 @@
+/**
+ * @module Determines whether a planned change ends an instance's management of its stored object.
+ */
+import type { Decision, KeptBecause } from "../../revision/decision.ts";
+import { fieldsOf } from "../../revision/proposal.ts";
+import { skips, wasSkipped } from "../../revision/skip.ts";
+import { isNull, type Value } from "../../values/value.ts";
+
+/** The planned change of one instance, as all engines and the provider know it. */
+export interface ObjectChange {
+  /** The resource type: `conn3x_file`. */
+  readonly type: string;
+  readonly decision: Decision;
+  /** The stored object; null for a create. */
+  readonly before: Value;
+  /** The planned object; null for a delete. */
+  readonly after: Value;
+}
+
+/**
+ * Returns whether the change removes the stored object: by a delete, by a replacement, or because `when` turns false.
+ * `on_remove` may still keep the object on the host.
+ *
+ * @returns `possibly` if `when` is only known after apply
+ */
+export function removesObject({ decision, before, after }: ObjectChange): "yes" | "possibly" | "no" {
+  const { action } = decision;
+  if (action === "none" || isNull(before) || wasSkipped(fieldsOf(before))) return "no";
+  if (action === "delete" || action === "replace") return "yes";
+  const planned = fieldsOf(after);
+  if (planned?.has("skipped") !== true) return "no";
+  const skipped = skips(planned);
+  return skipped === undefined ? "possibly" : skipped ? "yes" : "no";
+}
+
+/** Returns the decision for a removal that leaves its object on the host, without the side effects of deleting it. */
+export function keepObject(
+  { decision, after }: Pick<ObjectChange, "decision" | "after">,
+  keeps: KeptBecause,
+): Decision {
+  const { besides: _, ...withoutSideEffects } = decision;
+  // A replacement, or an update whose `when` is unknown, also lists the side effects of the planned object.
+  const onlyRemoves = decision.action === "delete" || wasSkipped(fieldsOf(after));
+  return { ...(onlyRemoves ? withoutSideEffects : decision), keeps };
+}

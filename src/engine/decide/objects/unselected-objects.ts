@@ -1,0 +1,42 @@
+/**
+ * @module Finds the objects of steps that a partial run does not select. Such a step still declares its object, so selecting
+ * only the old one of two steps must not delete their data.
+ */
+import { configuredWithId, type ManagedObject, removalDeletesData } from "../../../core/index.ts";
+import { hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { configuredObject } from "../plan-instance.ts";
+import type { PlannedInstance } from "../planned-instance.ts";
+import type { Planning } from "../planning.ts";
+
+/**
+ * Returns the configured objects of unselected instances, or their stored objects in a destroy. Their hosts are not read, and
+ * only the types of removals that delete data are included.
+ *
+ * @param ending the instances whose stored objects the plan removes
+ */
+export function unselectedObjects(
+  { mode, selection, refreshed, unapplied, planned, world }: Planning,
+  ending: readonly PlannedInstance[],
+): readonly ManagedObject[] {
+  if (!selection.isPartial) return [];
+  const withData = ending.filter(({ type, existing }) => removalDeletesData(type.name, existing!.object));
+  const types = new Set(withData.map(({ type }) => type.name));
+  if (mode === "destroy")
+    return [...refreshed.values()]
+      .flatMap((instances) => [...instances.values()])
+      .filter(({ type, resource, subject }) => types.has(type.name) && !selection.includes(resource, subject))
+      .map(({ type, object, subject: { address, host } }) => ({ type, planned: object, address, host }));
+  const stored = [...planned.values()]
+    .flat()
+    .filter(({ resource, subject }) => !selection.includes(resource, subject))
+    .map(({ loaded, self, subject, existing }) => ({ loaded: loaded!, self, subject, refreshed: existing }));
+  return [...unapplied.all(), ...stored].flatMap((instance) => {
+    const { type } = instance.loaded;
+    if (!types.has(type.name)) return [];
+    // The errors of an instance are reported by the run that selects it.
+    const configured = configuredObject(instance, world, [], (diagnostics) => !hasErrors(diagnostics));
+    const object = configured && configuredWithId(type.name, configured.config);
+    const { address, host } = instance.subject;
+    return object === undefined ? [] : [{ type, planned: object, address, host }];
+  });
+}

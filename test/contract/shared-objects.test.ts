@@ -1,0 +1,129 @@
+/** Objects that pass from one step to another in the embedded engine, and the data loss that its plans report. */
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { reasonData } from "../../src/snapshot/action-words.ts";
+import { type Embedded, openEmbedded } from "./embedded.ts";
+
+let embedded: Embedded;
+beforeEach(async () => {
+  embedded = await openEmbedded();
+  symlinkSync(".", at("link"));
+});
+afterEach(() => embedded.remove());
+
+const at = (name: string) => join(embedded.host.root, name);
+const step = (name: string, kind: string, settings: string, meta = "") =>
+  `step "${name}" {\n${meta}\n${kind} {\n${settings}\n}\n}\n`;
+const directory = (name: string, meta = "", path = "d") =>
+  step(name, "directory", `path = "${at(path)}"\non_remove = "delete"`, meta);
+const file = (name: string, path: string) => step(name, "file", `path = "${at(path)}"\ncontent = "text"`);
+/** A condition that is only known after apply. */
+const late = (value: boolean) => `when = step.probe.revision ${value ? "!=" : "=="} "never"`;
+const probe = step("probe", "command", 'run = "true"');
+
+async function apply(circuit: string): Promise<string> {
+  const { failed, plan } = await embedded.apply(circuit);
+  expect(failed).toEqual([]);
+  return JSON.stringify(plan.changes.map(reasonData));
+}
+
+test.each<[string, () => readonly [before: string, after: string]]>([
+  [
+    "when moves to a later step",
+    () => [directory("a") + directory("b", "when = false"), directory("a", "when = false") + directory("b")],
+  ],
+  [
+    "when moves to an earlier step",
+    () => [directory("a", "when = false") + directory("b"), directory("a") + directory("b", "when = false")],
+  ],
+  [
+    "when turns false beside an unchanged step",
+    () => [directory("a") + directory("b"), directory("a") + directory("b", "when = false")],
+  ],
+  [
+    "both conditions are only known after apply",
+    () => [directory("a"), probe + directory("a", late(false)) + directory("b", late(true))],
+  ],
+  [
+    "a for_each key changes",
+    () => [directory("a", 'for_each = toset(["x"])'), directory("a", 'for_each = toset(["y"])')],
+  ],
+  [
+    "a replacement leaves its path to another step",
+    () => [directory("a"), directory("a", "", "other") + directory("b")],
+  ],
+  ["a replacement only changes the spelling", () => [directory("a"), directory("a", "", "link/d")]],
+  ["another step manages a file in it", () => [directory("a") + file("b", "d/f"), file("b", "d/f")]],
+  ["another step manages a directory in it", () => [directory("a"), directory("b", "", "d/inner")]],
+])("keeps a directory's data if %s", async (_, circuits) => {
+  const [before, after] = circuits();
+  await apply(before);
+  writeFileSync(at("d/data"), "");
+  expect(await apply(after)).not.toContain("data_loss");
+  expect(existsSync(at("d/data"))).toBe(true);
+});
+
+test.each<[string, () => string, string]>([
+  ["only a disabled step names it", () => directory("b", "when = false"), ""],
+  ["another step manages a path with the same prefix", () => directory("c", "", "d2"), ""],
+  [
+    "when is only known after apply",
+    () => probe + directory("a", late(false)),
+    " if when turns out to be false",
+  ],
+  ["an absent step removes it", () => step("c", "absent", `path = "${at("d")}"\nrecurse = true`), ""],
+])("deletes a directory and reports the data loss if %s", async (title, circuit, condition) => {
+  if (title.includes("absent")) mkdirSync(at("d"));
+  else await apply(directory("a") + (title.includes("disabled") ? directory("b") : ""));
+  writeFileSync(at("d/data"), "");
+  expect(await apply(circuit())).toContain(`"data_loss":"all data in the directory is deleted${condition}"`);
+  expect(existsSync(at("d"))).toBe(false);
+});
+
+test("keeps a directory's data if a partial run does not select the step that declares it", async () => {
+  await apply(directory("a"));
+  writeFileSync(at("d/data"), "");
+  const circuit = directory("a", "when = false") + directory("b");
+  expect((await embedded.apply(circuit, { selection: { step: ["a"] } })).failed).toEqual([]);
+  expect(existsSync(at("d/data"))).toBe(true);
+});
+
+test("keeps a directory's data if only one of two steps is destroyed", async () => {
+  const circuit = directory("a") + directory("b");
+  await apply(circuit);
+  writeFileSync(at("d/data"), "");
+  const { kept } = await embedded.apply(circuit, { mode: "destroy", selection: { step: ["b"] } });
+  expect([kept, existsSync(at("d/data"))]).toEqual([1, true]);
+});
+
+test("keeps a file that passes to a step of another kind", async () => {
+  mkdirSync(at("parts"));
+  writeFileSync(at("parts/one"), "text\n");
+  await apply(step("a", "file", `path = "${at("f")}"\ncontent = "text\\n"`));
+  const { birthtimeNs } = statSync(at("f"), { bigint: true });
+  await apply(step("b", "fragments", `path = "${at("f")}"\ndirectory = "${at("parts")}"`));
+  expect(statSync(at("f"), { bigint: true }).birthtimeNs).toBe(birthtimeNs);
+});
+
+test.each<[string, () => string, () => string]>([
+  ["a new step", () => "", () => directory("a")],
+  ["a step whose when turns true", () => directory("a", "when = false"), () => directory("a")],
+  ["a step in a batch", () => "", () => directory("x", "", "x") + directory("a") + directory("y", "", "y")],
+])("%s fails if the directory that it was to adopt is missing", async (_, before, after) => {
+  await apply(before());
+  mkdirSync(at("d"));
+  const { failed } = await embedded.apply(after(), { between: () => rmSync(at("d"), { recursive: true }) });
+  expect(failed).toMatchObject([{ reason: "Missing object to adopt" }]);
+  expect(existsSync(at("d"))).toBe(false);
+  // The error's advice.
+  await apply(after());
+  expect(existsSync(at("d"))).toBe(true);
+});
+
+test("writes an adopted line again if the same run removed it for a step with another id", async () => {
+  writeFileSync(at("f"), "");
+  await apply(step("a", "line", `path = "${at("f")}"\nline = "port 1"`));
+  await apply(step("b", "line", `path = "${at("f")}"\nline = "port 1"\nregexp = "^port"`));
+  expect(readFileSync(at("f"), "utf8")).toBe("port 1\n");
+});

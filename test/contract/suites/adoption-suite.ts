@@ -1,0 +1,49 @@
+/**
+ * @module Tests that no kind creates an object that the plan was to adopt.
+ */
+import { expect, onTestFinished, test } from "vitest";
+import { createProvider, plansAdoption } from "../../../src/core/index.ts";
+import type { Stage } from "../../../src/kind/testing/fixture.ts";
+import { asConfigured, createDriver } from "../../../src/kind/testing/harness.ts";
+import type { LifeCase } from "../../../src/kind/testing/life-case.ts";
+import { kinds } from "../../../src/resources/index.ts";
+import { schemaType } from "../../../src/schema/schema.ts";
+import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { fromPlain } from "../../../src/values/plain.ts";
+import { isNull, nullValue } from "../../../src/values/value.ts";
+
+export function adoptionSuite(stage: () => Stage, cases: readonly LifeCase[], tags: string[] = []): void {
+  const rows = cases.filter(
+    ({ type, vanish }) => vanish && "on_remove" in kinds.get(type)!.schema.attributes,
+  );
+
+  test.each(rows.map((row) => [`${row.type} ${row.title ?? ""}`.trim(), row] as const))(
+    "%s fails instead of creating a missing object that the plan adopts",
+    { tags },
+    async (_, { type, prepare, settings, vanish, proof }) => {
+      const { ssh, shell, makeRoot } = stage();
+      const provider = createProvider({ sessions: createSessionPool() });
+      onTestFinished(() => provider.close());
+      const root = await makeRoot();
+      expect(await shell(prepare?.(root) ?? "true")).toBe(0);
+      const wanted = { ...settings(root), ssh };
+      const driver = createDriver(provider, type);
+      await driver.apply(undefined, wanted);
+      const plan = await driver.plan(undefined, wanted);
+      expect(await shell(vanish!(root))).toBe(0);
+
+      const { schema } = kinds.get(type)!;
+      const { state, diagnostics } = await provider.applyResource({
+        type,
+        prior: nullValue(schemaType(schema)),
+        config: fromPlain(asConfigured(schema, wanted), schemaType(schema)),
+        planned: plan.planned,
+        plannedPrivate: plan.private,
+        adopts: plansAdoption(plan.decision),
+      });
+      expect(diagnostics).toMatchObject([{ severity: "error", summary: "Missing object to adopt" }]);
+      expect(isNull(state)).toBe(true);
+      if (proof !== undefined) expect(await shell(proof(root))).not.toBe(0);
+    },
+  );
+}

@@ -1,0 +1,90 @@
+/**
+ * @module Tests that every plan which drops a database reports the data loss: for each cause, in each format, and under plain
+ * OpenTofu and Terraform.
+ */
+import { dirname } from "node:path";
+import { describe, expect, test } from "vitest";
+import { findEngines } from "../../engines/engine.ts";
+import { openWorkspace } from "../../engines/workspace.ts";
+import type { labHosts } from "../../lab/for-tests.ts";
+import { bundledProgram } from "../bundled.ts";
+import { alternatives, oneLine, type RemovalCase, removalStage, respell, step } from "./removal-stage.ts";
+
+const dataLoss = "all data in the database is deleted";
+
+/** @param row a database whose `settings` begin with its name */
+export function dataLossPlanSuite(lab: ReturnType<typeof labHosts>, row: RemovalCase): void {
+  const causes = {
+    removal: "",
+    when: step("first", row, "when = false"),
+    absent: step("first", { ...row, settings: `${row.settings}\nstate = "absent"` }),
+    replacement: step("first", { ...row, settings: row.settings.replace('"', '"other_') }),
+  };
+
+  describe("plans that drop a database", { timeout: 300_000 }, () => {
+    const program = bundledProgram();
+    const host = () => lab.hosts[0]!;
+
+    test("report the data loss for every cause and in every format", async () => {
+      const { apply, configure, run } = removalStage(lab, program);
+      await apply(step("first", row));
+      expect(
+        await run(`plan -replace=conn3x_${row.kind}.test__first_${row.kind}["${host().name}"]`),
+      ).toContain(dataLoss);
+      for (const [cause, steps] of Object.entries(causes)) {
+        configure(steps);
+        expect(await run("plan"), cause).toContain(dataLoss);
+      }
+      configure(causes.when);
+      for (const format of ["-format=resources", "-format=markdown", "-format=html", "-json"])
+        expect(await run(`plan ${format}`), format).toContain(dataLoss);
+      expect(await run("destroy -auto-approve")).toContain(dataLoss);
+    });
+
+    for (const [i, engine] of findEngines().entries()) {
+      const openPlain = async () => {
+        const { directory, configure, run, apply } = removalStage(lab, program);
+        await apply(alternatives([row], "first"));
+        const provider = { directory: dirname(program.provider()) };
+        const workspace = openWorkspace({ engine, directory, files: {}, provider });
+        return async (steps: string, commandLine: string, expected = 0): Promise<string> => {
+          configure(steps);
+          await run("compile");
+          const { status, stdout, stderr } = await workspace.run([...commandLine.split(" "), "-no-color"]);
+          expect(status, stdout + stderr).toBe(expected);
+          return oneLine(stdout + stderr);
+        };
+      };
+
+      test(`plain ${engine.name} refuses to drop a database that another step declares`, {
+        tags: i === 0 ? [] : ["exhaustive"],
+      }, async () => {
+        const plain = await openPlain();
+        await host().must(row.fill);
+        for (const steps of [alternatives([row], "second"), step("renamed", respell(row))]) {
+          const output = await plain(steps, "apply -auto-approve", 1);
+          expect(output).toContain("Cannot delete an object that is still declared");
+          await host().must(row.hasData);
+        }
+        expect(await plain(causes.when, "apply -auto-approve")).toMatch(
+          new RegExp(`Warning: Data will be deleted.*${dataLoss}`),
+        );
+        await host().must(`! { ${row.hasData}; }`);
+      });
+
+      test(`plain ${engine.name} warns of the data loss for every cause`, {
+        tags: ["exhaustive"],
+      }, async () => {
+        const plain = await openPlain();
+        await host().must(row.fill);
+        for (const [cause, steps] of Object.entries(causes))
+          expect(await plain(steps, "plan"), cause).toContain(dataLoss);
+        // The advice of the error for an object that is still declared.
+        await plain(step("first", row).replace('"delete"', '"keep"'), "apply -auto-approve");
+        expect(await plain(alternatives([row], "second"), "apply -auto-approve")).not.toContain(dataLoss);
+        await host().must(row.hasData);
+        expect(await plain(alternatives([row], "second"), "destroy -auto-approve")).toContain(dataLoss);
+      });
+    }
+  });
+}
