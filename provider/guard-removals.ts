@@ -43,7 +43,13 @@ export function guardRemovals(provider: Provider): Provider {
       ...(realNames && { realNames }),
     };
   };
-  const check = (request: PlanRequest, { decision, planned, realNames }: PlanResponse) => {
+  /** Terraform may plan a destroy before it reads the object, and no engine reads it with `-refresh=false`. */
+  const namesOfDestroyed = async ({ type, prior, config, priorPrivate }: PlanRequest) => {
+    if (!isNull(config) || namesFromReads.has(keyOf(type, prior)) || !removalDeletesData(type, prior))
+      return undefined;
+    return (await provider.readResource({ type, current: prior, private: priorPrivate })).realNames;
+  };
+  const check = async (request: PlanRequest, { decision, planned, realNames }: PlanResponse) => {
     const { type, prior } = request;
     const change = { type, decision, before: prior, after: planned };
     const diagnostics: Diagnostic[] = [];
@@ -51,7 +57,7 @@ export function guardRemovals(provider: Provider): Provider {
     const loss = describeDataLoss(change);
     if (loss !== undefined) diagnostics.push(dataLossWarning(type, removes ? prior : planned, loss));
     if (removes) {
-      const removed = managedObject(request, prior);
+      const removed = managedObject(request, prior, await namesOfDestroyed(request));
       diagnostics.push(...stillDeclared([removed], claims.remove(removed)));
     }
     if (!isNull(planned)) {
@@ -76,7 +82,7 @@ export function guardRemovals(provider: Provider): Provider {
     async planResource(request) {
       const response = await provider.planResource(request);
       if (hasErrors(response.diagnostics)) return response;
-      return { ...response, diagnostics: [...response.diagnostics, ...check(request, response)] };
+      return { ...response, diagnostics: [...response.diagnostics, ...(await check(request, response))] };
     },
   };
 }

@@ -12,31 +12,14 @@ import type { ResourceDiff } from "../revision/resource-diff.ts";
 import type { ResourceSchema, Show } from "../schema/schema.ts";
 import type { Plain, PlainObject } from "../values/plain.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
+import type { Identifier } from "./name-id.ts";
 import type { CommandAnswer, Operation } from "./operation.ts";
 import type { Around, Besides, DataLoss, Going, RunLogin } from "./plan-context.ts";
 import type { Closer, Facts, Found } from "./reading.ts";
 import type { InSeries } from "./series.ts";
 import type { ShownInPlan } from "./shown.ts";
 
-export type { Around, Besides, Going, RunLogin };
-
-/** How an instance identifies its object: the computed `id`, and the name in messages. */
-export interface Identifier {
-  /** The attributes that the id is made of: it is known as soon as they are. */
-  readonly from: readonly string[];
-  readonly of: (object: PlainObject) => string;
-  /**
-   * Returns an id that is equal for all spellings of one object on a host, and different for all other objects.
-   *
-   * @param facts the kind's facts about the object
-   */
-  readonly canonical?: (object: PlainObject, facts: unknown) => string;
-  /**
-   * Like {@link canonical}, for a name that copies of the object have too, such as the UUID of a file system. An equal alias
-   * prevents a deletion, but is not reported as a conflict. Undefined if the object has none.
-   */
-  readonly alias?: (facts: unknown) => string | undefined;
-}
+export type { Around, Besides, Going, Identifier, RunLogin };
 
 /** A file on the controller that a setting names. */
 export type LocalFile =

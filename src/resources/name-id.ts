@@ -1,8 +1,25 @@
 /**
- * @module The identity of objects that their `name` alone identifies on a host.
+ * @module The identity of objects on a host, and its common form: a `name`.
  */
 import type { PlainObject } from "../values/plain.ts";
-import type { Identifier } from "./kind.ts";
+
+/** How an instance identifies its object: the computed `id`, and the name in messages. */
+export interface Identifier {
+  /** The attributes that the id is made of: it is known as soon as they are. */
+  readonly from: readonly string[];
+  readonly of: (object: PlainObject) => string;
+  /**
+   * Returns an id that is equal for all spellings of one object on a host, and different for all other objects.
+   *
+   * @param facts the kind's facts about the object
+   */
+  readonly canonical?: (object: PlainObject, facts: unknown) => string;
+  /**
+   * Like {@link canonical}, for a name that copies of the object have too, such as the UUID of a file system. An equal alias
+   * prevents a deletion, but is not reported as a conflict. Undefined if the object has none.
+   */
+  readonly alias?: (facts: unknown) => string | undefined;
+}
 
 export const nameId: Identifier = { from: ["name"], of: ({ name }) => String(name) };
 

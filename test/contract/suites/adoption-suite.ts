@@ -31,6 +31,9 @@ export function adoptionSuite(stage: () => Stage, cases: readonly LifeCase[], ta
       await driver.apply(undefined, wanted);
       const plan = await driver.plan(undefined, wanted);
       expect(await shell(vanish!(root))).toBe(0);
+      // Some proofs outlast the object: systemd lists a timer until it reloads its units.
+      const isProven = async () => (await shell(proof?.(root) ?? "false")) === 0;
+      const wasProven = await isProven();
 
       const { schema } = kinds.get(type)!;
       const { state, diagnostics } = await provider.applyResource({
@@ -43,7 +46,7 @@ export function adoptionSuite(stage: () => Stage, cases: readonly LifeCase[], ta
       });
       expect(diagnostics).toMatchObject([{ severity: "error", summary: "Missing object to adopt" }]);
       expect(isNull(state)).toBe(true);
-      if (proof !== undefined) expect(await shell(proof(root))).not.toBe(0);
+      expect(await isProven()).toBe(wasProven);
     },
   );
 }
