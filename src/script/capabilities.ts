@@ -6,9 +6,13 @@ import { lines, raw, type Script, script } from "./script.ts";
 /**
  * `c3x_capabilities FILE` remembers them and `c3x_put_back FILE` sets them again, with libcap's tools, or with GNU cp, which
  * copies extended attributes from and to an empty file. Where there is neither, none are known.
+ *
+ * Capabilities of a file that is only reached through `/proc/self/fd`, because its directory is shared, are not restored. uutils'
+ * cp also copies the ACL, and with it the old mode, so the mode is set again afterwards.
  */
 export const capabilities: Script = raw(`c3x_caps= c3x_attributes=
 c3x_capabilities() {
+  case $1 in /proc/self/fd/*) return ;; esac
   if command -v getcap >/dev/null 2>&1 && command -v setcap >/dev/null 2>&1; then
     c3x_caps=$(getcap "$1" 2>/dev/null)
     c3x_caps=\${c3x_caps#"$1"}
@@ -22,7 +26,8 @@ c3x_capabilities() {
 c3x_put_back() {
   [ -z "$c3x_caps" ] || setcap "$c3x_caps" "$1" || return
   [ -n "$c3x_attributes" ] || return 0
-  cp --attributes-only --preserve=xattr -- "$c3x_attributes" "$1" || return
+  c3x_mode=$(stat -Lc %a -- "$1") && cp --attributes-only --preserve=xattr -- "$c3x_attributes" "$1" || return
+  [ "$(stat -Lc %a -- "$1")" = "$c3x_mode" ] || chmod -- "$c3x_mode" "$1" || return
   rm -f -- "$c3x_attributes"
 }`);
 

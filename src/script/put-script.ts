@@ -3,7 +3,14 @@
  */
 import { createHash, randomBytes } from "node:crypto";
 import { capabilities } from "./capabilities.ts";
+import {
+  copyAclToBackup,
+  copyAttributes,
+  preserveFunctions,
+  verifyModeAndOwner,
+} from "./preserve-attributes.ts";
 import type { PutRequest } from "./put-request.ts";
+import { renameOver } from "./rename-over.ts";
 import type { Script } from "./script.ts";
 import { lines, raw, script } from "./script.ts";
 import { sweep, sweepFunction, temporaryName } from "./temporary-files.ts";
@@ -24,7 +31,7 @@ export const newFileMode = 0o644;
 type Expected = Buffer | { readonly sha256: string };
 
 /** The definitions that {@link putCommands} needs. */
-export const putFunctions = lines([walk, held, sweepFunction]);
+export const putFunctions = lines([walk, held, sweepFunction, preserveFunctions, renameOver]);
 
 export const putScript: typeof putCommands = (request, source, run) =>
   lines([putFunctions, putCommands(request, source, run)]);
@@ -80,9 +87,9 @@ ${fill}
 ${validate === undefined ? raw("") : script`[ -z "$c3x_shared" ] || { ${validateCopy(validate)}; }`}
 ${strangers(owner)}
 ${ownership(owner, group)}
-${inPlace ? raw("") : accessList}
+${inPlace ? raw("") : copyAttributes}
 ${mode === undefined ? script`chmod -- "\${like_mode:-${newFileMode.toString(8)}}" "$held" || exit 1` : script`chmod -- ${octal(mode)} "$held" || exit 1`}
-${inPlace ? raw("") : attributes}
+${inPlace ? raw("") : verifyModeAndOwner(request)}
 ${
   inPlace
     ? script`if [ -z "$old" ]; then
@@ -161,7 +168,10 @@ rm -rf -- "$copy"`;
 const keepOld = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
   kept=$name.$(date -u +%Y-%m-%dT%H%M%SZ)-${randomBytes(8).toString("hex")}~
   if [ -z "$c3x_shared" ]; then
-    ${inPlace ? raw("") : raw('ln -- "$name" "$kept" 2>/dev/null ||')} cp -p -- "$name" "$kept" || exit 1
+    ${inPlace ? raw("") : raw('ln -- "$name" "$kept" 2>/dev/null ||')} {
+      cp -p -- "$name" "$kept" || exit 1
+      ${copyAclToBackup(raw('"$kept"'))}
+    }
   else
     c3x_keep() {
     set -- $(c3x_facts)
@@ -171,6 +181,7 @@ const keepOld = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
     set +C
     cat <&5 >&6 || exit 1
     [ "$(c3x_exec_stat %u:%g -L /proc/self/fd/6)" = "$old_owner" ] || chown -- "$old_owner" /proc/self/fd/6 || exit 1
+    ${copyAclToBackup(raw("/proc/self/fd/6 closed"))}
     chmod -- "$old_mode" /proc/self/fd/6 || exit 1
     exec 6>&-; }
     c3x_open c3x_keep || exit
@@ -200,29 +211,6 @@ ${rename}
 fi`;
 }
 
-/**
- * An access control list is copied too (`ls` prints a `+` where there is one), before the mode, which then limits it. GNU cp
- * takes it to be part of the mode.
- */
-const accessList = raw(`if [ -n "$like_owner" ]; then
-  case $(LC_ALL=C ls -ld -- "$name") in
-  ??????????+*)
-    [ -z "$c3x_shared" ] || ! c3x_is_trusted "\${like_owner%:*}" ||
-      refuse 'it has an access control list, and may be another file that somebody moved to there: others can write to its directory. Remove the list with setfacl -b'
-    cp --attributes-only --preserve=mode -- "$name" "$held" 2>/dev/null ||
-      { getfacl -cp -- "$name" | setfacl --set-file=- -- "$held"; } 2>/dev/null ||
-      refuse 'it has an access control list, and the host has no getfacl and setfacl to keep it'
-    ;;
-  esac
-fi`);
-
-/** Extended attributes, capabilities among them, go along where nobody else can have put them there. */
-const attributes = raw(`if [ -n "$old" ] && [ -z "$c3x_shared" ]; then
-  cp --attributes-only --preserve=xattr -- "$name" "$held" 2>/dev/null ||
-    { x=$(getfattr -d -m - -e hex -- "$name") && [ -n "$x" ] && printf '%s\\n' "# file: $held" "\${x#*
-}" | setfattr --restore=-; } 2>/dev/null || :
-fi`);
-
 /** A condition. */
 export const hasSelinux = raw(
   "command -v selinuxenabled >/dev/null 2>&1 && selinuxenabled || [ -e /sys/fs/selinux/enforce ]",
@@ -249,9 +237,9 @@ fi`;
  * temporary name to something else.
  */
 const renameTemporary = raw(`if [ -n "$c3x_shared" ]; then
-  mv -fT -- "$temp" "$name" || exit 1
+  c3x_rename "$temp" "$name" || exit 1
   [ "$name" -ef "$held" ] || refuse 'it was changed while it was written'
-elif [ -L "$name" ]; then mv -fT -- "$temp" "$name" 2>/dev/null || mv -fh "$temp" "$name" 2>/dev/null ||
+elif [ -L "$name" ]; then c3x_rename "$temp" "$name" 2>/dev/null ||
   { rm -f -- "$name" && mv -f -- "$temp" "$name"; }
 else mv -f -- "$temp" "$name"
 fi || exit 1
@@ -282,8 +270,8 @@ fi`;
 /** What is asked for; else as the old file had it. Not called at all where it is so already, for users without the right. */
 function ownership(owner: string | undefined, group: string | undefined): Script {
   const keep = script`if [ -n "$like_owner" ]; then
-  new=$(c3x_exec_stat '%u:%g' -L "$held") || exit 1
-  [ "$new" = "$like_owner" ] || chown -- "$like_owner" "$held" || exit 1
+  [ -O "$name" ] && [ -G "$name" ] && [ -O "$held" ] && [ -G "$held" ] ||
+    [ "$(c3x_exec_stat %u:%g -L "$held")" = "$like_owner" ] || chown -- "$like_owner" "$held" || exit 1
 ${group === undefined ? ownGroup : raw("")}
 fi`;
   if (owner === undefined && group === undefined) return keep;

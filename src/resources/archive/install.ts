@@ -5,6 +5,7 @@
 
 import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
+import { renameOver } from "../../script/rename-over.ts";
 import { raw, type Script, script } from "../../script/script.ts";
 import { held } from "../../script/walk/held.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -76,7 +77,8 @@ END {
  * `c3x_merge DIRECTORY` moves its entries into the working directory. It descends only into real directories, checked from
  * inside, and rename(2) replaces a link instead of following it.
  */
-const merge = script`c3x_merge() (
+const merge = script`${renameOver}
+c3x_merge() (
   from=$1 here=$PWD
   set --
   for entry in "$from"/* "$from"/.[!.]* "$from"/..?*; do
@@ -84,7 +86,7 @@ const merge = script`c3x_merge() (
     if [ -d "$entry" ] && ! [ -L "$entry" ] && [ -d "./$name" ]; then
       ( cd -P -- "./$name" && [ "$PWD" = "$here/$name" ] || c3x_fail "$here/$name was changed by somebody else meanwhile"
         c3x_merge "$entry" ) || exit
-    elif [ -L "./$name" ] && { [ -e "$entry" ] || [ -L "$entry" ]; }; then mv -fT -- "$entry" "./$name" || exit
+    elif [ -L "./$name" ] && { [ -e "$entry" ] || [ -L "$entry" ]; }; then c3x_rename "$entry" "./$name" || exit
     elif [ -e "$entry" ] || [ -L "$entry" ]; then set -- "$@" "$entry"; fi
     if [ $# -ge 200 ]; then mv -f -- "$@" . || exit; set --; fi
   done

@@ -1,6 +1,7 @@
 /**
  * @module Puts a link in place and removes one: by its name in the directory that holds it, from inside that.
  */
+import { renameOver } from "../../script/rename-over.ts";
 import { raw, type Script, script } from "../../script/script.ts";
 import { temporaryName } from "../../script/temporary-files.ts";
 import { goTo, walk } from "../../script/walk/go.ts";
@@ -29,7 +30,8 @@ trap 'rm -f -- "./$t"; c3x_unmake' EXIT
 ${isHard(want) ? linkTarget : script`ln -s -- ${String(want.target)} "./$t"`}
 ${over === "directory" ? raw('rmdir -- "./$c3x_name"') : raw("")}
 ${over === "new" ? raw('if [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ]; then c3x_refuse "is there by now"; fi') : raw("")}
-mv -fT -- "./$t" "./$c3x_name" 2>/dev/null || mv -fh "./$t" "./$c3x_name"
+${renameOver}
+c3x_rename "./$t" "./$c3x_name"
 rm -f -- "./$t"
 trap - EXIT`,
     purpose: `make the link ${path}`,

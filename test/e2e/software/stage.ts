@@ -81,3 +81,9 @@ export const busyboxFirst = {
   on: "busybox --install -s /usr/local/sbin; rm /usr/local/sbin/unzip; ln -sf busybox /bin/sh",
   off: "/bin/ln -sf dash /bin/sh; /bin/rm -f /usr/local/sbin/*",
 };
+
+/** uutils as every tool that it has. Needs the package `rust-coreutils`. */
+export const uutilsFirst = {
+  on: "ln -s /usr/lib/cargo/bin/coreutils/* /usr/local/sbin",
+  off: "/bin/rm -f /usr/local/sbin/*",
+};

@@ -1,0 +1,18 @@
+/**
+ * @module Renames a file or link over another one without following a link to a directory.
+ */
+import { raw, type Script } from "./script.ts";
+
+/**
+ * Defines `c3x_rename FROM TO`. Both names begin with `.` or `/`.
+ *
+ * GNU and BusyBox have `mv -T`, and BSD has `mv -h`. For uutils, `-h` prints the help and succeeds, so Linux hosts never get it.
+ * uutils has `-T`, but fails if either name is a link to a directory. In that case TO is removed first,
+ * so it is missing for a moment.
+ */
+export const renameOver: Script = raw(`c3x_rename() {
+  mv -fT -- "$1" "$2" 2>/dev/null || { ! [ -d /proc/1 ] && mv -fh "$1" "$2"; } || {
+    if [ -L "$1" ] && [ -d "$1" ] || { [ -L "$2" ] && [ -d "$2" ]; }; then rm -f -- "$2"; fi
+    mv -fT -- "$1" "$2"
+  }
+}`);

@@ -1,0 +1,124 @@
+/** Edits keep a file's mode, owner, ACL and extended attributes with GNU coreutils, uutils and BusyBox. */
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { describeLab } from "../../lab/for-tests.ts";
+import { busyboxFirst, softwareStage, unpack, uutilsFirst } from "../software/stage.ts";
+
+/** Copies of the tools that inspect files, which stay available when a test hides them from Conn3x. */
+const oracle = "PATH=/opt/oracle:/usr/bin:/bin";
+const optionalTools = "/usr/bin/[gs]etfacl /usr/bin/[gs]etfattr /usr/sbin/[gs]etcap";
+const maskedAcl = "setfacl -m u:mail:rw,g::-";
+
+describeLab("attributes of edited files", () => {
+  const { sh, made, fails } = softwareStage();
+  beforeAll(
+    () =>
+      sh(
+        `${unpack("rust-coreutils acl attr libcap2-bin")}; mkdir /opt/oracle; cp ${optionalTools} /opt/oracle`,
+      ),
+    120_000,
+  );
+  const attributes = (path: string) =>
+    sh(`${oracle}; stat -c '%a %u:%g' ${path}; getfattr --absolute-names -d -m - -e hex ${path} | sed 1d`);
+  let count = 0;
+  /** Runs `prepare` in a new directory that has the file `f`. Returns the file's path. */
+  async function prepared(prepare: string): Promise<string> {
+    const directory = `/srv/case${count++}`;
+    await sh(`${oracle}; mkdir ${directory}; cd ${directory}; echo old >f; ${prepare}`);
+    return `${directory}/f`;
+  }
+  async function hideOptionalTools(): Promise<void> {
+    await sh(`rm ${optionalTools}`);
+    onTestFinished(async () => void (await sh("cd /opt/oracle; cp *fa* /usr/bin; cp *cap /usr/sbin")));
+  }
+  async function expectPreserved(prepare: string): Promise<void> {
+    const path = await prepared(prepare);
+    const before = await attributes(path);
+    await made("line", { path, line: "new" });
+    expect([await sh(`cat ${path}`), await attributes(path)]).toEqual(["old\nnew", before]);
+  }
+  const everything = `chown plain:mail f; ${maskedAcl} f; chmod 2750 f; setfattr -n user.a -v 1 f; setcap cap_net_raw=ep f`;
+
+  describe.each([
+    ["GNU coreutils", { on: ":", off: ":" }],
+    ["uutils", uutilsFirst],
+    ["BusyBox", busyboxFirst],
+  ])("with %s", (name, tools) => {
+    beforeAll(async () => {
+      await sh(tools.on);
+      return () => sh(tools.off);
+    });
+
+    test.each([
+      ["the mode of a plain file", "chmod 644 f"],
+      ["owner, set-id bits, ACL, extended attributes and capabilities", everything],
+      ["the ACL in a user's directory", `chown -R plain:mail .; ${maskedAcl} f`],
+      ["the absence of an ACL below a default ACL", "chmod 640 f; setfacl -dm u:plain:rw ."],
+    ])("an edit keeps %s", (_, prepare) => expectPreserved(prepare));
+
+    // BusyBox has no tool that reads ACLs or extended attributes.
+    test.each([
+      ["the mode", "chmod 644 f"],
+      ...(name === "BusyBox" ? [] : [["all attributes", everything]]),
+      ...(name === "GNU coreutils" ? [["the absence of an ACL", "setfacl -dm u:plain:rw ."]] : []),
+    ])("an edit keeps %s without the packages acl, attr and libcap", async (_, prepare) => {
+      await hideOptionalTools();
+      await expectPreserved(prepare!);
+    });
+
+    test.each([
+      ["a replaced file", { content: "new" }],
+      ["a file that is written in place", { content: "new", unsafe_write: true }],
+      ["a file that gets another owner", { content: "old\n", owner: "backup" }],
+    ])("the configured mode limits the ACL of %s", async (_, settings) => {
+      const path = await prepared(`${maskedAcl} f`);
+      await hideOptionalTools();
+      await made("file", { path, mode: "0600", ...settings });
+      expect(await sh(`${oracle}; stat -c %a ${path}`)).toBe("600");
+    });
+
+    test.each([
+      ["in a user's directory", "chown -R plain:mail .", {}],
+      ["of a file that is written in place", ":", { unsafe_write: true }],
+    ])("a backup %s keeps the ACL", async (_, prepare, settings) => {
+      const path = await prepared(`${prepare}; ${maskedAcl} f`);
+      const before = await attributes(path);
+      await made("file", { path, content: "new", backup: true, ...settings });
+      expect(await attributes(`${path}.*~`)).toBe(before);
+    });
+
+    test("a link to a directory is replaced by a link and by a file", async () => {
+      const path = await prepared("mkdir one two; touch one/a; ln -sf one f; ln -s one g; chown plain .");
+      await made("link", { path, target: "two" });
+      await made("file", { path: path.replace(/f$/, "g"), content: "new", follow: false });
+      expect(await sh(`cd ${path}/..; readlink f; cat g; ls one two`)).toBe("two\nnewone:\na\n\ntwo:");
+    });
+  });
+
+  // The lab has uutils 0.0.17. In 0.0.30 (Debian 13), cp gives the destination the mode of the link that names it.
+  test("an edit keeps the mode although cp sets that of /proc/self/fd/N", async () => {
+    const wrapper = 'for last do :; done; chmod "$(stat -c %a "$last")" "$last"; exec /bin/cp "$@"';
+    await sh(`printf '#!/bin/sh\\n%s\\n' '${wrapper}' >/usr/local/sbin/cp; chmod +x /usr/local/sbin/cp`);
+    onTestFinished(async () => void (await sh("rm /usr/local/sbin/cp")));
+    await expectPreserved("chmod 644 f");
+  });
+
+  test.each([
+    ["mode", "chmod", "chmod 644 f"],
+    ["owner", "chown", "chown plain f"],
+    ["access control list", "cp setfacl", `${maskedAcl} f`],
+    ["extended attributes", "cp setfattr", "setfattr -n user.a -v 1 f"],
+  ])(
+    "leaves the file unchanged if it would lose its %s although %s succeeded",
+    async (what, programs, prepare) => {
+      const path = await prepared(prepare);
+      const before = await attributes(path);
+      await sh(`for program in ${programs}; do cp /bin/true /usr/local/sbin/$program; done`);
+      onTestFinished(async () => void (await sh("rm /usr/local/sbin/*")));
+      expect(await fails("line", { path, line: "new" })).toContain(what);
+      expect([await sh(`cat ${path}; ls -A ${path.slice(0, -1)}`), await attributes(path)]).toEqual([
+        "old\nf",
+        before,
+      ]);
+    },
+  );
+});
