@@ -2,7 +2,8 @@
  * @module `conn3x_acl`: one entry of an access control list.
  *
  * Faults of its peers that it avoids: `rw` for `rw-`, a number for a name, or `X` count as a change on each run; an entry that a
- * later chmod has masked counts as granted; recursion looks only at the top, and follows a user's links out of the tree.
+ * later chmod has masked counts as granted; recursion looks only at the top, and follows a user's links out of the tree; a
+ * grant recalculates the mask, and so gives other users and groups the permissions that were masked.
  *
  * Reported in ansible-collections/ansible.posix#592, #688.
  */
@@ -13,7 +14,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import { asAbsent, isLeftToOthers, wantsAbsent } from "../accounts/settings.ts";
 import { enter } from "../directory/enter.ts";
 import { toEachHeld } from "../directory/one-by-one.ts";
-import type { StepKind } from "../kind.ts";
+import type { Besides, StepKind } from "../kind.ts";
 import { asRefusal, cannotRead, obstacle } from "../obstacles.ts";
 import { type Operation, reportKept } from "../operation.ts";
 import { changeHeld } from "../paths/change-held.ts";
@@ -21,6 +22,7 @@ import { pathId, setting } from "../paths/settings.ts";
 import { areKnown } from "../plain-settings.ts";
 import { missingProgram } from "../programs.ts";
 import type { Found } from "../reading.ts";
+import { type AclEdit, editAclFunction } from "./edit.ts";
 import { type Entry, entryText, grants, parseEntry, permissionsText } from "./entry.ts";
 import { type AclFacts, type AclSubject, aclBelow, aclFacts } from "./facts.ts";
 import { aclSchema } from "./schema.ts";
@@ -74,7 +76,9 @@ export const aclKind: StepKind<AclFacts, AclSubject> = {
   },
   asFound: ["permissions", "state"],
   exclusive: pathId.of,
-  operate: operateAcl,
+  besides: maskedPermissionsRemoved,
+  operate: (want, found) => operateAcl(want, found),
+  makesHolder: (found) => found.state === "present" && found.facts.needsDefaultAcl,
   remove: removeAcl,
 };
 
@@ -116,7 +120,29 @@ function problemOf(want: PlainObject, { lacks, isDirectory }: AclFacts): Diagnos
     : undefined;
 }
 
-function operateAcl(want: PlainObject, found: Found<AclFacts>): readonly Operation[] {
+/** Lists the masked permissions that other entries of the path lose, because the mask has to allow them for this entry. */
+function maskedPermissionsRemoved(
+  { masked, isDirectory }: AclFacts,
+  object: PlainObject,
+): Besides | undefined {
+  const wanted = wantsAbsent(object) ? "" : (setting(object, "permissions") ?? "");
+  const letters = isDirectory ? wanted.toLowerCase() : wanted;
+  const text = masked.flatMap(({ entry, permissions }) =>
+    permissions
+      .filter((letter) => letters.includes(letter))
+      .map(
+        (letter) =>
+          `removes the masked permission ${letter} from ${entry.endsWith(":") ? "the owning group" : entry}`,
+      ),
+  );
+  return text.length === 0 ? undefined : { text, removes: [] };
+}
+
+function operateAcl(
+  want: PlainObject,
+  found: Found<AclFacts>,
+  removesDefaultAcl = false,
+): readonly Operation[] {
   const path = String(want.path);
   if (found.state !== "present") return [cannotRead(path, found)];
   const problem = problemOf(want, found.facts);
@@ -126,27 +152,49 @@ function operateAcl(want: PlainObject, found: Found<AclFacts>): readonly Operati
   const recurses = want.recurse === true && differsBelow === true;
   if (!recurses && (wantsAbsent(want) ? effective === undefined : grants(effective, wanted, isDirectory)))
     return [];
-  // Without -n a removal computes the mask anew, which may widen what the other entries grant.
-  const change = wantsAbsent(want) ? ["-n", "-x", numeric] : ["-m", `${numeric}:${wanted}`];
-  const top = changeHeld(path, script`c3x_act() { setfacl ${change} -- "$1"; }`);
+  const edit = { entry: numeric, permissions: wantsAbsent(want) ? undefined : wanted, removesDefaultAcl };
+  const top = changeHeld(
+    path,
+    script`${editAclFunction(edit)}
+c3x_act() { c3x_edit_acl "$1"; }`,
+  );
   const purpose = `change the access control list of ${path}`;
   // The directory last: an entry may let somebody change what is in it.
-  const scripts = recurses ? [below(path, numeric, change), top] : [top];
+  const scripts = recurses ? [below(path, edit), top] : [top];
   return scripts.map((one) => ({ do: "script", script: one, purpose, own: one !== top }));
 }
 
-function below(path: string, entry: string, change: readonly string[]): Script {
-  const types = entry.startsWith("default:") ? ["-type", "d"] : ["(", "-type", "d", "-o", "-type", "f", ")"];
+function below(path: string, edit: AclEdit): Script {
+  const action = script`${editAclFunction(edit)}
+c3x_act() {
+  for c3x_file do
+    shift
+    [ -L "$c3x_file" ] || set -- "$@" "$c3x_file"
+  done
+  c3x_edit_acl "$@"
+}`;
+  const types = edit.entry.startsWith("default:")
+    ? ["-type", "d"]
+    : ["(", "-type", "d", "-o", "-type", "f", ")"];
   return script`${enter(path, true)}
-find . -mindepth 1 -xdev -depth ${types} -print0 | ${toEachHeld(path, script`c3x_act() { setfacl -P ${change} -- "$@"; }`, "give")}`;
+find . -mindepth 1 -xdev -depth ${types} -print0 | ${toEachHeld(path, action, "give")}`;
 }
 
-function removeAcl(prior: PlainObject, found: Found<AclFacts>): readonly Operation[] {
+/** @param createdDefaultAcl whether the directory had no default ACL before this entry */
+function removeAcl(
+  prior: PlainObject,
+  found: Found<AclFacts>,
+  createdDefaultAcl = false,
+): readonly Operation[] {
   if (wantsAbsent(prior)) return [];
   if (entryOf(prior)?.name === "")
     return [{ do: "script", script: reportKept, purpose: "keep the default list", own: false }];
   if (found.state !== "present") return [cannotRead(String(prior.path), found)];
   // What was read says whether the tree has the entry throughout, not whether it has it anywhere.
   const differsBelow = found.facts.isDirectory && found.facts.lacks === undefined;
-  return operateAcl(asAbsent(prior), { ...found, facts: { ...found.facts, differsBelow } });
+  return operateAcl(
+    asAbsent(prior),
+    { ...found, facts: { ...found.facts, differsBelow } },
+    createdDefaultAcl,
+  );
 }

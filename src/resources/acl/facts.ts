@@ -20,6 +20,10 @@ export interface AclFacts {
   readonly numeric: string;
   /** What the mask leaves of the entry's permissions; undefined without the entry. */
   readonly effective: string | undefined;
+  /** The other entries under the same mask that have masked permissions, with the letters of those. */
+  readonly masked: readonly { readonly entry: string; readonly permissions: readonly string[] }[];
+  /** Whether it is a default entry, and the path has no default ACL. */
+  readonly needsDefaultAcl: boolean;
   /** With `recurse`: whether anything below is not as wanted. */
   readonly differsBelow?: boolean;
 }
@@ -80,11 +84,23 @@ export const aclFacts: Facts<AclFacts, AclSubject> = {
           isDirectory: type === "directory",
           numeric: numeric ?? entry,
           effective,
+          masked: maskedEntries(list, numeric ?? entry),
+          needsDefaultAcl: parseEntry(entry)!.isDefault && !/^default:/m.test(list),
         },
       };
     });
   },
 };
+
+function maskedEntries(list: string, own: string): AclFacts["masked"] {
+  if (/^default:(?:user|other):$/.test(own)) return [];
+  return [...list.matchAll(/^(.*):(...)\t+#effective:(...)$/gm)]
+    .filter(([, entry]) => entry !== own && entry!.startsWith("default:") === own.startsWith("default:"))
+    .map(([, entry, granted, effective]) => ({
+      entry: entry!,
+      permissions: [...granted!].filter((letter, i) => letter !== effective![i]),
+    }));
+}
 
 function withNumber(entry: Entry, { users, groups }: Database): string | undefined {
   if (!/\D/.test(entry.name)) return entryText(entry);

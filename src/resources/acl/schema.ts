@@ -21,7 +21,7 @@ const longForm = (text: string): string => {
 };
 
 export const aclSchema = hostResource(
-  "One entry in the access control list of a file or directory (acl(5)); other entries stay. Needs the package `acl`. The group digit of the file's mode becomes the list's mask: a step that sets `mode` must allow there what the entry allows.",
+  "One entry in the access control list of a file or directory (acl(5)); other entries stay. Needs the package `acl`. The group digit of the file's mode becomes the list's mask: a step that sets `mode` must allow there what the entry allows. No other user or group gains access: if the mask has to be widened for this entry, other entries lose the permissions that it used to mask.",
   {
     path: absolutePath(() => ({ what: "nothing", followsLinks: true })),
     entry: string({

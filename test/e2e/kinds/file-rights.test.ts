@@ -1,5 +1,6 @@
 /** `acl` and `capabilities` with the real tools. */
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
+import type { Stored } from "../../../src/kind/testing/harness.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
@@ -40,6 +41,76 @@ describeLab("access control lists and capabilities", () => {
     await sh("touch /srv/masked; setfacl -m u:plain:rw,u:mail:rw /srv/masked; chmod 600 /srv/masked");
     await made("acl", { path: "/srv/masked", entry: "user:mail", state: "absent" });
     await sh("! su plain -c 'cat /srv/masked'");
+  });
+
+  describe("an entry gives no other user or group access", () => {
+    /** What the kernel lets each user do with the file: `mail` has an entry, `backup` is in the owning group. */
+    const access = (path: string) =>
+      sh(`for user in plain mail backup; do printf "$user:"; for right in r w x; do
+setpriv --reuid $user --regid $user --clear-groups test -$right ${path} && printf $right; done; printf ' '; done`);
+    const masked = "setfacl -m u:mail:rw,g::r f; chmod 600 f";
+    let count = 0;
+    const prepared = async (prepare: string) => {
+      const directory = `/srv/mask${count++}`;
+      await sh(
+        `mkdir -m 2755 ${directory}; cd ${directory}; chgrp backup .; touch f; chmod 640 f; ${prepare}`,
+      );
+      return directory;
+    };
+    const destroy = async (stored: Stored) =>
+      expect((await driver("acl").apply(stored, undefined)).diagnostics).toEqual([]);
+
+    test.each([
+      ["masked entries", masked, "r", false, "plain:r mail: backup:"],
+      [
+        "a partly masked entry",
+        "setfacl -m u:mail:rwx f; chmod 640 f",
+        "rw",
+        false,
+        "plain:rw mail:r backup:r",
+      ],
+      ["a file without an ACL", ":", "rw", false, "plain:rw mail: backup:r"],
+      ["recursion", masked, "rX", true, "plain:r mail: backup:"],
+      ["recursion in a user's directory", `${masked}; chown -R news .`, "rX", true, "plain:r mail: backup:"],
+      ["a masked x and X", "setfacl -m u:mail:rx f; chmod 640 f", "rX", true, "plain:r mail:r backup:r"],
+      ["a denied user", "chmod 604 f; setfacl -m u:mail:-,m::r f", "r", false, "plain:r mail: backup:"],
+    ])("with %s, and destroy restores access and mode", async (_, prepare, permissions, recurse, granted) => {
+      const directory = await prepared(prepare);
+      const file = `${directory}/f`;
+      const observed = async () => [await access(file), await sh(`ls -ld ${directory} ${file}`)];
+      const before = await observed();
+      const settings = { path: recurse ? directory : file, entry: "user:plain", permissions, recurse };
+      const stored = await made("acl", settings);
+      expect(await access(file)).toBe(granted);
+      expect(await again("acl", settings, stored)).toBe("none");
+      await destroy(stored);
+      expect(await observed()).toEqual(before);
+    });
+
+    test.each([
+      ["a masked default entry", "setfacl -dm u:mail:rw,o::-,m::- .", "plain:r mail: backup:"],
+      ["no default ACL", "chmod o= .; setfacl -m u:plain:x,u:mail:x .", "plain:r mail: backup:r"],
+    ])("to new files with %s, and destroy restores their access", async (_, prepare, granted) => {
+      const path = await prepared(prepare);
+      const newFile = async (name: string, umask: string) => {
+        await sh(`umask ${umask}; touch ${path}/${name}`);
+        return access(`${path}/${name}`);
+      };
+      const before = await newFile("before", "077");
+      const stored = await made("acl", { path, entry: "default:user:plain", permissions: "r" });
+      expect(await newFile("during", "027")).toBe(granted);
+      await destroy(stored);
+      expect(await newFile("after", "077")).toBe(before);
+    });
+
+    test("the plan lists the masked permissions that are removed", async () => {
+      const path = `${await prepared(masked)}/f`;
+      const { decision } = await made("acl", { path, entry: "user:plain", permissions: "r" });
+      expect(decision.besides).toEqual([
+        `removes the masked permission r from user:${await sh("id -u mail")}`,
+        "removes the masked permission r from the owning group",
+      ]);
+    });
   });
 
   test("default entries are inherited", async () => {
