@@ -12,6 +12,7 @@ import type { ResourceDiff } from "../revision/resource-diff.ts";
 import type { ResourceSchema, Show } from "../schema/schema.ts";
 import type { Plain, PlainObject } from "../values/plain.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
+import type { Members } from "./members.ts";
 import type { Identifier } from "./name-id.ts";
 import type { CommandAnswer, Operation } from "./operation.ts";
 import type { Around, Besides, DataLoss, Going, RunLogin } from "./plan-context.ts";
@@ -143,6 +144,8 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
   readonly dataLoss?: DataLoss<F>;
   /** For a plan to show: content that changes and that no setting holds. Undefined: there is none, or it cannot be shown. */
   readonly contents?: (facts: F, object: PlainObject, local: LocalFiles) => Contents | undefined;
+  /** Set if the object is a list whose members can exist before Conn3x, or move to another instance, one by one. */
+  readonly members?: Members<F>;
   /** Names of the objects that this one removes on purpose: other instances may then remove them as a side effect. */
   readonly takesAway?: (object: PlainObject) => readonly string[];
   /** Names of what the object brings to its host: the plan checks of later steps count on them. */

@@ -11,6 +11,7 @@ import { type PlainObject, plainEntries } from "../../values/plain.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import { type Context, diagnosticOf, sessionFor } from "../context.ts";
+import { recordAppliedMembers } from "../members/track-members.ts";
 import { plainField, plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { type AnyStep, isOurs } from "../read/ours.ts";
@@ -124,9 +125,10 @@ export async function respond(
     const theirs = isMaking(here) ? new Set<string>() : othersIn(kind, here);
     const secrets = await hashesOfApplied(context.hashes, kind, { want, facts: after.facts }, data, theirs);
     const claimed = claimedIn(kind, request.config, storedOf(kind, request), made);
+    const recorded = recordAppliedMembers(work, here, { before: before.found, state }, data);
     return {
       state,
-      private: encodePrivate(kind.schema, { ...data, secrets, claimed, exact: after.exact }),
+      private: encodePrivate(kind.schema, { ...recorded, secrets, claimed, exact: after.exact }),
       diagnostics: notes,
       ...(after.idle && { idle: true }),
     };

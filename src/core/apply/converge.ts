@@ -14,6 +14,7 @@ import type { Session } from "../../ssh/index.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull } from "../../values/value.ts";
 import type { Context } from "../context.ts";
+import { withoutSharedMembers } from "../members/track-members.ts";
 import { expectAdoptable } from "../objects/adoption.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest } from "../provider.ts";
@@ -78,7 +79,8 @@ export const readAgain = ({ context, session, kind }: Work, want: PlainObject): 
 
 export async function decideOperations(work: Work, found: Found<unknown>) {
   const { context, session, kind, request } = work;
-  const prior = storedOf(kind, request);
+  const stored = storedOf(kind, request);
+  const prior = stored && withoutSharedMembers(work, stored);
   const going = goingOf(context, hostOf(session), kind, decodePrivate(kind.schema, request.plannedPrivate));
   const changing = prior && (await changingOf(context.hashes, kind, request));
   const want = found.state === "present" ? withoutOthers(work, found.facts) : work.want;

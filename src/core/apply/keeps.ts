@@ -11,12 +11,12 @@ import type { PrivateData } from "../stored/private-data.ts";
 export function keptOnRemoval(
   kind: AnyStep,
   prior: PlainObject,
-  { existedBefore }: PrivateData,
+  { existedBefore, added = [] }: PrivateData,
 ): KeptBecause | undefined {
   // A command that was run, facts that were found: there is nothing to say it of.
   if (prior.on_remove === undefined) return "no_object";
   if (prior.on_remove === "keep") return "on_remove";
   if (prior.on_remove === "delete") return undefined;
   if (kind.keepsUnlessAsked === true) return "default";
-  return existedBefore === false ? undefined : "there_before";
+  return existedBefore === false || added.length > 0 ? undefined : "there_before";
 }

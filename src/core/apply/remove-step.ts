@@ -9,6 +9,7 @@ import { wasSkipped } from "../../revision/skip.ts";
 import type { Session } from "../../ssh/index.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type Context, sessionFor } from "../context.ts";
+import { recordRemovedMembers, withRemovableMembers } from "../members/track-members.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { AnyStep } from "../read/ours.ts";
@@ -82,7 +83,7 @@ async function remove(
         ? await withIntact(context.hashes, kind, applied, found.facts, data)
         : applied;
     return kind.remove(
-      withClaims(kind, now, data),
+      withRemovableMembers({ context, session, kind }, withClaims(kind, now, data), data),
       found,
       data.holderMade,
       goingOf(context, hostOf(session), kind, data),
@@ -98,6 +99,7 @@ async function remove(
   const host = hostOf(session);
   context.objects.left(host, kind, prior);
   if (operations.length > 0) context.changedLocks.add(lockKey(context, session, kind, prior));
+  recordRemovedMembers({ context, session, kind }, prior);
   const answers = await context.renewals.during(host, undefined, () =>
     perform(session, operations, progress),
   );

@@ -16,6 +16,7 @@ import { sshOf } from "../apply/applied.ts";
 import { withAdvice } from "../apply/claims.ts";
 import { keptOnRemoval } from "../apply/keeps.ts";
 import { type Context, diagnosticOf } from "../context.ts";
+import { recordPlannedMembers } from "../members/track-members.ts";
 import { plainObject } from "../objects.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { localFilesOf } from "../read/local-files.ts";
@@ -32,6 +33,7 @@ export async function planResource(context: Context, request: PlanRequest): Prom
     const local: LocalFiles = isNull(request.config) ? new Map() : await localFilesOf(kind, request.config);
     const outcome = await decideAbout(context, kind, request, local);
     const { planned, decision, diagnostics } = outcome;
+    recordPlannedMembers(context, kind, request, planned);
     const [outlook, ending] = await Promise.all([
       checkPlan(context, kind, { ...request, ...outcome, local }),
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, request, decision, planned),

@@ -2,6 +2,7 @@
  * @module What a run plans to change on each host: what one step needs there, another may provide.
  */
 import type { PlainObject } from "../../values/plain.ts";
+import { createMemberRegistry, type MemberRegistry } from "../members/member-registry.ts";
 
 export interface PlannedChanges {
   /** @param instance distinguishes the instances of a host, and is the same whenever one is planned again */
@@ -16,6 +17,8 @@ export interface PlannedChanges {
   provide(host: string, type: string, names: readonly string[]): void;
   /** Names of the objects of a kind that instances bring to the host. */
   provided(host: string, type: string): ReadonlySet<string>;
+  /** The members that the instances of a kind declare on the host. */
+  members(host: string, type: string): MemberRegistry;
   /**
    * What the first plan of an instance has read of its computed attributes; `now` if this is the first. OpenTofu plans again
    * during the apply, after earlier steps have changed the host, and refuses other values then (A2).
@@ -27,7 +30,13 @@ export function createPlannedChanges(): PlannedChanges {
   const byHost = new Map<string, Set<string>>();
   const [away, brought] = [namesByKind(), namesByKind()];
   const promised = new Map<string, PlainObject>();
+  const registries = new Map<string, MemberRegistry>();
   return {
+    members(host, type) {
+      const key = `${host} ${type}`;
+      if (!registries.has(key)) registries.set(key, createMemberRegistry());
+      return registries.get(key)!;
+    },
     predicted(host, instance, now) {
       const key = `${host} ${instance}`;
       const values = { ...now, ...promised.get(key) };

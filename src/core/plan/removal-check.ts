@@ -15,6 +15,7 @@ import { sshOf } from "../apply/applied.ts";
 import { goingOf, withClaims } from "../apply/claims.ts";
 import { keptOnRemoval } from "../apply/keeps.ts";
 import { type Context, Failure, sessionFor } from "../context.ts";
+import { withRemovableMembers } from "../members/track-members.ts";
 import { plainObject } from "../objects.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { AnyStep } from "../read/ours.ts";
@@ -43,7 +44,11 @@ export async function checkRemoval(
     if (context.down.has(session)) return nothingSeen;
     const look = kind.leftover?.(stored);
     const [outlook, left] = await Promise.all([
-      checkGone(context, kind, session, { stored, data, mayFollow }),
+      checkGone(context, kind, session, {
+        stored: withRemovableMembers({ context, session, kind }, stored, data),
+        data,
+        mayFollow,
+      }),
       look === undefined ? [] : lookAt(context, session, look),
     ]);
     return { ...outlook, diagnostics: [...outlook.diagnostics, ...left] };

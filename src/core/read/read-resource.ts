@@ -13,6 +13,7 @@ import { nullValue, type Value } from "../../values/value.ts";
 import { sshOf } from "../apply/applied.ts";
 import { type Context, diagnosticOf, NotKnownYet, sessionFor } from "../context.ts";
 import { hostWarning } from "../hosts/host-diagnostics.ts";
+import { recordRefresh } from "../members/track-members.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import {
@@ -45,6 +46,7 @@ export async function readResource(
     const applied = lastApplied(request.current, data);
     const session = sessionFor(context, request.login ?? sshOf(request.current));
     if (why === "refresh") context.writes.startOver(hostOf(session));
+    if (why === "refresh") recordRefresh({ context, session, kind });
     const [found, warning, machine] = await Promise.all([
       context.facts.read(session, kind, plainObject(applied), "refresh"),
       context.machines.meet(session),

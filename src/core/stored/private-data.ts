@@ -17,6 +17,8 @@ export interface PrivateData {
   readonly applied: ReadonlyMap<string, Value>;
   /** Whether the object was on the host before the instance was created; undefined when that is not known. */
   readonly existedBefore: boolean | undefined;
+  /** The members that Conn3x added: see `StepKind.members`. Absent: {@link existedBefore} applies to all members. */
+  readonly added?: readonly string[];
   /** Whether the container of the object was created with it: the file of a line. */
   readonly holderMade?: boolean;
   /** For a planned create: `id` of the object. */
@@ -56,6 +58,7 @@ export const noPrivateData: PrivateData = {
 export function encodePrivate(schema: ResourceSchema, data: PrivateData): Uint8Array {
   const json: Record<string, Json> = {};
   if (data.existedBefore !== undefined) json.existed_before = data.existedBefore;
+  if (data.added !== undefined) json.added = [...data.added];
   if (data.holderMade === true) json.holder_made = true;
   if (data.creating !== undefined) json.creating = data.creating;
   if (data.begun === true) json.begun = true;
@@ -103,6 +106,7 @@ export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): Privat
     ...(json.unsettled === true ? { unsettled: true } : {}),
     ...(json.imported === true ? { imported: true } : {}),
     ...(typeof json.machine === "string" ? { machine: json.machine } : {}),
+    ...(isTexts(json.added) ? { added: json.added } : {}),
     ...(isTexts(json.shown) ? { shown: json.shown } : {}),
     ...(isTexts(json.claimed) ? { claimed: json.claimed } : {}),
     ...(typeof json.read_at === "string" ? { readAt: json.read_at } : {}),

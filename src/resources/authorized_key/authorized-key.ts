@@ -6,6 +6,7 @@
  * - a key that is replaced in the configuration still logs in (ansible/ansible#6868);
  * - root's link to a shared file is replaced (ansible/ansible#14590), while a user's link makes root write elsewhere;
  * - a second, unrestricted line of the same key goes unseen; a key that was cut off is accepted;
+ * - a revoked key still logs in through `authorized_keys2`, or options restrict only the first of several keys;
  * - the key that the run logs in with is removed without a warning.
  */
 
@@ -13,27 +14,35 @@ import { createHash } from "node:crypto";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { lockoutWarning } from "../accounts/connection.ts";
 import { asAbsent, needsNamed, wantsAbsent } from "../accounts/settings.ts";
 import type { Around, Besides, StepKind } from "../kind.ts";
-import { asRefusal, obstacle, warningAt } from "../obstacles.ts";
-import { fingerprintOf, formatKeyLine, isBlank, type KeyLine } from "../openssh/public-key.ts";
-import { editSshFile, locator, type SshFile, sshFileFacts, sshFilesLock } from "../openssh/ssh-file.ts";
+import { asRefusal, obstacle } from "../obstacles.ts";
+import { fingerprintOf, formatKeyLine, isBlank, type KeyLine, parseKeyLines } from "../openssh/public-key.ts";
+import { editSshFile, sshFilesLock } from "../openssh/ssh-file.ts";
 import type { Operation } from "../operation.ts";
+import { setting } from "../paths/settings.ts";
 import { areKnown } from "../plain-settings.ts";
 import type { Found } from "../reading.ts";
 import { sameSet } from "../string-sets.ts";
 import { isMissing } from "../text/write.ts";
-import { editKeys, entriesFor, keysIn, keysOf } from "./edit.ts";
+import { editKeys, entriesFor, keysIn, keysOf, optionsOf, revokeKeys } from "./edit.ts";
+import { type KeyFiles, keyFileFacts, locate } from "./facts.ts";
+import { keyMembers } from "./members.ts";
+import {
+  hasRevokedLine,
+  ignoredFileProblem,
+  linesIn,
+  revocationProblem,
+  sharedFileWarnings,
+  userFiles,
+} from "./other-files.ts";
 import { authorizedKeySchema } from "./schema.ts";
+import { otherStepsWarning, ownKeyWarning } from "./warnings.ts";
 
-const type = "conn3x_authorized_key";
-const locate = locator("authorized_keys");
-
-export const authorizedKeyKind: StepKind<SshFile> = {
+export const authorizedKeyKind: StepKind<KeyFiles> = {
   role: "step",
   name: "authorized_key",
-  type,
+  type: "conn3x_authorized_key",
   example: `step "alice_key" {
   authorized_key {
     user = "alice"
@@ -49,33 +58,21 @@ export const authorizedKeyKind: StepKind<SshFile> = {
     const [, user = "", ...key] = identity.split("/");
     return { user, key: key.join("/") };
   },
-  check: (object) =>
-    wantsAbsent(object) && object.exclusive === true
-      ? [
-          obstacle(
-            "exclusive",
-            "Settings exclude each other",
-            'With state = "absent" only the named keys are removed. Leave exclusive out.',
-          ),
-        ]
-      : [],
-  facts: sshFileFacts(locate),
+  check: checkSettings,
+  facts: keyFileFacts,
   isOurs: ({ lines }, object) => wantsAbsent(object) || entriesFor(lines, object).length > 0,
   observe: observeKeys,
   needs: (object) => needsNamed(object, "user", "user"),
-  provides: providedKeys,
-  planCheck: (object, found, around) =>
-    found.state === "present" && around && isDecided(object)
-      ? [...ownKeyWarning(object, found.facts, around), ...otherStepsWarning(object, around)]
-      : [],
+  members: keyMembers,
+  provides: keyMembers.declared,
+  planCheck: checkPlan,
   besides: otherKeysRemoved,
   gone: asAbsent,
-  asFound: ["key", "state"],
+  asFound: ["key", "options", "state"],
   exclusive: sshFilesLock,
   makesHolder: isMissing,
   operate: operateKeys,
-  remove: (prior, found, fileMade) =>
-    wantsAbsent(prior) ? [] : writeKeys(asAbsent(prior), found, undefined, fileMade),
+  remove: removeKeys,
 };
 
 const digestOf = (keys: readonly KeyLine[]): string =>
@@ -89,19 +86,47 @@ const digestOf = (keys: readonly KeyLine[]): string =>
     .digest("hex")
     .slice(0, 12);
 
-const isDecided = (object: PlainObject): boolean => areKnown(object, ["key", "state", "exclusive"]);
+const isDecided = (object: PlainObject): boolean =>
+  areKnown(object, ["key", "options", "state", "exclusive"]);
 
-function providedKeys(object: PlainObject): readonly string[] {
-  return wantsAbsent(object) ? [] : keysOf(object).map(({ key }) => `${locate(object)} ${key}`);
+function checkSettings(object: PlainObject): readonly Diagnostic[] {
+  if (wantsAbsent(object) && object.exclusive === true) {
+    const detail = 'With state = "absent" only the named keys are removed. Leave exclusive out.';
+    return [obstacle("exclusive", "Settings exclude each other", detail)];
+  }
+  const own = parseKeyLines(setting(object, "key")).findIndex(({ before }) => before.length > 0);
+  if (typeof object.options !== "string" || own < 0) return [];
+  const detail = `Key ${own + 1} in "key" has options of its own, which could weaken "options". Remove them from that key, or move it to a separate step.`;
+  return [obstacle("key", "Conflicting key options", detail)];
 }
 
-function observeKeys({ lines }: SshFile, object: PlainObject): PlainObject {
-  const entries = entriesFor(lines, object).map(formatKeyLine);
-  if (wantsAbsent(object)) return entries.length === 0 ? object : { ...object, state: "present" };
-  const hasOthers = lines.filter(({ text }) => !isBlank(text)).length > entries.length;
+function checkPlan(object: PlainObject, found: Found<KeyFiles>, around?: Around): readonly Diagnostic[] {
+  if (found.state !== "present" || around === undefined || !isDecided(object)) return [];
+  const { facts } = found;
+  return [
+    ...ownKeyWarning(object, facts, around),
+    ...otherStepsWarning(object, around),
+    ...sharedFileWarnings(facts, object),
+    ...[ignoredFileProblem(facts, object) ?? [], revocationProblem(facts, object, around.prior) ?? []].flat(),
+  ];
+}
+
+function observeKeys(facts: KeyFiles, object: PlainObject): PlainObject {
+  const others = userFiles(facts).flatMap(linesIn);
+  const kept = new Set(revokeKeys(others, object));
+  const lines = [...facts.lines, ...others.filter((line) => !kept.has(line))];
+  const entries = entriesFor(lines, object);
+  const isUnverified = revocationProblem(facts, object) !== undefined;
+  if (wantsAbsent(object))
+    return entries.length > 0 || isUnverified ? { ...object, state: "present" } : object;
+  const hasOthers = isUnverified || lines.filter(({ text }) => !isBlank(text)).length > entries.length;
+  const hasOptions = typeof object.options === "string";
+  const format = (entry: KeyLine) => formatKeyLine(hasOptions ? { ...entry, before: [] } : entry);
+  const otherOptions = hasOptions ? entries.map(optionsOf).find((one) => one !== object.options) : undefined;
   return {
     ...object,
-    ...(!sameSet(entries, keysOf(object).map(formatKeyLine)) && { key: entries.join("\n") }),
+    ...(!sameSet(entries.map(format), keysOf(object).map(format)) && { key: entries.map(format).join("\n") }),
+    ...(otherOptions !== undefined && { options: otherOptions }),
     ...(object.exclusive === true && hasOthers && { exclusive: false }),
   };
 }
@@ -109,7 +134,7 @@ function observeKeys({ lines }: SshFile, object: PlainObject): PlainObject {
 /** What distributions give to accounts that never have a home. */
 const placeholderHomes = ["/nonexistent", "/dev/null"];
 
-function operateKeys(want: PlainObject, found: Found<SshFile>, prior?: PlainObject): readonly Operation[] {
+function operateKeys(want: PlainObject, found: Found<KeyFiles>, prior?: PlainObject): readonly Operation[] {
   const home = found.state === "present" ? found.facts.missingHome : undefined;
   if (!wantsAbsent(want) || home === undefined || placeholderHomes.includes(home))
     return writeKeys(want, found, prior);
@@ -117,60 +142,54 @@ function operateKeys(want: PlainObject, found: Found<SshFile>, prior?: PlainObje
   return [asRefusal({ summary: "Key cannot be revoked", detail })];
 }
 
+/** A key in a shared file does not block the removal of the step. The plan warns about it. */
+function removeKeys(prior: PlainObject, found: Found<KeyFiles>, fileMade?: boolean): readonly Operation[] {
+  if (wantsAbsent(prior) || keysOf(prior).length === 0) return [];
+  const editable =
+    found.state === "present"
+      ? { ...found, facts: { ...found.facts, others: userFiles(found.facts) } }
+      : found;
+  return writeKeys(asAbsent(prior), editable, undefined, fileMade);
+}
+
 function writeKeys(
   want: PlainObject,
-  found: Found<SshFile>,
+  found: Found<KeyFiles>,
   prior?: PlainObject,
   fileMade?: boolean,
 ): readonly Operation[] {
   const edits = editSshFile(locate(want), found, (lines) => editKeys(lines, want, prior), fileMade);
+  if (found.state !== "present") return edits;
+  const { facts } = found;
+  const revoking = userFiles(facts).filter((file) => hasRevokedLine(file, want, prior));
+  // Revoking keys in the files that sshd reads, while the new keys are in a file that it ignores, would lock the user out.
+  const ignored = ignoredFileProblem(facts, want);
+  if (ignored !== undefined && revoking.length > 0) return [asRefusal(ignored)];
   // One more key changes no login, and a host may limit how often it takes one (`ufw limit`).
-  const before = found.state === "present" ? found.facts.lines : [];
-  const after = new Set(editKeys(before, want, prior).map(({ text }) => text));
-  return before.every(({ text }) => after.has(text))
-    ? edits
-    : [...edits, { do: "renew_logins", user: String(want.user) }];
-}
-
-function otherKeysRemoved({ lines }: SshFile, object: PlainObject): Besides | undefined {
-  if (!isDecided(object) || wantsAbsent(object) || object.exclusive !== true) return undefined;
-  const own = new Set(keysOf(object).map(({ key }) => key));
-  const text = keysIn(lines)
-    .filter(({ key }) => !own.has(key))
-    .map((entry) => `removes the key ${fingerprintOf(entry)} ${quoted(entry.comment.slice(0, 80))}`);
-  return text.length === 0 ? undefined : { text, removes: [] };
-}
-
-/** A key counts as lost where it is removed, or gets options that it did not have. */
-function ownKeyWarning(
-  object: PlainObject,
-  { lines }: SshFile,
-  { login, prior }: Around,
-): readonly Diagnostic[] {
-  if (login === undefined || login.user !== object.user) return [];
-  const grant = ({ before, key }: KeyLine): string => [...before, key].join(" ");
-  const after = new Set(keysIn(editKeys(lines, object, prior)).map(grant));
-  const lost = keysIn(lines).find(
-    (entry) =>
-      (login.key === undefined || login.key === entry.key) &&
-      !after.has(grant(entry)) &&
-      !after.has(entry.key),
-  );
-  if (lost === undefined) return [];
-  const logsIn = login.key === undefined ? "may be logged in" : "logs in";
+  const after = new Set(editKeys(facts.lines, want, prior).map(({ text }) => text));
+  const removesLines = revoking.length > 0 || facts.lines.some(({ text }) => !after.has(text));
+  const problem = revocationProblem(facts, want, prior);
   return [
-    lockoutWarning(
-      "key",
-      `This run ${logsIn} as ${login.user} with the key ${fingerprintOf(lost)}, which this step removes or restricts. Make sure that the next run has a key that works.`,
+    ...edits,
+    ...revoking.flatMap((file) =>
+      editSshFile(file.path, file.found, (lines) => revokeKeys(lines, want, prior)),
     ),
+    ...(removesLines ? [{ do: "renew_logins", user: String(want.user) } as const] : []),
+    ...(problem === undefined ? [] : [asRefusal(problem)]),
   ];
 }
 
-function otherStepsWarning(object: PlainObject, { provided }: Around): readonly Diagnostic[] {
-  if (object.exclusive !== true || wantsAbsent(object)) return [];
-  const own = new Set(providedKeys(object));
-  if (![...(provided?.(type) ?? [])].some((one) => one.startsWith(`${locate(object)} `) && !own.has(one)))
-    return [];
-  const detail = `Another step, or another instance of this one, adds a key to ${locate(object)}, and exclusive removes it again. Give all keys to one step: key = join("\\n", …).`;
-  return [warningAt("exclusive", "Removes the key of another step", detail)];
+function otherKeysRemoved(facts: KeyFiles, object: PlainObject): Besides | undefined {
+  if (!isDecided(object) || wantsAbsent(object) || object.exclusive !== true) return undefined;
+  const own = new Set(keysOf(object).map(({ key }) => key));
+  const files = userFiles(facts).map((file) => ({
+    lines: linesIn(file),
+    from: ` from ${quoted(file.path)}`,
+  }));
+  const text = [{ lines: facts.lines, from: "" }, ...files].flatMap(({ lines, from }) =>
+    keysIn(lines)
+      .filter(({ key }) => !own.has(key))
+      .map((entry) => `removes the key ${fingerprintOf(entry)} ${quoted(entry.comment.slice(0, 80))}${from}`),
+  );
+  return text.length === 0 ? undefined : { text, removes: [] };
 }

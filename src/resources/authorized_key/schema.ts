@@ -4,21 +4,24 @@
 
 import { bool, string } from "../../schema/schema.ts";
 import { badAccountName, fileUnlessAbsent } from "../accounts/settings.ts";
-import { badKeys, formatKeyLine, parseKeyLines } from "../openssh/public-key.ts";
+import { badKeys, formatKeyLine, hasControlCharacter, parseKeyLines } from "../openssh/public-key.ts";
 import { printablePath } from "../paths/checks.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";
 import { sameSet } from "../string-sets.ts";
 
-/** `NAME` or `NAME="VALUE"`, with commas between them. sshd ignores a line with anything else. */
-const optionList = /^(?:[\w-]+(?:="(?:\\"|[^"])*")?(?:,(?!$)|$))*$/;
+/** `NAME` or `NAME="VALUE"`, with commas between them. sshd ignores a line with anything else. `\"` never ends a value. */
+const optionList = /^(?:[\w-]+(?:="(?:\\"|\\(?!")|[^"\\])*")?(?:,(?!$)|$))*$/;
 
-const badOptions = (text: string): string | undefined =>
+const optionSyntax =
+  'joined by commas, without spaces and with values in double quotes: restrict,from="10.0.0.0/8"';
+
+const badKeyOptions = (text: string): string | undefined =>
   parseKeyLines(text).every(({ before }) => optionList.test(before.join(" ")))
     ? undefined
-    : 'must have its options joined by commas, without spaces and with values in double quotes: restrict,from="10.0.0.0/8"';
+    : `must have its options ${optionSyntax}`;
 
 export const authorizedKeySchema = hostResource(
-  "Public keys that may log in as a user. Other lines of the file keep their bytes. A plan warns when the key that the run logs in with is removed.",
+  "Public keys that may log in as a user. Other lines of the file keep their bytes. A plan warns when the key that the run logs in with is removed. By default, removing the step removes the keys that Conn3x added and keeps those that existed before.",
   {
     user: string({
       required: true,
@@ -30,23 +33,35 @@ export const authorizedKeySchema = hostResource(
       required: true,
       observed: true,
       describe:
-        'One key or several, each on a line as in `authorized_keys`: options if any, type, key, comment. `restrict,from="10.0.0.0/8" ssh-ed25519 AAAA… backup`. A key that is edited out is removed from the host.',
-      check: (text) => badKeys(text) ?? badOptions(text),
+        'One key or several, each on a line as in `authorized_keys`: options if any, type, key, comment. `restrict,from="10.0.0.0/8" ssh-ed25519 AAAA… backup`. A key that is edited out is removed from the host, unless another step declares it.',
+      check: (text) => badKeys(text) ?? badKeyOptions(text),
       equivalent: (a, b) => sameSet(parseKeyLines(a).map(formatKeyLine), parseKeyLines(b).map(formatKeyLine)),
+    }),
+    options: string({
+      optional: true,
+      observed: true,
+      describe:
+        'Options of sshd(8) for every key in `key`, such as `restrict,command="/usr/bin/rrsync -ro /srv"`. A key that has options of its own is then an error, also with `options = ""`. Use it whenever the keys come from a file, a variable or another host.',
+      check: (text) =>
+        optionList.test(text) && !hasControlCharacter(text)
+          ? undefined
+          : `must be one line of options ${optionSyntax}`,
     }),
     exclusive: bool({
       optional: true,
       observed: true,
       standard: false,
       describe:
-        "Whether all other keys are removed, also those of other steps; a plan names them. Default false.",
+        'Whether all other keys are removed, also those of other steps; a plan names them. It covers the same files as `state = "absent"`, except files that users share. Default false.',
     }),
-    state: presence("these keys are removed, whatever their options and comments are."),
+    state: presence(
+      "these keys are removed, whatever their options and comments are, from every file that sshd reads for the user, such as `authorized_keys2`.",
+    ),
     path: string({
       optional: true,
       identity: true,
       describe:
-        "Absolute path of the file, where sshd's `AuthorizedKeysFile` is not `~/.ssh/authorized_keys`.",
+        "Absolute path of the file, where sshd's `AuthorizedKeysFile` is not `~/.ssh/authorized_keys`. The step then reads and changes only this file.",
       check: printablePath,
       occupies: fileUnlessAbsent(),
     }),

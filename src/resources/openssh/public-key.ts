@@ -51,10 +51,19 @@ export const formatKeyLine = ({ before, key, comment }: KeyLine): string =>
 export const fingerprintOf = ({ key }: Pick<KeyLine, "key">): string =>
   fingerprint(Buffer.from(key.split(" ")[1]!, "base64"));
 
+/**
+ * Whether one line has a character that some programs treat as the end of a line or field. For example, Dropbear starts a new key
+ * after a carriage return. Tabs are allowed.
+ */
+export const hasControlCharacter = (line: string): boolean => /(?!\t)[\p{Cc}\p{Zl}\p{Zp}]/u.test(line);
+
 /** For a setting with public keys. It quotes nothing: the text may be a private key. */
 export function badKeys(text: string): string | undefined {
   if (text.includes("PRIVATE KEY"))
     return "is a private key. Use the public one, from the file that ends in .pub";
+  const control = text.split(/\r?\n|\r$/).findIndex(hasControlCharacter);
+  if (control >= 0)
+    return `must not contain control characters, but line ${control + 1} has one. Separate keys with newlines`;
   const wrong = text.split("\n").findIndex((line) => !isBlank(line) && parseKeyLine(line) === undefined);
   if (wrong >= 0)
     return `must have a whole public key such as "ssh-ed25519 AAAA…" on each line, and line ${wrong + 1} has none. For a key in a file use file("….pub")`;

@@ -4,7 +4,7 @@
  */
 
 import { type AttributeSchema, string } from "../../schema/schema.ts";
-import { lines, script } from "../../script/script.ts";
+import { lines, type Script, script } from "../../script/script.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { badAccountName, fileUnlessAbsent } from "../accounts/settings.ts";
@@ -77,31 +77,36 @@ const homeFunction = script`c3x_in_home() {
   c3x_text "\${c3x_home%/}$2" y
 }`;
 
-const inHome = (location: string): readonly string[] | undefined => /^~([^/]+)(.*)$/.exec(location)?.slice(1);
+/** Splits `~USER/PATH` into the user and the path. Returns undefined for an absolute path. */
+export const inHome = (location: string): readonly string[] | undefined =>
+  /^~([^/]+)(.*)$/.exec(location)?.slice(1);
+
+/** The definitions that {@link askSshFile} needs. */
+export const sshFileFunctions: Script = lines([textFunction, homeFunction]);
+
+/** Prints the sections for {@link parseSshFile}. */
+export function askSshFile(location: string): Script {
+  const parts = inHome(location);
+  return parts ? script`c3x_in_home ${parts}` : script`c3x_text ${plainPath(location)} y`;
+}
+
+export const parseSshFile = (record: Sections, location: string): Found<SshFile> =>
+  inHome(location) ? parseInHome(record) : parseFile(record, plainPath(location));
 
 export const sshFileFacts = (locate: Locate): Facts<SshFile> => ({
   subject: locate,
   hidesAnswer: true,
   most: mostOfContents,
-  ask: (locations) =>
-    askRecords(
-      locations.map((location) => {
-        const parts = inHome(location);
-        return parts ? script`c3x_in_home ${parts}` : script`c3x_text ${plainPath(location)} y`;
-      }),
-      lines([textFunction, homeFunction]),
-    ),
+  ask: (locations) => askRecords(locations.map(askSshFile), sshFileFunctions),
   parse: (stdout, locations) =>
-    parseRecords(stdout, locations.length).map((record, i) =>
-      inHome(locations[i]!) ? parseInHome(record) : parseFile(record, plainPath(locations[i]!)),
-    ),
+    parseRecords(stdout, locations.length).map((record, i) => parseSshFile(record, locations[i]!)),
 });
 
 function parseInHome(record: Sections): Found<SshFile> {
   if (record.has("failed"))
     return { state: "unreadable", why: "cannot be located: getent failed to look up the user" };
   const [owner = "", group = "", path] = record.get("located")?.split(":") ?? [];
-  if (path !== undefined) return parseFile(record, path, { owner, group });
+  if (path !== undefined) return parseFile(record, path, { account: { owner, group } });
   const missingHome = record.get("missing");
   return {
     state: "present",
@@ -109,8 +114,13 @@ function parseInHome(record: Sections): Found<SshFile> {
   };
 }
 
-function parseFile(record: Sections, path: string, account?: SshFile["account"]): Found<SshFile> {
-  const found = parseTextFile(record, path);
+/** Parses the output of one `c3x_text` call. */
+export function parseFile(
+  record: Sections,
+  path: string,
+  { account, section }: Pick<SshFile, "account"> & { readonly section?: string } = {},
+): Found<SshFile> {
+  const found = parseTextFile(record, path, section);
   if (found.state !== "present") return found;
   const { content = Buffer.alloc(0) } = found.facts;
   return {

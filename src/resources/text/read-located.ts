@@ -16,7 +16,7 @@ import type { Sections } from "../sections.ts";
 import { asTextFile, type TextFile } from "./text-file.ts";
 
 /**
- * Defines `c3x_text PATH FOLLOW`, which prints the section for {@link parseTextFile}. PATH is absolute; FOLLOW is `y` or `n`, for
+ * Defines `c3x_text PATH FOLLOW [SECTION]`, which prints the section for {@link parseTextFile}. PATH is absolute; FOLLOW is `y` or `n`, for
  * a symbolic link at it.
  */
 export const textFunction: Script = lines([
@@ -25,19 +25,19 @@ export const textFunction: Script = lines([
   lookAtOne,
   script`c3x_text() {
   c3x_follow=$2 c3x_hashes=n c3x_print_up_to=${largestContent}
-  c3x_section text
+  c3x_section "\${3:-text}"
   c3x_look_at "$1"
   c3x_print_up_to=
 }`,
 ]);
 
 /**
- * @param record in which `c3x_text` was called once
+ * @param record in which `c3x_text` was called once for the section
  * @param path that it was called with
  * @throws AnswerError when it is something else, or the file changed while it was read
  */
-export function parseTextFile(record: Sections, path: string): Found<TextFile> {
-  const section = record.bytes("text") ?? Buffer.alloc(0);
+export function parseTextFile(record: Sections, path: string, name = "text"): Found<TextFile> {
+  const section = record.bytes(name) ?? Buffer.alloc(0);
   const { found, rest: printed } = takePaths(section, [[path, false]], false);
   const one = found[0]!;
   if (one.state !== "present" || one.facts.kind !== "file" || printed.length === 0) return asTextFile(one);

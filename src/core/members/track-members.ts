@@ -1,0 +1,131 @@
+/**
+ * @module Tracks the members of list-valued objects through plan and apply, so that a member can move between instances and a
+ * removal deletes only the members that Conn3x added: see `StepKind.members`.
+ */
+import { hostOf } from "../../login/index.ts";
+import type { Kind } from "../../resources/kind.ts";
+import type { Found } from "../../resources/reading.ts";
+import { fieldsOf } from "../../revision/proposal.ts";
+import { wasSkipped } from "../../revision/skip.ts";
+import type { Session } from "../../ssh/index.ts";
+import type { PlainObject } from "../../values/plain.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { isWhollyKnown } from "../../values/walk.ts";
+import { sshOf } from "../apply/applied.ts";
+import { type Context, Failure, sessionFor } from "../context.ts";
+import { plainObject } from "../objects.ts";
+import type { ApplyRequest, PlanRequest } from "../provider.ts";
+import type { AnyStep } from "../read/ours.ts";
+import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+
+/** An instance's kind and host. */
+export interface MemberScope {
+  readonly context: Context;
+  readonly session: Session;
+  readonly kind: AnyStep;
+}
+
+const registryFor = ({ context, session, kind }: MemberScope) =>
+  context.plannedChanges.members(hostOf(session), kind.type);
+
+/** Returns no members while the settings that identify them are unknown. */
+function declaredMembers({ members, id }: AnyStep, object: Value): readonly string[] {
+  const fields = fieldsOf(object);
+  if (members === undefined || fields === undefined || wasSkipped(fields)) return [];
+  return id.from.every((name) => isWhollyKnown(fields.get(name)!))
+    ? members.declared(plainObject(object))
+    : [];
+}
+
+/** The plugin protocol has no addresses. A stored instance is identified by its revision, and a new one by its members. */
+const ownerName = (prior: Value, members: readonly string[]): string =>
+  isNull(prior) ? `new ${members.join()}` : String(plainObject(prior).revision);
+
+/** Without a record for each member, `existedBefore` applies to all of them. */
+const addedMembers = (members: readonly string[], { added, existedBefore }: PrivateData): readonly string[] =>
+  added ?? (existedBefore === false ? members : []);
+
+/** Records that this process plans the whole run for the host. Called for each refresh. */
+export function recordRefresh(scope: MemberScope): void {
+  if (scope.kind.members !== undefined) registryFor(scope).hasWholePlan = true;
+}
+
+/** Records the members of a planned instance, including one that does not change. Skips hosts whose address is unknown. */
+export function recordPlannedMembers(
+  context: Context,
+  kind: Kind,
+  { prior, priorPrivate, login }: PlanRequest,
+  planned: Value,
+): void {
+  if (kind.role === "action" || kind.members === undefined) return;
+  try {
+    const session = sessionFor(context, isNull(planned) ? (login ?? sshOf(prior)) : sshOf(planned));
+    const registry = registryFor({ context, session, kind });
+    const members = declaredMembers(kind, planned);
+    registry.declare(ownerName(prior, members), members);
+    if (isNull(prior)) return;
+    const data = decodePrivate(kind.schema, priorPrivate);
+    for (const member of addedMembers(declaredMembers(kind, prior), data)) registry.added.add(member);
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+  }
+}
+
+/** Returns the stored object without the members that another instance declares. An update must not delete those. */
+export function withoutSharedMembers(scope: MemberScope, prior: PlainObject): PlainObject {
+  const isExclusive = (member: string) =>
+    !registryFor(scope).isDeclaredByAnother(String(prior.revision), member);
+  return scope.kind.members?.filter(prior, isExclusive) ?? prior;
+}
+
+/** Returns the stored object with the members that its removal deletes. `on_remove = "delete"` includes adopted members. */
+export function withRemovableMembers(scope: MemberScope, prior: PlainObject, data: PrivateData): PlainObject {
+  const { members } = scope.kind;
+  if (members === undefined) return prior;
+  const added = addedMembers(members.declared(prior), data);
+  const isRemovable = (member: string) => prior.on_remove === "delete" || added.includes(member);
+  return members.filter(withoutSharedMembers(scope, prior), isRemovable);
+}
+
+/** Records that an instance was removed. */
+export function recordRemovedMembers(scope: MemberScope, prior: PlainObject): void {
+  if (scope.kind.members !== undefined) registryFor(scope).declare(String(prior.revision), []);
+}
+
+/**
+ * Records the members of an instance that was created or updated.
+ *
+ * @param before the host before the apply
+ * @param state the new state of the instance
+ * @returns the private data with the members that Conn3x added
+ */
+export function recordAppliedMembers(
+  scope: MemberScope,
+  { prior, plannedPrivate, takesOver }: ApplyRequest,
+  { before, state }: { readonly before: Found<unknown>; readonly state: Value },
+  data: PrivateData,
+): PrivateData {
+  const { kind } = scope;
+  if (kind.members === undefined) return data;
+  const [registry, object, members] = [registryFor(scope), plainObject(state), declaredMembers(kind, state)];
+  registry.declare(ownerName(prior, members), []);
+  registry.declare(String(object.revision), members);
+  const former = declaredMembers(kind, prior);
+  const inherited = isNull(prior) ? takesOver && decodePrivate(kind.schema, takesOver) : data;
+  const recorded = inherited === undefined ? [] : addedMembers(isNull(prior) ? members : former, inherited);
+  const existing = before.state === "present" ? kind.members.existing(before.facts, object) : [];
+  // An existing member may come from an interrupted create, or from a later instance that this process has not seen yet.
+  const isOriginUnknown = (member: string) =>
+    isNull(prior)
+      ? decodePrivate(kind.schema, plannedPrivate).begun === true
+      : !registry.hasWholePlan && !former.includes(member);
+  const added = members.filter(
+    (member) =>
+      !existing.includes(member) ||
+      recorded.includes(member) ||
+      registry.added.has(member) ||
+      (data.existedBefore === false && isOriginUnknown(member)),
+  );
+  for (const member of added) registry.added.add(member);
+  return { ...data, added };
+}

@@ -1,0 +1,160 @@
+/** `authorized_key` grants, restricts and revokes keys. Real SSH logins decide whether it worked. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
+import { findEngines } from "../../engines/engine.ts";
+import { describeLab } from "../../lab/for-tests.ts";
+import { bundledProgram } from "../bundled.ts";
+import { fleetBlocks } from "../faults/interrupted-circuit.ts";
+import { softwareStage } from "../software/stage.ts";
+
+const program = bundledProgram();
+
+describeLab("revocation of authorized keys", () => {
+  const { lab, sh, made, settled, converge, fails, remove, planned, driver } = softwareStage();
+  const keys = { a: "", b: "", c: "" };
+  const user = "kim";
+  beforeAll(async () => {
+    await sh(`useradd -m -p '*' ${user}; mkdir -p /etc/ssh/keys`);
+    for (const name of ["a", "b", "c"] as const)
+      keys[name] = await sh(
+        `ssh-keygen -qt ed25519 -N '' -C ${name} -f /root/${name}; cat /root/${name}.pub`,
+      );
+  });
+  beforeEach(() => sh("rm -rf ~kim/.ssh /etc/ssh/keys/*; install -d -m 700 -o kim ~kim/.ssh"));
+
+  /** Logs in with each key, from the host itself. A key that works prints its name, or runs its forced command. */
+  const logins = (names = "a b c") =>
+    sh(`for name in ${names}; do
+ssh -nqF none -i /root/$name -o BatchMode=yes -o KexAlgorithms=curve25519-sha256 -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null kim@127.0.0.1 echo $name || :
+done | xargs`);
+  const addByHand = (file: string, ...lines: string[]) =>
+    sh(`printf '%s\\n' '${lines.join("' '")}' >>${file}; chown kim: ${file}`);
+  const [first, second] = ["~kim/.ssh/authorized_keys", "~kim/.ssh/authorized_keys2"];
+  async function configureFiles(files: string): Promise<void> {
+    const dropIn = "/etc/ssh/sshd_config.d/keys.conf";
+    const restart = "systemctl reset-failed ssh; systemctl restart ssh";
+    await sh(`printf 'Match User kim\\nAuthorizedKeysFile %s\\n' '${files}' >${dropIn}; ${restart}`);
+    onTestFinished(async () => void (await sh(`rm ${dropIn}; ${restart}`)));
+  }
+
+  test.each([
+    ["authorized_keys2", undefined, second],
+    ["a file with %u", ".ssh/authorized_keys /etc/ssh/keys/%u", "/etc/ssh/keys/kim"],
+    ["a file with %h, %U and %%", ".ssh/authorized_keys %h/.ssh/%U%%", "~kim/.ssh/$(id -u kim)%"],
+  ])("absent and exclusive revoke keys in %s", async (_, files, file) => {
+    if (files !== undefined) await configureFiles(files);
+    await addByHand(file, keys.a, keys.b);
+    await settled("authorized_key", { user, key: keys.a, state: "absent" });
+    expect(await logins("a b")).toBe("b");
+    const exclusive = { user, key: keys.c, exclusive: true };
+    const stored = await settled("authorized_key", exclusive);
+    await addByHand(file, keys.a);
+    await converge("authorized_key", exclusive, stored);
+    expect(await logins()).toBe("c");
+  });
+
+  test("without root, both default files are edited", async () => {
+    await addByHand(second, keys.a);
+    await sh(`cat ~deploy/.ssh/authorized_keys >${first}; chown kim: ${first}`);
+    const ssh = { address: lab.hosts[0]!.address, host_key: lab.hosts[0]!.hostKey, agent: false };
+    const login = { ...ssh, user, private_key_file: lab.lab.keyFile };
+    await made("authorized_key", { user, key: keys.a, state: "absent", ssh: login });
+    expect(await logins("a")).toBe("");
+  });
+
+  test("a file that all users share is not edited, and a key in it is reported", async () => {
+    await configureFiles(".ssh/authorized_keys /etc/ssh/keys/admins");
+    await addByHand("/etc/ssh/keys/admins", keys.a);
+    expect(await planned("authorized_key", { user, key: keys.b, exclusive: true })).toContain("/admins");
+    await settled("authorized_key", { user, key: keys.b, exclusive: true });
+    const absent = { user, key: keys.a, state: "absent" };
+    expect(await fails("authorized_key", absent)).toContain('path = "/etc/ssh/keys/admins"');
+    expect(await logins("a b")).toBe("a b");
+    await made("authorized_key", { ...absent, path: "/etc/ssh/keys/admins" });
+    await made("authorized_key", absent);
+    expect(await logins("a")).toBe("");
+  });
+
+  test("exclusive does not empty the only file that sshd reads", async () => {
+    await configureFiles("/etc/ssh/keys/%u");
+    await addByHand("/etc/ssh/keys/kim", keys.a);
+    const exclusive = { user, key: keys.b, exclusive: true };
+    expect(await fails("authorized_key", exclusive)).toContain('path = "/etc/ssh/keys/kim"');
+    expect(await logins("a")).toBe("a");
+  });
+
+  test("a user's link as authorized_keys2 is not followed, and does not hide a key", async () => {
+    await addByHand(first, keys.a);
+    await sh("su kim -c 'ln -s authorized_keys ~/.ssh/authorized_keys2'");
+    await settled("authorized_key", { user, key: keys.a, exclusive: true });
+    await addByHand("~kim/.ssh/hidden", keys.a);
+    await sh("su kim -c 'ln -sf hidden ~/.ssh/authorized_keys2'");
+    await made("authorized_key", { user, key: keys.b });
+    expect(await fails("authorized_key", { user, key: keys.a, state: "absent" })).toContain("symbolic link");
+    expect(await sh(`cat ${first} ~kim/.ssh/hidden`)).toBe(`${keys.b}\n${keys.a}`);
+  });
+
+  test("removal revokes the keys that Conn3x added, and keeps those that existed before", async () => {
+    await addByHand(first, keys.a, keys.c);
+    const created = await made("authorized_key", { user, key: `${keys.a}\n${keys.b}` });
+    const edited = await converge("authorized_key", { user, key: Object.values(keys).join("\n") }, created);
+    expect((await driver("authorized_key").plan(edited, undefined)).decision.keeps).toBeUndefined();
+    expect(await remove("authorized_key", edited)).toBe("");
+    expect(await logins()).toBe("a c");
+  });
+
+  test('on_remove = "delete" also revokes keys that existed before, in every file', async () => {
+    await addByHand(first, keys.a);
+    await addByHand(second, keys.a);
+    const stored = await made("authorized_key", { user, key: keys.a, on_remove: "delete" });
+    expect(await remove("authorized_key", stored)).toBe("");
+    expect(await logins("a")).toBe("");
+  });
+
+  test("options restrict every key, and their removal by hand is reverted", async () => {
+    const settings = { user, key: `${keys.a}\r\n${keys.b}\r\n`, options: 'restrict,command="echo forced"' };
+    const stored = await settled("authorized_key", settings);
+    expect(await logins("a b")).toBe("forced forced");
+    await sh(`sed -i '2s/^.*" //' ${first}`);
+    await addByHand(second, keys.a);
+    await converge("authorized_key", settings, stored);
+    await sh(`sed -i 1d ${first}`);
+    expect(await logins("a b")).toBe("forced");
+  });
+
+  const external = findEngines()[0]!;
+  test.each([
+    ["the embedded engine", []],
+    [external.name, [`-engine=${external.program}`]],
+  ])("with %s, a key that moves between steps keeps working until it is destroyed", async (_, engine) => {
+    const directory = mkdtempSync(join(tmpdir(), "conn3x-keys-"));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    const step = (name: string, key: string) =>
+      key && `step "${name}" {\n authorized_key {\n user = "kim"\n key = ${JSON.stringify(key)}\n}\n}\n`;
+    async function run(command: string, early: string, late: string): Promise<void> {
+      const steps = step("early", early) + step("late", late);
+      writeFileSync(
+        join(directory, "main.circuit.hcl"),
+        `circuit "c" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps}}\n`,
+      );
+      const { status, output } = await program.run(directory, [command, "-auto-approve", ...engine]);
+      expect(status, output).toBe(0);
+    }
+    const { a, b, c } = keys;
+    await addByHand(first, c);
+    await run("apply", "", `${a}\n${b}\n${c}`);
+    await run("apply", `${a}\n${c}`, b);
+    expect(await logins()).toBe("a b c");
+    // The steps exchange a and b, so one key moves in each direction.
+    await run("apply", `${b}\n${c}`, a);
+    expect(await logins()).toBe("a b c");
+    // Both steps declare b. Then the later one drops it, while the earlier one does not change.
+    await run("apply", `${b}\n${c}`, `${a}\n${b}`);
+    await run("apply", `${b}\n${c}`, a);
+    expect(await logins("b")).toBe("b");
+    await run("destroy", `${b}\n${c}`, a);
+    expect(await logins()).toBe("c");
+  });
+});
