@@ -9,6 +9,7 @@ import { firewallShutsSsh } from "../rules/firewall-shuts-ssh.ts";
 import { fleetShare } from "../rules/fleet-share.ts";
 import { foreignFile } from "../rules/foreign-file.ts";
 import { hostKeyCheckingOff } from "../rules/host-key-checking-off.ts";
+import { keyOptionsPrefix } from "../rules/key-options-prefix.ts";
 import { missingHandler } from "../rules/missing-handler.ts";
 import { openSudoers } from "../rules/open-sudoers.ts";
 import { pipeToShell } from "../rules/pipe-to-shell.ts";
@@ -20,7 +21,7 @@ import { worldWritable } from "../rules/world-writable.ts";
 import { checkFields } from "./answers.ts";
 
 export const shippedAnalyzers: ReadonlyMap<string, readonly ShippedRule[]> = new Map([
-  ["security", [plainSecret, worldWritable, openSudoers, pipeToShell, hostKeyCheckingOff]],
+  ["security", [plainSecret, worldWritable, openSudoers, pipeToShell, hostKeyCheckingOff, keyOptionsPrefix]],
   [
     "reliability",
     [missingHandler, unguardedCommand, unpinnedPackage, foreignFile, firewallShutsSsh, cronWithoutMailto],

@@ -26,6 +26,7 @@ const firewall = (...rules: string[]) =>
   rules.map((rule, i) => step("firewall_rule", rule, "", `r${i}`)).join("");
 const cron = (more: string) => step("cron", `name = "a";;schedule = "@daily";;command = "a";;${more}`);
 const command = (more: string) => step("command", `run = "a";;${more}`);
+const authorizedKey = (key: string) => step("authorized_key", `user = "a";;key = ${JSON.stringify(key)}`);
 const deny = 'action = "deny"';
 
 const cases: Record<string, { readonly wrong: readonly string[]; readonly right: readonly string[] }> = {
@@ -126,6 +127,21 @@ const cases: Record<string, { readonly wrong: readonly string[]; readonly right:
       "ci ALL=NOPASSWD: /bin/ls, PASSWD: ALL",
       "ci ALL=NOPASSWD: /bin/sh /opt/x",
     ].map(sudo),
+  },
+  "key-options-prefix": {
+    wrong: [
+      'restrict,command="rrsync -ro /srv" ${var.open}',
+      'from="${var.open}" ${var.open} backup',
+      "restrict ${var.password}",
+      '${var.open}\ncommand="echo \\" a" ${var.open}',
+    ].map(authorizedKey),
+    right: [
+      "${var.open}\n${var.open}",
+      "${var.open} ${var.open}",
+      "ssh-ed25519 ${var.open}",
+      "# keys of ${var.open}\n# ${var.open}\n${var.open}",
+      'command="echo ${var.open}" ssh-ed25519 ${var.open}',
+    ].map(authorizedKey),
   },
   "pipe-to-shell": {
     wrong: [
