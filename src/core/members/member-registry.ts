@@ -6,7 +6,8 @@
 export interface MemberRegistry {
   /** Replaces the members that the owner declares. */
   declare(owner: string, members: readonly string[]): void;
-  isDeclaredByAnother(owner: string, member: string): boolean;
+  /** Returns the complete member list of each other owner that declares the member. */
+  otherLists(owner: string, member: string): readonly (readonly string[])[];
   /** The members that Conn3x added, in this run or according to the state of an instance that this run has seen. */
   readonly added: Set<string>;
   /**
@@ -25,7 +26,8 @@ export function createMemberRegistry(): MemberRegistry {
       for (const member of members) owners.set(member, (owners.get(member) ?? new Set()).add(owner));
       declared.set(owner, members);
     },
-    isDeclaredByAnother: (owner, member) => [...(owners.get(member) ?? [])].some((one) => one !== owner),
+    otherLists: (owner, member) =>
+      [...(owners.get(member) ?? [])].filter((one) => one !== owner).map((one) => declared.get(one)!),
     added: new Set(),
     hasWholePlan: false,
   };

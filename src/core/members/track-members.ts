@@ -1,10 +1,13 @@
 /**
  * @module Tracks the members of list-valued objects through plan and apply, so that a member can move between instances and a
  * removal deletes only the members that Conn3x added: see `StepKind.members`.
+ *
+ * Two instances with exactly the same members are one object. The rules for whole objects decide about its adoption and removal.
  */
 import { hostOf } from "../../login/index.ts";
 import type { Kind } from "../../resources/kind.ts";
 import type { Found } from "../../resources/reading.ts";
+import { sameSet } from "../../resources/string-sets.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { Session } from "../../ssh/index.ts";
@@ -73,18 +76,22 @@ export function recordPlannedMembers(
 
 /** Returns the stored object without the members that another instance declares. An update must not delete those. */
 export function withoutSharedMembers(scope: MemberScope, prior: PlainObject): PlainObject {
-  const isExclusive = (member: string) =>
-    !registryFor(scope).isDeclaredByAnother(String(prior.revision), member);
-  return scope.kind.members?.filter(prior, isExclusive) ?? prior;
+  const isUnshared = (member: string) =>
+    registryFor(scope).otherLists(String(prior.revision), member).length === 0;
+  return scope.kind.members?.filter(prior, isUnshared) ?? prior;
 }
 
 /** Returns the stored object with the members that its removal deletes. `on_remove = "delete"` includes adopted members. */
 export function withRemovableMembers(scope: MemberScope, prior: PlainObject, data: PrivateData): PlainObject {
   const { members } = scope.kind;
   if (members === undefined) return prior;
-  const added = addedMembers(members.declared(prior), data);
-  const isRemovable = (member: string) => prior.on_remove === "delete" || added.includes(member);
-  return members.filter(withoutSharedMembers(scope, prior), isRemovable);
+  const declared = members.declared(prior);
+  const candidates = prior.on_remove === "delete" ? declared : addedMembers(declared, data);
+  const isUnshared = (member: string) =>
+    registryFor(scope)
+      .otherLists(String(prior.revision), member)
+      .every((list) => sameSet(list, declared));
+  return members.filter(prior, (member) => candidates.includes(member) && isUnshared(member));
 }
 
 /** Records that an instance was removed. */
@@ -119,11 +126,14 @@ export function recordAppliedMembers(
     isNull(prior)
       ? decodePrivate(kind.schema, plannedPrivate).begun === true
       : !registry.hasWholePlan && !former.includes(member);
+  const isSameObject = (member: string) =>
+    isNull(prior) &&
+    registry.otherLists(String(object.revision), member).some((list) => sameSet(list, members));
   const added = members.filter(
     (member) =>
       !existing.includes(member) ||
       recorded.includes(member) ||
-      registry.added.has(member) ||
+      (registry.added.has(member) && !isSameObject(member)) ||
       (data.existedBefore === false && isOriginUnknown(member)),
   );
   for (const member of added) registry.added.add(member);
