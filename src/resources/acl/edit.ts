@@ -30,7 +30,7 @@ function both(a, b,  i, r) { for (i = 1; i <= 3; i++) r = r (substr(b, i, 1) == 
 function either(a, b,  i, r) { for (i = 1; i <= 3; i++) r = r substr(substr(a, i, 1) == "-" ? b : a, i, 1); return r }
 function minus(a, b,  i, r) { for (i = 1; i <= 3; i++) r = r (substr(b, i, 1) == "-" ? substr(a, i, 1) : "-"); return r }
 function mask(p) { return (p "mask:") in acl ? acl[p "mask:"] : acl[p "group:"] }
-function isMasked(e) { return index(e, prefix) == 1 && substr(e, length(prefix) + 1) ~ /^(user:[0-9]|group:)/ }
+function isMasked(e) { return e ~ ("^" prefix "(user:[0-9]|group:)") }
 function edit(isDirectory,  new, old, limit, gained, used, named, e, group, list) {
   if (wanted == "" && !(entry in acl)) return ""
   group = both(acl["group:"], mask(""))

@@ -103,6 +103,14 @@ setpriv --reuid $user --regid $user --clear-groups test -$right ${path} && print
       expect(await newFile("after", "077")).toBe(before);
     });
 
+    test("with BusyBox's awk", async ({ onTestFinished }) => {
+      await sh("ln -s /bin/busybox /usr/local/sbin/awk");
+      onTestFinished(async () => void (await sh("rm /usr/local/sbin/awk")));
+      const path = `${await prepared(masked)}/f`;
+      await made("acl", { path, entry: "user:plain", permissions: "r" });
+      expect(await access(path)).toBe("plain:r mail: backup:");
+    });
+
     test("the plan lists the masked permissions that are removed", async () => {
       const path = `${await prepared(masked)}/f`;
       const { decision } = await made("acl", { path, entry: "user:plain", permissions: "r" });
