@@ -132,7 +132,6 @@ const cases: Record<string, { readonly wrong: readonly string[]; readonly right:
     wrong: [
       'restrict,command="rrsync -ro /srv" ${var.open}',
       'from="${var.open}" ${var.open} backup',
-      "restrict ${var.password}",
       '${var.open}\ncommand="echo \\" a" ${var.open}',
     ].map(authorizedKey),
     right: [

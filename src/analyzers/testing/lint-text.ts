@@ -14,6 +14,7 @@ ${members}
 }
 variable "open" {}
 variable "checksum" {}
+variable "backup_key" {}
 variable "password" {
   default   = "pl4nted-s3cret"
   sensitive = true
