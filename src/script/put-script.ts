@@ -270,7 +270,7 @@ fi`;
 /** What is asked for; else as the old file had it. Not called at all where it is so already, for users without the right. */
 function ownership(owner: string | undefined, group: string | undefined): Script {
   const keep = script`if [ -n "$like_owner" ]; then
-  [ -O "$name" ] && [ -G "$name" ] && [ -O "$held" ] && [ -G "$held" ] ||
+  [ -z "$c3x_shared" ] && [ -O "$name" ] && [ -G "$name" ] && [ -O "$held" ] && [ -G "$held" ] ||
     [ "$(c3x_exec_stat %u:%g -L "$held")" = "$like_owner" ] || chown -- "$like_owner" "$held" || exit 1
 ${group === undefined ? ownGroup : raw("")}
 fi`;

@@ -75,9 +75,15 @@ END {
 
 /**
  * `c3x_merge DIRECTORY` moves its entries into the working directory. It descends only into real directories, checked from
- * inside, and rename(2) replaces a link instead of following it.
+ * inside, and rename(2) replaces a link instead of following it. uutils cannot move a dangling link into a directory, so after a
+ * failure the remaining entries are renamed one by one.
  */
 const merge = script`${renameOver}
+c3x_move_here() {
+  mv -f -- "$@" . 2>/dev/null || for moved do
+    if [ -e "$moved" ] || [ -L "$moved" ]; then c3x_rename "$moved" "./\${moved##*/}" || return; fi
+  done
+}
 c3x_merge() (
   from=$1 here=$PWD
   set --
@@ -88,9 +94,9 @@ c3x_merge() (
         c3x_merge "$entry" ) || exit
     elif [ -L "./$name" ] && { [ -e "$entry" ] || [ -L "$entry" ]; }; then c3x_rename "$entry" "./$name" || exit
     elif [ -e "$entry" ] || [ -L "$entry" ]; then set -- "$@" "$entry"; fi
-    if [ $# -ge 200 ]; then mv -f -- "$@" . || exit; set --; fi
+    if [ $# -ge 200 ]; then c3x_move_here "$@" || exit; set --; fi
   done
-  [ $# -eq 0 ] || mv -f -- "$@" .
+  [ $# -eq 0 ] || c3x_move_here "$@"
 )`;
 
 /** Brings the archive to `./archive`, verified. */

@@ -92,6 +92,12 @@ describeLab("attributes of edited files", () => {
       await made("file", { path: path.replace(/f$/, "g"), content: "new", follow: false });
       expect(await sh(`cd ${path}/..; readlink f; cat g; ls one two`)).toBe("two\nnewone:\na\n\ntwo:");
     });
+
+    test("an archive with a dangling link is unpacked", async () => {
+      const path = await prepared("ln -s missing link; tar -cf f.tar f link");
+      await made("archive", { path: `${path}.d`, host_source: `${path}.tar` });
+      expect(await sh(`cat ${path}.d/f; readlink ${path}.d/link`)).toBe("old\nmissing");
+    });
   });
 
   // The lab has uutils 0.0.17. In 0.0.30 (Debian 13), cp gives the destination the mode of the link that names it.
