@@ -70,17 +70,17 @@ export const preserveFunctions: Script = lines([
   copyXattrs,
 ]);
 
-const aclLost = raw(
-  "c3x_lost 'access control list' 'Install the package acl, or set unsafe_write = true to write in place'",
-);
+const aclLost = raw("c3x_lost 'access control list' 'Install the package acl, or remove the list'");
 
 /**
  * Copies the attributes to the temporary file. Run it after chown, which clears capabilities, and before chmod, so that the mode
  * limits the ACL. Extended attributes are not copied in a shared directory, where another user may have chosen them.
+ * Elsewhere the file is addressed by its name, because the `ls` of uutils cannot see an ACL through `/proc/self/fd`.
  */
 export const copyAttributes: Script = script`[ -z "$old" ] || [ -n "$c3x_shared" ] || c3x_copy_xattrs ||
-  c3x_lost 'extended attributes' 'Set become = true, or set unsafe_write = true to write in place'
-[ -z "$like_owner" ] || c3x_copy_acl "$held" closed || ${aclLost}`;
+  c3x_lost 'extended attributes' 'Set become = true, or remove them with setfattr -x'
+if [ -n "$c3x_shared" ]; then new=$held; else new=$temp; fi
+[ -z "$like_owner" ] || c3x_copy_acl "$new" closed || ${aclLost}`;
 
 /**
  * Gives a backup the ACL of the original. Without it, the mask would become the permissions of the owning group.
