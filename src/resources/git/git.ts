@@ -44,6 +44,7 @@ export const gitKind: StepKind<GitFacts, GitSubject> = {
 }`,
   schema: gitSchema,
   id: pathId,
+  dataLoss: { location: "the checkout" },
   shown: {
     details: checkoutDetails,
     drift: ({ upstream }) => (upstream === null ? undefined : "its branch has moved"),
