@@ -12,10 +12,7 @@ const claims = page
   .filter((part) => part.startsWith("- "))
   .map((part) => part.replace(/\s+/g, " "));
 
-/** The one item that says what is not so. */
-const limits = /^- Another engine does not tell/;
-
-test.each(claims.filter((claim) => !limits.test(claim)))("%s", (claim) => {
+test.each(claims)("%s", (claim) => {
   const named = [...claim.matchAll(/`([\w./-]+\.test\.ts)`(?: "([^"]+)")?/g)];
   expect(named.length).toBeGreaterThan(0);
   for (const [, file = "", title] of named) {
