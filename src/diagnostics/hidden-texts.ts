@@ -4,6 +4,7 @@
  * nor one of megabytes makes it slow. (One regular expression of all would have been too large from some 24 KiB on, and the
  * message of the error quoted it.)
  */
+import { StringIndex } from "../values/string-index.ts";
 
 export interface HiddenTexts {
   /** A text that is left out from now on, unless it is too short. */
@@ -18,22 +19,10 @@ export interface HiddenTexts {
 /** Characters. What is shorter is in many words, and each mask would reveal what it hides. */
 export const shortestHidden = 4;
 
-/** Texts that share their first characters. */
-interface Beginning {
-  /** Those that are shorter than twice the beginning, by their length. */
-  readonly whole: Map<number, Set<string>>;
-  /** Lengths in {@link whole}, the longest first; undefined when they have changed. */
-  lengths: readonly number[] | undefined;
-  /** The others, by a beginning of twice the length. */
-  readonly longer: Map<string, Beginning>;
-}
-
-const newBeginning = (): Beginning => ({ whole: new Map(), lengths: undefined, longer: new Map() });
-
 /** @param least characters of the shortest text that is looked for */
 export function createHiddenTexts(mask: string, least = shortestHidden): HiddenTexts {
   const all = new Set<string>();
-  const beginnings = new Map<string, Beginning>();
+  const index = new StringIndex(least);
   /** In the order of their characters; undefined when there are new ones. */
   let sorted: readonly string[] | undefined;
   let longest = 0;
@@ -53,7 +42,7 @@ export function createHiddenTexts(mask: string, least = shortestHidden): HiddenT
       all.add(text);
       sorted = undefined;
       longest = Math.max(longest, text.length);
-      insert(beginnings, text, least);
+      index.add(text);
     },
     hide(text, isCut = false) {
       if (all.size === 0) return text;
@@ -62,7 +51,7 @@ export function createHiddenTexts(mask: string, least = shortestHidden): HiddenT
       /** Until where the text has been shown or left out. */
       let done = 0;
       for (let at = 0; at < end; at++) {
-        const length = longestAt(beginnings, text, at, least);
+        const length = index.findAt(text, at)?.reduce((most, one) => Math.max(most, one.length), 0) ?? 0;
         if (length === 0 || at + length <= done) continue;
         if (at >= done) shown += text.slice(done, at) + mask;
         done = at + length;
@@ -71,43 +60,6 @@ export function createHiddenTexts(mask: string, least = shortestHidden): HiddenT
       return done > end ? shown : `${shown}${text.slice(done, end)}${mask}`;
     },
   };
-}
-
-function insert(beginnings: Map<string, Beginning>, text: string, least: number): void {
-  let among = beginnings;
-  for (let size = least; ; size *= 2) {
-    const start = text.slice(0, size);
-    const beginning = among.get(start) ?? newBeginning();
-    among.set(start, beginning);
-    if (text.length >= 2 * size) {
-      among = beginning.longer;
-      continue;
-    }
-    const same = beginning.whole.get(text.length) ?? new Set();
-    beginning.whole.set(text.length, same.add(text));
-    beginning.lengths = undefined;
-    return;
-  }
-}
-
-/** The length of the longest of the texts that stands at a position; 0 when none does. */
-function longestAt(
-  beginnings: ReadonlyMap<string, Beginning>,
-  text: string,
-  at: number,
-  least: number,
-): number {
-  let found = 0;
-  let among = beginnings;
-  for (let size = least; at + size <= text.length; size *= 2) {
-    const beginning = among.get(text.slice(at, at + size));
-    if (beginning === undefined) return found;
-    beginning.lengths ??= [...beginning.whole.keys()].sort((a, b) => b - a);
-    const length = beginning.lengths.find((one) => beginning.whole.get(one)!.has(text.slice(at, at + one)));
-    found = length ?? found;
-    among = beginning.longer;
-  }
-  return found;
 }
 
 const byCharacters = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

@@ -178,8 +178,9 @@ function applied(
   }
   const marked = withMarks(result, new Set([...(result.marks ?? []), ...marks]));
   const { data } = marked;
-  // Functions such as format and join copy a secret into a longer string, as a template does.
-  if (marked.marks?.size && typeof data === "string")
+  // Functions such as format and join copy a secret into a longer string, as a template does. Those that accept marks in their
+  // first argument, such as lookup, only select from it, and may be called for each host with a map of the whole fleet.
+  if (marked.marks?.size && typeof data === "string" && !definition.params[0]?.allowMarked)
     registerSecrets(values.flatMap(markedStrings).filter((secret) => data.includes(secret)));
   return marked;
 }

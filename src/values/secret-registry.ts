@@ -3,8 +3,10 @@
  *
  * A mark covers a whole string: `"connect --token=${var.token}"` is sensitive, but the mark does not identify the token in
  * it. A program may print the token alone, so the evaluator registers it here. The registry is only searched for the parts of
- * given settings, so an entry has no effect on a run whose settings do not contain it.
+ * given settings, so an entry has no effect on a run whose settings do not contain it. Entries stay until the process
+ * ends, also in a program that starts several runs through the API.
  */
+import { StringIndex } from "./string-index.ts";
 import { textsOf } from "./texts.ts";
 import type { Value } from "./value.ts";
 import { children } from "./walk.ts";
@@ -12,7 +14,11 @@ import { children } from "./walk.ts";
 /** Lengths in characters. Shorter strings cannot be masked, and longer ones are files, which are masked line by line. */
 const length = { min: 4, max: 16 * 1024 };
 
+/** Up to this number of secrets, one native search for each is faster than the index, especially in the content of a file. */
+const maxUnindexed = 50;
+
 const registered = new Set<string>();
+let index = new StringIndex(length.min);
 
 /** Returns the strings and numbers of a value that are marked as sensitive or ephemeral, at any depth. */
 export const markedStrings = (value: Value): readonly string[] =>
@@ -20,8 +26,11 @@ export const markedStrings = (value: Value): readonly string[] =>
 
 /** Registers strings that are secret as a whole. */
 export function registerSecrets(secrets: readonly string[]): void {
-  for (const secret of secrets)
-    if (secret.length >= length.min && secret.length <= length.max) registered.add(secret);
+  for (const secret of secrets) {
+    if (secret.length < length.min || secret.length > length.max || registered.has(secret)) continue;
+    registered.add(secret);
+    index.add(secret);
+  }
 }
 
 /** Registers the values of sensitive settings as a whole, except those whose secret parts are already registered. */
@@ -31,12 +40,22 @@ export const registerSensitiveSettings = (settings: readonly string[]): void =>
   );
 
 /** Returns the registered secrets that occur in any of the strings. */
-export const secretParts = (strings: readonly string[]): readonly string[] =>
-  [...registered].filter((secret) => strings.some((string) => string.includes(secret)));
+export function secretParts(strings: readonly string[]): readonly string[] {
+  if (registered.size <= maxUnindexed)
+    return [...registered].filter((secret) => strings.some((string) => string.includes(secret)));
+  const found = new Set<string>();
+  for (const string of strings)
+    for (let position = 0; position < string.length; position++)
+      for (const secret of index.findAt(string, position) ?? []) found.add(secret);
+  return [...found];
+}
 
 /** Returns a setting for a message, or a placeholder if the setting contains a registered secret. */
 export const maskIfSecret = (setting: string): string =>
   secretParts([setting]).length > 0 ? "(sensitive value)" : setting;
 
 /** Empties the registry, for test files that share a process. */
-export const clearSecretRegistry = (): void => registered.clear();
+export function clearSecretRegistry(): void {
+  registered.clear();
+  index = new StringIndex(length.min);
+}

@@ -1,0 +1,55 @@
+/**
+ * @module Finds the strings of a set in a text, in a time that does not depend on the size of the set. The index is a trie whose
+ * keys double in length at each level, so it also stays small for strings of several megabytes.
+ */
+
+/** The strings that share a prefix. */
+interface PrefixNode {
+  /** The strings that are shorter than twice the prefix, by their length. */
+  readonly byLength: Map<number, Set<string>>;
+  /** The other strings, by a prefix of twice the length. */
+  readonly children: Map<string, PrefixNode>;
+}
+
+/** A set of strings that can be searched for at any position of a text. */
+export class StringIndex {
+  readonly #roots = new Map<string, PrefixNode>();
+  readonly #minLength: number;
+
+  /** @param minLength in characters; shorter strings must not be added */
+  constructor(minLength: number) {
+    this.#minLength = minLength;
+  }
+
+  add(string: string): void {
+    let level = this.#roots;
+    for (let size = this.#minLength; ; size *= 2) {
+      const prefix = string.slice(0, size);
+      const node = level.get(prefix) ?? { byLength: new Map(), children: new Map() };
+      level.set(prefix, node);
+      if (string.length < 2 * size) {
+        node.byLength.set(string.length, (node.byLength.get(string.length) ?? new Set()).add(string));
+        return;
+      }
+      level = node.children;
+    }
+  }
+
+  /** Returns the strings that start at a position of the text, in no particular order; undefined if there are none. */
+  findAt(text: string, position: number): readonly string[] | undefined {
+    let found: string[] | undefined;
+    let level = this.#roots;
+    for (let size = this.#minLength; position + size <= text.length; size *= 2) {
+      const node = level.get(text.slice(position, position + size));
+      if (node === undefined) break;
+      for (const [length, strings] of node.byLength) {
+        const candidate = text.slice(position, position + length);
+        if (!strings.has(candidate)) continue;
+        found ??= [];
+        found.push(candidate);
+      }
+      level = node.children;
+    }
+    return found;
+  }
+}
