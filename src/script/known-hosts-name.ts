@@ -1,7 +1,7 @@
 /**
  * @module The canonical spelling of a host name in `known_hosts` files.
  */
-import { isIPv6, SocketAddress } from "node:net";
+import { isIPv4, isIPv6, SocketAddress } from "node:net";
 
 /** The forms that inet_aton(3) accepts: one to four decimal, octal or hexadecimal numbers. */
 const numericIPv4 = /^(?:0x[\da-f]+|\d+)(?:\.(?:0x[\da-f]+|\d+)){0,3}$/;
@@ -21,6 +21,8 @@ export function canonicalHostName(name: string): string {
 
 function canonicalAddress(name: string): string {
   const lowerCase = name.toLowerCase();
+  // A fleet's file has thousands of these, and is parsed again after each new key.
+  if (isIPv4(lowerCase)) return lowerCase;
   // The host parser of URLs implements the rules of inet_aton(3).
   if (numericIPv4.test(lowerCase) && URL.canParse(`http://${lowerCase}`))
     return new URL(`http://${lowerCase}`).hostname;
