@@ -42,7 +42,7 @@ const advice: Readonly<Record<string, string>> = {
   ERR_CHECKOUT_LINK: "Remove the link, or pass its target instead.",
   ERR_CHECKOUT_READ: "Move the file into the checkout.",
   ERR_CHECKOUT_WRITE:
-    "Check the path for symbolic links. Only paths on the command line, and for compile modules in the same Git repository, may be outside.",
+    "Check the path for symbolic links. To write outside, pass the path on the command line. conn3x compile can also write to modules in the same Git repository.",
   EROFS: "Let it be written to, or choose another directory.",
 };
 

@@ -15,7 +15,8 @@ import { type Output, processOutput } from "./output.ts";
 
 /**
  * `out` is for results, `err` for errors: texts for people, in which whatever could control a terminal is made visible, but
- * for our own colours, and logging commands of CI runners are escaped. A name or value that came here as it is, from a host or from somebody else's files, does no harm.
+ * for our own colours. A name or value that came here as it is, from a host or from somebody else's files, does no harm.
+ * Both also escape the logging commands of CI runners.
  */
 export interface Terminal extends Output {
   /** Writes on standard output what is for programs, or moves the cursor: exactly as it is. */

@@ -94,6 +94,7 @@ export async function decideOperations(work: Work, found: Found<unknown>) {
 /**
  * Returns whether the object is a part of a file that an earlier update or removal of this run has changed. That step may have
  * deleted the part under another id, and failing would leave the host without it: without an authorized key, for example.
+ * `makesHolder` identifies these kinds, and the lock stands for the file. That also includes a few kinds such as `alternatives`.
  */
 function isPartOfChangedFile({ context, session, kind, want }: Work): boolean {
   const key = kind.makesHolder && lockKey(context, session, kind, want);

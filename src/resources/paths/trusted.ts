@@ -1,6 +1,7 @@
 /**
  * @module Refuses paths that others than root and the acting user can change, before a tool takes them by name.
- * Each check is a subshell that fails with the path and a reason.
+ * Each check is a subshell that fails with the path and a reason. It covers one path and its parents. If the tool also uses the
+ * files below a directory, use `trusted-tree.ts`.
  */
 import { posix } from "node:path";
 import { lines, type Script, script } from "../../script/script.ts";
