@@ -108,8 +108,11 @@ function declaredKeys(object: ManagedObject): readonly string[] {
 }
 
 function removedKeys(object: ManagedObject): readonly string[] {
-  // Other paths of the object, such as the unit file of a container, are no reason to keep all of it.
-  const paths = pathClaims(object).filter(({ configured }) => configured === field(object, "id").data);
+  // An object is at the path of its id, or in its only file, as a sudoers step is. Other paths are no reason to keep all of it.
+  const claims = pathClaims(object);
+  const paths = claims.filter(
+    ({ configured, whole }) => configured === field(object, "id").data || (whole && claims.length === 1),
+  );
   const trees = removalDeletesData(object.type.name, object.planned)
     ? paths.filter(({ what }) => what === "directory")
     : [];

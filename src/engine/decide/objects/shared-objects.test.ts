@@ -40,3 +40,18 @@ test("what ends behind one bastion is not what stays behind another, unless the 
   expect(sharedObjects(ending, [behind("new", "gate1", "web2")]).size).toBe(1);
   expect(sharedObjects(ending, [behind("new", "gate2", "web1")]).size).toBe(1);
 });
+
+test.each<[kind: string, settings: PlainObject, path: string]>([
+  ["sudoers", { name: "ops" }, "/etc/sudoers.d/ops"],
+  ["sshd", { name: "ops" }, "/etc/ssh/sshd_config.d/00-ops.conf"],
+  ["cron", { name: "ops" }, "/etc/cron.d/ops"],
+  ["limits", { name: "ops" }, "/etc/security/limits.d/ops.conf"],
+  ["systemd_unit", { name: "ops.service" }, "/etc/systemd/system/ops.service"],
+  ["systemd_unit", { name: "ops.service", drop_in: "a" }, "/etc/systemd/system/ops.service.d/a.conf"],
+])("keeps the file of a %s step %j that becomes a file step, and the reverse", (kind, settings, path) => {
+  const named = planned(kind, "named", { id: "ops", ...settings });
+  const plain = file("plain", "x", { id: path, path });
+  expect(sharedObjects([named], [plain]).get("named")).toEqual({ holder: "plain", keeps: "shared" });
+  expect(sharedObjects([plain], [named]).get("plain")).toEqual({ holder: "named", keeps: "shared" });
+  expect(sharedObjects([named], [file("other", "x")]).size).toBe(0);
+});
