@@ -26,8 +26,7 @@ const circuit = 'circuit "web" {\n  hosts = { web1 = "10.0.1.5" }\n}\n';
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "conn3x-modules-"));
-  for (const name of ["root/modules/a", "shared", ".git"])
-    mkdirSync(join(directory, name), { recursive: true });
+  for (const name of ["root/modules/a", "shared"]) mkdirSync(join(directory, name), { recursive: true });
   writeFileSync(join(directory, "root/modules/a/a.circuit.hcl"), circuit);
   writeFileSync(join(directory, "shared/s.circuit.hcl"), circuit);
   return () => rmSync(directory, { recursive: true });

@@ -24,6 +24,8 @@ import {
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { validateHosts } from "../../engine/index.ts";
+import { grantAccess, isBoundaryError, isCheckoutUntrusted } from "../../files/boundary.ts";
+import { findWorkingTree } from "../../files/checkout.ts";
 import { kinds } from "../../resources/index.ts";
 import { createSessionPool } from "../../ssh/index.ts";
 import type { Context, ExitCode } from "../command.ts";
@@ -44,6 +46,7 @@ export async function runCompile({ terminal, options }: Context<CompileOption>):
   const check = options.flag("check");
   const base = options.value("out") ?? ".";
   const outputs = emitTree(configuration, options.value("format") === "json" ? emitJson : emitHcl);
+  if (base === ".") grantModulesWithoutRepository(outputs);
   let failed = false;
   let changed = false;
   const report = ({ diagnostics, actions }: OutputPlan, directory: string): void => {
@@ -68,6 +71,22 @@ function problemsWithHosts(configuration: Configuration): readonly Diagnostic[] 
   // Sessions that nobody asks anything open no connection.
   const provider = createProvider({ sessions: createSessionPool() });
   return validateHosts({ configuration, provider, variables: [] });
+}
+
+/**
+ * Permits writes to sibling modules in a tree that Git does not manage, such as an unpacked archive, where no working tree
+ * marks the extent of the checkout.
+ */
+function grantModulesWithoutRepository(outputs: readonly DirectoryOutputs[]): void {
+  if (isCheckoutUntrusted() || findWorkingTree(process.cwd()) !== undefined) return;
+  for (const { directory } of outputs.filter((one) => one.directory.startsWith(".."))) {
+    try {
+      grantAccess(directory, "write", "directory");
+    } catch (error) {
+      // The write fails too, and is reported with the name of its file.
+      if (!isBoundaryError(error)) throw error;
+    }
+  }
 }
 
 /** @param base what stands for the configuration's directory */

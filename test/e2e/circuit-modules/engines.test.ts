@@ -158,8 +158,6 @@ circuit "web" {
       test("the same module, published as JSON and fetched, changes nothing", async () => {
         const published = join(directory, ".published");
         cpSync(join(import.meta.dirname, "modules"), published, { recursive: true });
-        // compile writes to sibling modules only within one repository.
-        mkdirSync(join(published, ".git"));
         expect(await conn3x(join(published, "app"), "compile", "-format=json")).toMatchObject({ status: 0 });
         const text = circuit({ sites, without: "b" }).replace("./modules/app", `${published}//app`);
         await run(0, text, "plan", "-detailed-exitcode", ...options);
