@@ -54,14 +54,11 @@ export function chooseAnalyzers(
         : name === text && (source === undefined || !isEnforced),
     );
     const name = basename(text).replace(/(?<=.)\..*/, "");
-    const known = chosen[index] ?? {
-      name,
-      source: isFile ? text : undefined,
-      block: undefined,
-      isTrusted: false,
-    };
+    const known = chosen[index] ?? { name, source: undefined, block: undefined, isTrusted: false };
     chosen[index === -1 ? chosen.length : index] = {
       ...known,
+      // `resolve` ignores links, so the block's spelling of the path (`link/../policy.yaml`) may open another file.
+      source: isFile ? text : known.source,
       isTrusted: known.isTrusted || isFile,
       isEnforced,
     };

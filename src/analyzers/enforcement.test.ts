@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -65,6 +65,14 @@ describe.each([
 test("a block cannot substitute a file for the program that the command line names", async () => {
   const text = circuitWith(openDirectory(), block("house", `source = "${lenient}"`));
   expect(await analyze(text, "house")).toEqual(['error: Analyzer "house" cannot be loaded']);
+});
+
+test("a block cannot substitute a file through a link that .. hides", async () => {
+  mkdirSync(join(directory, "checkout/deep"), { recursive: true });
+  symlinkSync("checkout/deep", join(directory, "link"));
+  writePolicy("checkout/house.yaml", "true");
+  const text = circuitWith(openDirectory(), block("house", `source = "${directory}/link/../house.yaml"`));
+  expect(errors(await analyze(text, policy))).toEqual([expect.stringContaining("[house/mode]")]);
 });
 
 test("a block can still make a named analyzer stricter", async () => {
