@@ -15,7 +15,8 @@ function badName(name: string): string | undefined {
   if (/^[^:[]+:\d+$|\]:22$/.test(name))
     return 'must be written as ssh looks it up: "[host]:2222" with a port, and the name alone for port 22';
   const canonical = canonicalHostName(name);
-  if (canonical !== name.toLowerCase())
+  // A single number is more likely a HostKeyAlias, which ssh does not parse as an address.
+  if (canonical !== name.toLowerCase() && !/^\d+$/.test(name))
     return `must be written as "${canonical}", because ssh looks up an address in its canonical form`;
   return /^[\w.:%*?[\]-]+$/.test(name) ? undefined : "must be one host name, address or pattern";
 }

@@ -8,7 +8,6 @@ import { systemErrorAdvice } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath, isBoundaryError } from "../../files/boundary.ts";
 import { makeDirectory } from "../../files/make-directory.ts";
 import { appendFile } from "../../files/write.ts";
-import { canonicalHostName } from "../../script/known-hosts-name.ts";
 import { fingerprint, hashHostName, keyType } from "../../script/ssh-keys.ts";
 import type { ReachedLogin } from "../config/reached-login.ts";
 import { HostError } from "../host-error.ts";
@@ -80,10 +79,8 @@ async function policyOf(login: ReachedLogin, revokedKeys: readonly RevokedKey[])
   if (login.hostKey !== undefined) return pinned(login, login.hostKey);
   if (login.hostKeyChecking === "off") return { preferred: [], judge: () => undefined, recorded };
   const files = login.knownHostsFiles;
-  const name =
-    login.hostKeyAlias === undefined
-      ? lookupName(login.address, login.port)
-      : canonicalHostName(login.hostKeyAlias);
+  // OpenSSH does not parse an alias as an address, so an instance ID such as 12345678 keeps its spelling.
+  const name = login.hostKeyAlias?.toLowerCase() ?? lookupName(login.address, login.port);
   const known = await Promise.all(files.map((path) => readKnownHosts(login, path)));
   const keys = known.flatMap((all) => keysOfHost(all, name));
   let accepted: Buffer | undefined;

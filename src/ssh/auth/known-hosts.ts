@@ -90,5 +90,5 @@ export function certifying(keys: readonly KnownKey[], name: string): KnownKey | 
 
 /** A hashed name, or a comma list of patterns of which none may be a matching `!` one. */
 function matchesName(hosts: KnownKey["hosts"], name: string): boolean {
-  return typeof hosts === "string" ? isHashOf(hosts, name) : matchesPatterns(hosts, name);
+  return typeof hosts === "string" ? isHashOf(hosts, name) : matchesPatterns(hosts, canonicalHostName(name));
 }

@@ -87,6 +87,7 @@ describeLab("known_hosts names", () => {
     ["2130706434", "127.0.0.2", ""],
     ["web", "fd00::2", "HostName fd00:0::2"],
     ["web", "gateway", "HostKeyAlias GateWay"],
+    ["web", "12345678", "HostKeyAlias 12345678"],
   ])("refuses a changed key of %s that is recorded as %s (%s)", async (address, name, options) => {
     const changed = { address, options, known: `${name} ${otherKey}` };
     expect(opensshAccepts(changed)).toBe(false);
@@ -94,6 +95,14 @@ describeLab("known_hosts names", () => {
 
     expect(await loginError({ address, options })).toBeUndefined();
     expect(spawnSync("ssh-keygen", ["-F", name, "-f", knownHosts]).status).toBe(0);
+  });
+
+  test("refuses a changed key that is recorded under the hash of a numeric alias", async () => {
+    writeFiles({ known: `12345678 ${otherKey}` });
+    execFileSync("ssh-keygen", ["-H", "-f", knownHosts], { stdio: "ignore" });
+    const changed = { options: "HostKeyAlias 12345678", known: readFileSync(knownHosts, "utf8") };
+    expect(opensshAccepts(changed)).toBe(false);
+    expect(await loginError(changed)).toMatchObject({ code: "host_key_changed" });
   });
 
   test("still uses an entry that is recorded under a non-canonical address", async () => {
