@@ -23,14 +23,19 @@ const staysUp = (unit: string) =>
     script`grep -Eq '(^|[|("[:blank:]])status[|)"]' /etc/init.d/${unit}`,
   );
 
+/** These scripts of sysvinit and BusyBox are not services. They start or stop a whole runlevel, even when called with `status`. */
+const runlevelScripts = raw("rc | rcS | rcK");
+
 export const sysv: InitSystem = {
   name: "sysv",
   ask: (units) => script`for u in ${units}; do
   e=missing r=stopped b=disabled
-  if [ -e "/etc/init.d/$u" ]; then
-    e=exists
-    if "/etc/init.d/$u" status </dev/null >/dev/null 2>&1; then r=running; fi
-  fi
+  case $u in ${runlevelScripts}) ;; *)
+    if [ -e "/etc/init.d/$u" ]; then
+      e=exists
+      if "/etc/init.d/$u" status </dev/null >/dev/null 2>&1; then r=running; fi
+    fi
+  esac
   for f in /etc/rc[2345].d/S[0-9][0-9]"$u"; do if [ -e "$f" ]; then b=enabled; fi; done
   echo "$e $r $b"
 done`,

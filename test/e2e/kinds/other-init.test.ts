@@ -4,7 +4,7 @@
  *
  * @module-tag exhaustive
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -127,6 +127,16 @@ ${fleetBlocks(lab.lab, lab.hosts)}
           ? "ls /etc/rc2.d | grep -c '^S..web'; true"
           : "ls /etc/runlevels/default | grep -c web; true",
       );
+
+    test.each(["rc", "rcS", "rcK"])("a plan does not run /etc/init.d/%s", async (name) => {
+      await put(`/etc/init.d/${name}`, "#!/bin/sh\ntouch /run/runlevel-changed");
+      write("one");
+      const file = join(directory, "main.circuit.hcl");
+      writeFileSync(file, readFileSync(file, "utf8").replace('name = "web"', `name = "${name}"`));
+      const { output } = await run("plan");
+      expect(output).toContain(name);
+      expect(await host().must(`rm /etc/init.d/${name}; ls /run`)).not.toContain("runlevel-changed");
+    });
 
     test("is started and starts with the host", async () => {
       write("one");
