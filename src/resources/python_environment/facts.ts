@@ -9,6 +9,7 @@ import type { Facts, Found } from "../reading.ts";
 import { askRecords, parseRecords, type Sections } from "../sections.ts";
 import { reportOwner } from "../software/as-owner.ts";
 import { reportLocation, unsafeLocation } from "../software/unsafe-location.ts";
+import { newestRequirements } from "./newest-requirements.ts";
 import { projectOf } from "./schema.ts";
 
 export interface EnvironmentFacts {
@@ -31,6 +32,7 @@ export type EnvironmentSubject = readonly [
 
 const functions = script`${reportLocation}
 ${reportOwner}
+${newestRequirements}
 c3x_environment() {
   c3x_has "$2" || c3x_section no_python
   for f in /usr/bin/python3.[0-9] /usr/bin/python3.[0-9][0-9] /usr/local/bin/python3.[0-9][0-9]; do
@@ -51,7 +53,7 @@ c3x_environment() {
   c3x_section environment
   c3x_report_owner "$1" "$4"
   [ -x "$1/bin/python" ] && [ -f "$1/bin/activate" ] || c3x_section broken
-  if [ -n "$3" ] && [ "$3" -nt "$1/pyvenv.cfg" ]; then c3x_section newer; fi
+  if [ -n "$3" ] && [ "$(c3x_newest_requirements "$3")" -nt "$1/pyvenv.cfg" ]; then c3x_section newer; fi
   for f in "$1"/lib/*/site-packages/*.dist-info "$1"/lib/*/site-packages/*.egg-info; do c3x_section project "\${f##*/}"; done
 }`;
 

@@ -6,6 +6,7 @@ import { lines, raw, type Script, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { setting } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";
+import { newestRequirements } from "./newest-requirements.ts";
 import {
   listRecordedFiles,
   requireTrustedEnvironment,
@@ -100,6 +101,8 @@ c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-vers
       ? []
       : [script`c3x_pip uninstall -y ${change.uninstall} || exit`, ...installs]),
     // The time of the last installation; no earlier than that of the requirements, whose clock may have been ahead.
-    script`if touch pyvenv.cfg && [ ${file ?? ""} -nt pyvenv.cfg ]; then touch -r ${file ?? ""} pyvenv.cfg; fi`,
+    script`${newestRequirements}
+newest=$(c3x_newest_requirements ${file ?? ""})
+if touch pyvenv.cfg && [ "$newest" -nt pyvenv.cfg ]; then touch -r "$newest" pyvenv.cfg; fi`,
   ]);
 }

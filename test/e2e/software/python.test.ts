@@ -45,17 +45,20 @@ wheel shop_lib 1.0; wheel shop_lib 2.0; wheel shop 1.0 'Requires-Dist: shop-lib'
     expect(await fails("python_environment", { ...venv, packages: ["shpo"] }, second)).toContain(
       "No matching distribution found for shpo",
     );
-    await sh("echo shop >/srv/requirements.txt");
-    const third = await converge(
-      "python_environment",
-      { ...venv, packages: null, requirements_file: "/srv/requirements.txt" },
-      second,
-    );
+    await sh(`cd /srv; mkdir lists; echo shop >lists/deep.txt; echo -rdeep.txt >lists/base.txt
+touch -d '1 minute' pins.txt; touch -d '1 hour' unused.txt
+printf '%s\\r\\n' '-r lists/base.txt # shared' '--constraint=/srv/pins.txt' '# -r unused.txt' >requirements.txt`);
+    const fromFile = { ...venv, packages: null, requirements_file: "/srv/requirements.txt" };
+    const third = await converge("python_environment", fromFile, second);
     expect(await sh("cd /opt/venv/lib/*/site-packages; echo *.py")).toBe("shop.py shop_lib.py");
-    await sh("touch -d '1 minute' /srv/requirements.txt /opt/venv/notes");
-    expect((await drifted("python_environment", third)).differing).toEqual([
-      "the requirements file has changed",
-    ]);
+    await sh("touch /opt/venv/notes");
+    for (const file of ["requirements.txt", "lists/base.txt", "lists/deep.txt", "pins.txt"]) {
+      await sh(`touch -d '2 minutes' /srv/${file}`);
+      expect((await drifted("python_environment", third)).differing, file).toEqual([
+        "the requirements file has changed",
+      ]);
+      await sh(`touch -d '-1 hour' /srv/${file}`);
+    }
     await sh("cd /opt/venv; su plain -c 'mkdir share; touch bin/serve lib/app.py share/data .gitignore'");
     expect(await remove("python_environment", third)).toContain("was kept");
     expect(await sh("cd /opt/venv; echo .[!.]* * */*")).toBe(
