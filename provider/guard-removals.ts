@@ -7,6 +7,7 @@
  */
 import {
   describeDataLoss,
+  isRespelled,
   type ManagedObject,
   ObjectClaims,
   type PlanRequest,
@@ -103,10 +104,11 @@ const dataLossWarning = (type: string, object: Value, loss: string): Diagnostic 
 /** Returns an error for each removal that would delete the data of a declared object, and a warning for the other removals. */
 const stillDeclared = (removals: readonly ManagedObject[], declared: readonly ManagedObject[]) =>
   removals.flatMap((removed): readonly Diagnostic[] => {
-    const holder = declared.find(({ address }) => address !== removed.address);
+    const holder = declared.find((one) => one.address !== removed.address || isRespelled(removed, one));
     if (holder === undefined) return [];
     const [old, kept] = [removed, holder].map(({ type, planned }) => objectName(type.name, planned));
-    const problem = `This plan removes ${old}, which deletes the object that another instance declares as ${kept}.`;
+    const owner = holder.address === removed.address ? "its replacement" : "another instance";
+    const problem = `This plan removes ${old}, which deletes the object that ${owner} declares as ${kept}.`;
     const advice = `Apply the change with conn3x apply -engine=tofu (or terraform), which keeps the object. Alternatively, undo the change, apply on_remove = "keep" to the old instance, and then make the change again. If the instance was only renamed, add a moved block.`;
     return removalDeletesData(removed.type.name, removed.planned)
       ? [

@@ -49,5 +49,11 @@ export { identified } from "./objects/same-object.ts";
 export { adoptionKeys, plansAdoption } from "./objects/adoption.ts";
 export { configuredWithId } from "./objects/configured-with-id.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss.ts";
-export { findRetentions, type ManagedObject, ObjectClaims, type Retention } from "./objects/object-claims.ts";
+export {
+  findRetentions,
+  isRespelled,
+  type ManagedObject,
+  ObjectClaims,
+  type Retention,
+} from "./objects/object-claims.ts";
 export { keepObject, type ObjectChange, removesObject } from "./objects/removes-object.ts";

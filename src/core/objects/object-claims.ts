@@ -78,8 +78,11 @@ export function findRetentions(
   });
 }
 
-/** A replacement with an unchanged id, as with `-replace`, is meant to delete the object. */
-const isRespelled = (old: ManagedObject, replacement: ManagedObject): boolean =>
+/**
+ * Returns whether a replacement that declares the old object only changes the name of an object with data. A replacement with an
+ * unchanged id, as with `-replace`, is meant to delete the object.
+ */
+export const isRespelled = (old: ManagedObject, replacement: ManagedObject): boolean =>
   !valuesEqual(field(old, "id"), field(replacement, "id")) && removalDeletesData(old.type.name, old.planned);
 
 function addAndMatch(

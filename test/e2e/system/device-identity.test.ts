@@ -2,6 +2,7 @@
  * Storage kinds after device names have changed. Links in /dev/lab stand for the names, and checksums of the loop devices show that
  * no disk was written to.
  */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { Stored } from "../../../src/kind/testing/harness.ts";
@@ -185,7 +186,26 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
 
   test("uses a replaced disk only after state rm", () => replaceDisk(circuitStage(lab, steps).run));
 
-  for (const engine of findEngines()) {
+  for (const [i, engine] of findEngines().entries()) {
+    test(`plain ${engine.name} does not erase a file system when device changes to another name of its disk`, {
+      tags: i === 0 ? [] : ["exhaustive"],
+    }, async () => {
+      const { run, directory } = circuitStage(lab, steps);
+      await run("apply -auto-approve");
+      const before = await must(`blkid -p ${a}`);
+      const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
+      const workspace = openWorkspace({ engine, directory, files: {}, provider });
+      const circuit = readFileSync(join(directory, "main.circuit.hcl"), "utf8");
+      workspace.write("main.circuit.hcl", circuit.replace(a, (await must(`readlink ${a}`)).trim()));
+      await run("compile");
+      const { stderr } = await workspace.apply();
+      expect(await must(`blkid -p ${a}`)).toBe(before);
+      expect(stderr).toContain("Cannot delete an object that is still declared");
+      // The advice of the error.
+      await run(`apply -auto-approve -engine=${engine.program}`);
+      expect(await must(`blkid -p ${a}`)).toBe(before);
+    });
+
     test(`uses a replaced disk only after state rm under plain ${engine.name}`, {
       tags: ["exhaustive"],
     }, async () => {
