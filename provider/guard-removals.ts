@@ -28,10 +28,12 @@ import { isNull, type Value } from "../src/values/value.ts";
 import { valueKey } from "../src/values/value-key.ts";
 import { getPath } from "../src/values/walk.ts";
 import { keyOf } from "./contradictions.ts";
+import { createMemberCheck } from "./member-check.ts";
 
 /** Returns a provider whose plans include these diagnostics. */
 export function guardRemovals(provider: Provider): Provider {
   let claims = new ObjectClaims();
+  let checkMembers = createMemberCheck();
   const namesFromReads = new Map<string, RealNames>();
   const managedObject = (request: PlanRequest, object: Value, reported?: RealNames): ManagedObject => {
     const { type, config } = request;
@@ -65,13 +67,16 @@ export function guardRemovals(provider: Provider): Provider {
       const declared = managedObject(request, planned, realNames);
       diagnostics.push(...stillDeclared(claims.declare(declared), [declared]));
     }
-    return diagnostics;
+    const aboutMembers = checkMembers(change);
+    // A diagnostic about the whole object covers its members.
+    return diagnostics.length > 0 ? diagnostics : aboutMembers;
   };
   return {
     ...provider,
     configure(config) {
       // Each walk through the engine's graph starts with this call, and is a plan of its own.
       claims = new ObjectClaims();
+      checkMembers = createMemberCheck();
       return provider.configure(config);
     },
     async readResource(request) {

@@ -24,6 +24,7 @@ import { type Context, configuredWith } from "./context.ts";
 import { withBecomeAdvice } from "./hosts/become-advice.ts";
 import { createSecrets } from "./hosts/conceal.ts";
 import { importResource } from "./import/import-resource.ts";
+import { recordPlannedMembers } from "./members/track-members.ts";
 import { plainObject } from "./objects.ts";
 import { lookForExisting } from "./plan/plan-check.ts";
 import { planResource } from "./plan/plan-resource.ts";
@@ -168,6 +169,8 @@ export function createProvider({
       ];
       return hiding(await planResource(context, request), own);
     },
+    recordSavedPlan: (request, planned) =>
+      recordPlannedMembers(context, kindOf(request.type), request, planned),
     lookForExisting(request) {
       return lookForExisting(context, kindOf(request.type), request);
     },

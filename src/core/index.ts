@@ -46,6 +46,7 @@ export { type Holder, wantedSettings } from "./objects/holder.ts";
 export { identified } from "./objects/same-object.ts";
 
 // Removals and adoptions that involve more than one instance, or that delete data.
+export { memberNames } from "./members/track-members.ts";
 export { adoptionKeys, plansAdoption } from "./objects/adoption.ts";
 export { configuredWithId } from "./objects/configured-with-id.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss.ts";

@@ -230,6 +230,11 @@ export interface Provider {
   readResource(request: ReadRequest): Promise<ReadResponse>;
   planResource(request: PlanRequest): Promise<PlanResponse>;
   /**
+   * Reports an instance of a saved plan, including one that does not change. Called instead of `planResource`, before the apply.
+   * Contacts no host.
+   */
+  recordSavedPlan?(request: PlanRequest, planned: Value): void;
+  /**
    * What exists now where an object is planned to be created. Nothing is decided, and what cannot be read counts as
    * nothing. Asks the host what a plan would ask, once more (P5).
    */

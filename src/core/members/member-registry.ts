@@ -11,8 +11,8 @@ export interface MemberRegistry {
   /** The members that Conn3x added, in this run or according to the state of an instance that this run has seen. */
   readonly added: Set<string>;
   /**
-   * Whether this process refreshed the instances, and so planned the whole run. If it only applies a saved plan, it does not
-   * know an instance before that instance's turn.
+   * Whether this process refreshed the instances, and so planned the whole run. If it only applies an external engine's
+   * plan, it does not know an instance before that instance's turn.
    */
   hasWholePlan: boolean;
 }

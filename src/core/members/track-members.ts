@@ -5,6 +5,7 @@
  * Two instances with exactly the same members are one object. The rules for whole objects decide about its adoption and removal.
  */
 import { hostOf } from "../../login/index.ts";
+import { kinds } from "../../resources/index.ts";
 import type { Kind } from "../../resources/kind.ts";
 import type { Found } from "../../resources/reading.ts";
 import { sameSet } from "../../resources/string-sets.ts";
@@ -38,6 +39,12 @@ function declaredMembers({ members, id }: AnyStep, object: Value): readonly stri
   return id.from.every((name) => isWhollyKnown(fields.get(name)!))
     ? members.declared(plainObject(object))
     : [];
+}
+
+/** Returns the names of the members that an object of a resource type declares. Most types have none. */
+export function memberNames(type: string, object: Value): readonly string[] {
+  const kind = kinds.get(type);
+  return kind?.role === "step" ? declaredMembers(kind, object) : [];
 }
 
 /** The plugin protocol has no addresses. A stored instance is identified by its revision, and a new one by its members. */

@@ -96,7 +96,11 @@ export function replaying(provider: Provider, answers: readonly RecordedAnswer[]
     },
     async planResource(request) {
       const answer = known.get(`plan ${planKey(provider, request)}`);
-      if (answer !== undefined) return planAnswer(answer as PlanText);
+      if (answer !== undefined) {
+        const response = planAnswer(answer as PlanText);
+        provider.recordSavedPlan?.(request, response.planned);
+        return response;
+      }
       return {
         planned: request.prior,
         private: request.priorPrivate,

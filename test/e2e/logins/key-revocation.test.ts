@@ -1,9 +1,10 @@
 /** `authorized_key` grants, restricts and revokes keys. Real SSH logins decide whether it worked. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
+import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { fleetBlocks } from "../faults/interrupted-circuit.ts";
@@ -125,23 +126,61 @@ done | xargs`);
   });
 
   const external = findEngines()[0]!;
-  test.each([
-    ["the embedded engine", []],
-    [external.name, [`-engine=${external.program}`]],
-  ])("with %s, a key that moves between steps keeps working until it is destroyed", async (_, engine) => {
+  /** A circuit with two steps for the user's keys. A step without keys is left out. */
+  function twoSteps() {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-keys-"));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
     const step = (name: string, key: string) =>
       key && `step "${name}" {\n authorized_key {\n user = "kim"\n key = ${JSON.stringify(key)}\n}\n}\n`;
-    async function run(command: string, early: string, late: string): Promise<void> {
+    async function runWith(args: string[], early: string, late: string): Promise<void> {
       const steps = step("early", early) + step("late", late);
       writeFileSync(
         join(directory, "main.circuit.hcl"),
         `circuit "c" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps}}\n`,
       );
-      const { status, output } = await program.run(directory, [command, "-auto-approve", ...engine]);
+      const { status, output } = await program.run(directory, args);
       expect(status, output).toBe(0);
     }
+    return { directory, runWith };
+  }
+
+  test.each([
+    ["drops it", () => keys.a],
+    ["is removed", () => ""],
+  ])("a saved plan keeps the key of an unchanged step if another step with that key %s", async (_, late) => {
+    const { runWith } = twoSteps();
+    const { a, b, c } = keys;
+    await runWith(["apply", "-auto-approve"], "", `${a}\n${b}`);
+    await runWith(["apply", "-auto-approve"], `${b}\n${c}`, `${a}\n${b}`);
+    await runWith(["plan", "-out=saved"], `${b}\n${c}`, late());
+    await runWith(["apply", "saved"], `${b}\n${c}`, late());
+    expect(await logins()).toBe(late() === "" ? "b c" : "a b c");
+  });
+
+  test(`plain ${external.name} warns before it deletes a key that an unchanged step declares`, async () => {
+    const { directory, runWith } = twoSteps();
+    const provider = { directory: dirname(program.provider()) };
+    const workspace = openWorkspace({ engine: external, directory, files: {}, provider });
+    async function warns(early: string, late: string): Promise<boolean> {
+      await runWith(["compile"], early, late);
+      const { status, stdout, stderr } = await workspace.run(["plan", "-no-color"]);
+      expect(status, stdout + stderr).toBe(0);
+      return stdout.includes("Warning: Entry that is still declared may be deleted");
+    }
+    const { a, b, c } = keys;
+    await runWith(["apply", "-auto-approve"], `${a}\n${b}`, `${b}\n${c}`);
+    expect(await warns(a, `${b}\n${c}`), "the earlier step drops the key").toBe(true);
+    expect(await warns(`${a}\n${b}`, ""), "the later step is removed").toBe(true);
+    expect(await warns(a, c), "both steps drop the key").toBe(false);
+  });
+
+  test.each([
+    ["the embedded engine", []],
+    [external.name, [`-engine=${external.program}`]],
+  ])("with %s, a key that moves between steps keeps working until it is destroyed", async (_, engine) => {
+    const { runWith } = twoSteps();
+    const run = (command: string, early: string, late: string) =>
+      runWith([command, "-auto-approve", ...engine], early, late);
     const { a, b, c } = keys;
     await addByHand(first, c);
     await run("apply", "", `${a}\n${b}\n${c}`);

@@ -1,0 +1,44 @@
+/**
+ * @module Warns under plain OpenTofu and Terraform if a change deletes a member of a list, such as an authorized key, that an
+ * unchanged instance declares. The provider process of the apply is not called for that instance, so it cannot keep the member.
+ */
+import { memberNames, type ObjectChange } from "../src/core/index.ts";
+import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
+import { at } from "../src/values/path.ts";
+import type { Value } from "../src/values/value.ts";
+import { getPath } from "../src/values/walk.ts";
+
+/** Returns a function that checks the changes of one plan, in any order. The second change of a conflict gets the warning. */
+export function createMemberCheck(): (change: ObjectChange) => readonly Diagnostic[] {
+  const [kept, dropped] = [new Set<string>(), new Set<string>()];
+  return ({ type, decision, before, after }) => {
+    const declared = membersOnHost(type, after);
+    if (decision.action === "none") return match(declared, kept, dropped);
+    // Members are unknown if the settings that name them are, and may then be dropped.
+    const former = decision.keeps === undefined ? membersOnHost(type, before) : [];
+    return match(
+      former.filter((member) => !declared.includes(member)),
+      dropped,
+      kept,
+    );
+  };
+}
+
+function membersOnHost(type: string, object: Value): readonly string[] {
+  return memberNames(type, object).map((name) => {
+    const [address, port] = ["address", "port"].map((setting) => getPath(object, at("ssh", setting))?.data);
+    return `${type} "${name}" on ${String(address ?? "the provider's host")}${port ? ` port ${String(port)}` : ""}`;
+  });
+}
+
+function match(members: readonly string[], own: Set<string>, opposite: ReadonlySet<string>): Diagnostic[] {
+  for (const member of members) own.add(member);
+  return members
+    .filter((member) => opposite.has(member))
+    .map((member) =>
+      warningDiagnostic(
+        "Entry that is still declared may be deleted",
+        `One instance no longer declares ${member}, and an unchanged instance still does. If this plan is applied, the entry may be missing until the next apply. Run conn3x apply -engine=tofu (or terraform) without a saved plan instead, which keeps the entry.`,
+      ),
+    );
+}
