@@ -169,7 +169,7 @@ export function createProvider({
       ];
       return hiding(await planResource(context, request), own);
     },
-    recordSavedPlan: (request, planned) =>
+    recordUnplanned: (request, planned) =>
       recordPlannedMembers(context, kindOf(request.type), request, planned),
     lookForExisting(request) {
       return lookForExisting(context, kindOf(request.type), request);

@@ -230,10 +230,10 @@ export interface Provider {
   readResource(request: ReadRequest): Promise<ReadResponse>;
   planResource(request: PlanRequest): Promise<PlanResponse>;
   /**
-   * Reports an instance of a saved plan, including one that does not change. Called instead of `planResource`, before the apply.
-   * Contacts no host.
+   * Reports an instance for which `planResource` is not called: one in a saved plan, or one that a partial run does not select.
+   * The apply then keeps the list members that it declares. Contacts no host.
    */
-  recordSavedPlan?(request: PlanRequest, planned: Value): void;
+  recordUnplanned?(request: PlanRequest, planned: Value): void;
   /**
    * What exists now where an object is planned to be created. Nothing is decided, and what cannot be read counts as
    * nothing. Asks the host what a plan would ask, once more (P5).

@@ -22,6 +22,7 @@ import { lostNotifications, type PendingRemoval, Unapplied } from "./left-out.ts
 import { configuredLogins } from "./logins.ts";
 import { namesOfOneHost } from "./objects/one-host.ts";
 import { sharedValues } from "./objects/shared-values.ts";
+import { recordUnselected } from "./objects/unselected-objects.ts";
 import { evaluateNamedValues, outputsOfPart, planOutputs } from "./outputs.ts";
 import { planResources } from "./plan-resources.ts";
 import type { DecideOptions, Planning } from "./planning.ts";
@@ -49,6 +50,7 @@ export async function decide(options: DecideOptions, problems: Problems): Promis
     return { ...nothingToDo, plan, moves, refreshed: found.refreshed, deposed: found.deposed };
   }
   const planning = begin(options, found, problems);
+  recordUnselected(planning);
   const results = mode === "normal" ? await planConfigured(planning, problems) : endingConditions(loaded);
   if (problems.failed) offerConfigured(selection, loaded);
   problems.reportAll(selection.unknownNames());

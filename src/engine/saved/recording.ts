@@ -98,7 +98,7 @@ export function replaying(provider: Provider, answers: readonly RecordedAnswer[]
       const answer = known.get(`plan ${planKey(provider, request)}`);
       if (answer !== undefined) {
         const response = planAnswer(answer as PlanText);
-        provider.recordSavedPlan?.(request, response.planned);
+        provider.recordUnplanned?.(request, response.planned);
         return response;
       }
       return {

@@ -157,6 +157,17 @@ done | xargs`);
     expect(await logins()).toBe(late() === "" ? "b c" : "a b c");
   });
 
+  test.each([
+    ["apply", "a b c"],
+    ["destroy", "b c"],
+  ])("%s -step keeps the key of a step that is not selected", async (command, expected) => {
+    const { runWith } = twoSteps();
+    const { a, b, c } = keys;
+    await runWith(["apply", "-auto-approve"], `${a}\n${b}`, `${b}\n${c}`);
+    await runWith([command, "-auto-approve", "-step=early"], a, `${b}\n${c}`);
+    expect(await logins()).toBe(expected);
+  });
+
   test(`plain ${external.name} warns before it deletes a key that an unchanged step declares`, async () => {
     const { directory, runWith } = twoSteps();
     const provider = { directory: dirname(program.provider()) };

@@ -4,9 +4,21 @@
  */
 import { configuredWithId, type ManagedObject, removalDeletesData } from "../../../core/index.ts";
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { isNull } from "../../../values/value.ts";
 import { configuredObject } from "../plan-instance.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { Planning } from "../planning.ts";
+
+/** Reports the stored instances outside the selection to the provider, so that no selected step deletes their keys. */
+export function recordUnselected({ selection, refreshed, provider }: Planning): void {
+  if (!selection.isPartial) return;
+  for (const [resource, instances] of refreshed) {
+    for (const { subject, type, object, private: priorPrivate } of instances.values()) {
+      if (isNull(object) || selection.includes(resource, subject)) continue;
+      provider.recordUnplanned?.({ type: type.name, prior: object, config: object, priorPrivate }, object);
+    }
+  }
+}
 
 /**
  * Returns the configured objects of unselected instances, or their stored objects in a destroy. Their hosts are not read, and
