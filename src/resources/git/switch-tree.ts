@@ -28,6 +28,11 @@ list == "/index" {
 }
 END { exit list != "/end" }`;
 
+/** awk over a list of files: prints each parent directory once. It fails without the last line `/end`, which proves that git succeeded. */
+const parentDirectories = String.raw`$0 == "/end" { complete = 1; next }
+sub(/\/[^\/]*$/, "") && !seen[$0]++
+END { exit !complete }`;
+
 /**
  * After `gitTrustChecks`. `c3x_prepare_switch COMMIT FORCE [INTERRUPTED]` ends the script unless `git checkout
  * --no-overwrite-ignore $overwrite COMMIT` is safe in the working directory.
@@ -40,9 +45,12 @@ export const prepareSwitch: Script = script`c3x_is_clean() { [ -z "$(git status 
 c3x_prepare_switch() {
   overwrite=$2
   if [ -n "$2" ] && [ -z "\${3-}" ] && c3x_is_clean && ! git ls-files -v | grep -q '^[^H]'; then overwrite=; fi
-  if [ -z "$overwrite" ] && git rev-parse -q --verify HEAD >/dev/null; then git diff-tree -rz --name-only HEAD "$1"
-  else git ls-files -z; git ls-tree -rz --name-only "$1"; fi |
-    ${namesToLines} | sed -n 's|/[^/]*$||p' | sort -u | c3x_require_trusted_list c3x_require_trusted || exit
+  written=$({
+    if [ -z "$overwrite" ] && git rev-parse -q --verify HEAD >/dev/null; then git diff-tree -r -z --name-only HEAD "$1" --
+    else git ls-files -z && git ls-tree -rz --name-only "$1"; fi && printf '/end\0'
+  } | ${namesToLines} | awk ${parentDirectories}) || exit
+  printf '%s\n' "$written" | c3x_require_trusted_list c3x_require_trusted ||
+    c3x_fail 'Git has to write there to update tracked files or to discard edits. If that user must keep write access, stop tracking files in that directory, or give the whole checkout to that user (chown -R) and set owner.'
   blocking=$({
     printf '/target\0' && git ls-tree -rz "$1" &&
       printf '/interrupted\0' && { [ -z "\${3-}" ] || git ls-tree -rz --name-only "$3"; } &&

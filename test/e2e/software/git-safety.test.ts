@@ -90,6 +90,22 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     await sh("[ ! -e /tmp/ran ]");
   });
 
+  test("an update does not write to a user's directory in the checkout", async () => {
+    await sh(
+      "cp -a /srv/deep /srv/uploads; cd /srv/uploads; echo 2 >storage/keep; git commit -qam storage",
+    );
+    const { code, stored, run } = await checkOut({ url: "/srv/uploads" });
+    await run("chown -R plain storage");
+    const next = { ...code, ref: "main" };
+    const problem = await fails("git", next, stored);
+    expect(await run("cat storage/keep")).toBe("1");
+    expect(problem).toContain(`/storage ${refusal}`);
+    expect(problem).not.toContain("usage");
+    await run("chown -R plain .");
+    await converge("git", { ...next, owner: "plain" }, stored);
+    expect(await run("cat storage/keep")).toBe("2");
+  });
+
   test.for([
     ["a path", "/home/plain/app.git"],
     ["an encoded URL", "file:///home/%70lain/app.git"],
