@@ -226,6 +226,19 @@ END`);
     expect(output).toMatch(/No space left on device\nlast:\*:\nshadow$/);
   });
 
+  test.for([
+    ["user", "passwd"],
+    ["group", "group"],
+  ] as const)("a %s step with a new name does not reuse the old account's ID", async ([kind, database]) => {
+    const first = await made(kind, { name: `former-${kind}` });
+    const next = { name: `latter-${kind}` };
+    expect((await driver(kind).plan(first, { ssh: ssh(), ...next })).diagnostics).toEqual([]);
+    await made(kind, next, first);
+    expect(await sh(`getent ${database} former-${kind} latter-${kind} | cut -d: -f3 | sort -u | wc -l`)).toBe(
+      "2",
+    );
+  });
+
   test("append leaves other groups, and takes back its own", async () => {
     await sh("usermod -G mail plain");
     const first = await made("user", { name: "plain", groups: ["adm"], append: true });
