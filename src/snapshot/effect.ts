@@ -44,7 +44,8 @@ export function effectOf(change: PlannedChange): Effect {
     case "none":
       return change.movedFrom === undefined ? "none" : "recorded";
     case "delete":
-      return endOf(change);
+      // An instance whose `when` is false has no object on the host.
+      return isSkipped(before) ? "forgotten" : endOf(change);
     default:
   }
   if (decision.runs) return "runs";

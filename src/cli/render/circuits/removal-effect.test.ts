@@ -1,0 +1,15 @@
+import { expect, test } from "vitest";
+import { effectOf } from "../../../snapshot/effect.ts";
+import { boolValue } from "../../../values/value.ts";
+import { change } from "../testing/planned.ts";
+
+test.for([
+  [false, "removed"],
+  [true, "forgotten"],
+] as const)("deleting an instance with skipped = %s is reported as %s", ([skipped, effect]) => {
+  const deletion = change({
+    before: { skipped: boolValue(skipped) },
+    decision: { action: "delete", reasons: [{ kind: "removed" }] },
+  });
+  expect(effectOf(deletion)).toBe(effect);
+});
