@@ -122,7 +122,8 @@ test("refuses to record a host key in the default known_hosts file", async () =>
   expect(existsSync(path("../home/.ssh/known_hosts"))).toBe(false);
   expect(output).toContain("host was not read");
   expect(output).toContain(`cannot be recorded in ${path("../home/.ssh/known_hosts")}`);
-  expect(output).toContain(host().hostKey);
+  // A full stop after the key would be copied into the file.
+  expect(output).toContain(`${host().hostKey} `);
 });
 
 describe("still writes", () => {

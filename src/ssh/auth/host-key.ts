@@ -249,7 +249,7 @@ async function record(login: ReachedLogin, name: string, key: Buffer): Promise<v
       login.host,
       `the key of ${login.host} cannot be recorded in ${file}: ${systemReason(error)}`,
       isBoundaryError(error)
-        ? `With -no-exec or -untrusted, keys are recorded only in the configuration directory. Set host_key, or verify the key on the host and add this line yourself:\n    ${line}`
+        ? `With -no-exec or -untrusted, keys are recorded only in the configuration directory. Verify the key on the host and add this line yourself:\n    ${line}\nOr set host_key.`
         : systemErrorAdvice(error),
     );
   }
