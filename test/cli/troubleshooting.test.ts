@@ -12,15 +12,19 @@ const headings = [...page.matchAll(/^## (.+)$/gm)].map(([, heading]) => heading!
 /** Headings that say what one sees, and quote nothing. */
 const sights = [
   "A path leads through what others can change",
+  "A path can be modified by another user",
   "A run was interrupted",
   "A stored object cannot be used",
   "destroy kept something",
   "A plan shows a change again and again",
 ];
 
-const sources = readdirSync(join(root, "src"), { recursive: true, encoding: "utf8" })
+const sources = ["src", "provider"]
+  .flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)),
+  )
   .filter((name) => name.endsWith(".ts") && !name.endsWith(".test.ts") && !name.includes("testing"))
-  .map((name) => readFileSync(join(root, "src", name), "utf8"))
+  .map((name) => readFileSync(join(root, name), "utf8"))
   .join("\n");
 
 test.each(headings.filter((heading) => !sights.includes(heading)))("%s", (heading) => {

@@ -50,7 +50,7 @@ c3x_prepare_switch() {
     else git ls-files -z && git ls-tree -rz --name-only "$1"; fi && printf '/end\0'
   } | ${namesToLines} | awk ${parentDirectories}) || exit
   printf '%s\n' "$written" | c3x_require_trusted_list c3x_require_trusted ||
-    c3x_fail 'Git has to write there to update tracked files or to discard edits. If that user must keep write access, stop tracking files in that directory, or give the whole checkout to that user (chown -R) and set owner.'
+    c3x_fail 'Git has to write there to update tracked files or to discard edits. If that user must keep write access, stop tracking files in that directory and give it to the owner of the checkout for one apply.'
   blocking=$({
     printf '/target\0' && git ls-tree -rz "$1" &&
       printf '/interrupted\0' && { [ -z "\${3-}" ] || git ls-tree -rz --name-only "$3"; } &&

@@ -108,7 +108,7 @@ c3x_root_gid=$(c3x_private_gid 0 0)
 if [ "$c3x_tool_uid" = 0 ]; then c3x_tool_gid=$c3x_root_gid; else c3x_tool_gid=$(c3x_private_gid "$c3x_tool_uid" "$(id -g)"); fi
 c3x_untrusted() {
   set -- "$1" "$(id -un)"
-  printf '%s\n' "$1 can be modified by another user, who could use it to read files or run code as $2. Make $2 its owner and remove the write access of others (chown, chmod go-w, setfacl -b), or run the step as the user who controls it" >&2
+  printf '%s\n' "$1 can be modified by another user, who could use it to read files or run code as $2. Use a path that no other user can modify, or run the step as the user who controls this one (the setting owner, where the step has it). If no other user needs write access, remove it with chown, chmod go-w or setfacl -b." >&2
   exit 1
 }
 c3x_unverifiable() { printf '%s\n' "Failed to check who can modify $1: $2" >&2; exit 1; }

@@ -75,7 +75,7 @@ export const asOwner: Script = script`c3x_find_owner() {
   c3x_user=
   if [ "$c3x_owner" = "$c3x_me" ]; then
     [ -z "$c3x_shared" ] || [ "$c3x_me" != 0 ] ||
-      c3x_refuse 'belongs to root, but other users can change it or a directory above it, and so run code as root: give it to a user'
+      c3x_refuse 'belongs to root, but other users can change it or a directory above it, and so run code as root. Choose a path in a directory that only root can write to, or set owner to the user who controls this one'
   else
     [ "$c3x_me" = 0 ] || c3x_refuse "belongs to user $c3x_owner, and only root can act for another user: set become in the ssh block"
     c3x_user=$(c3x_stat %U .)

@@ -91,9 +91,7 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
   });
 
   test("an update does not write to a user's directory in the checkout", async () => {
-    await sh(
-      "cp -a /srv/deep /srv/uploads; cd /srv/uploads; echo 2 >storage/keep; git commit -qam storage",
-    );
+    await sh("cp -a /srv/deep /srv/uploads; cd /srv/uploads; echo 2 >storage/keep; git commit -qam storage");
     const { code, stored, run } = await checkOut({ url: "/srv/uploads" });
     await run("chown -R plain storage");
     const next = { ...code, ref: "main" };
