@@ -45,22 +45,37 @@ rm -rf lib/python3.* lib64/python3.* lib/pypy3.* || exit
 rmdir include/python3.* bin include lib lib64 share 2>/dev/null
 rm -f pyvenv.cfg`;
 
+/** Python: creates an environment without pip and without `bin/activate`, whose absence marks it as incomplete. */
+const createBare = `import sys, venv
+class Builder(venv.EnvBuilder):
+    def setup_scripts(self, context):
+        pass
+Builder(symlinks=True).create(sys.argv[1])`;
+
+/**
+ * pip is installed separately. `venv` would run `python -m ensurepip` inside the environment (CPython gh-98251), which imports
+ * from the working directory: another user's data directory named `html` would replace the standard module.
+ */
 function venv(want: PlainObject, how: EnvironmentChange["venv"]): Script {
   const options = want.system_site_packages === true ? ["--system-site-packages"] : [];
   const python = setting(want, "python") ?? "python3";
-  const make = script`${python} -I -m venv ${options} "$PWD" >&2`;
+  const configure = script`${python} -I -m venv --without-pip ${options} "$environment" >&2`;
+  const make = script`( cd / && ${python} -I -c ${createBare} "$environment" &&
+"$environment/bin/python" -I -m ensurepip --upgrade --default-pip >/dev/null && ${configure} )`;
+  const requireEnsurepip = script`${python} -I -c 'import ensurepip' || c3x_fail ${`${python} cannot make environments: install its venv package`}`;
   switch (how) {
     case "keep":
       return raw("");
     case "configure":
-      return script`${make} --without-pip || exit`;
+      return script`${configure} || exit`;
     case "create":
       // The directory was empty.
-      return script`${make} || { rm -rf bin include lib lib64 share .gitignore pyvenv.cfg; exit 1; }`;
+      return script`${requireEnsurepip}
+${make} || { rm -rf bin include lib lib64 share .gitignore pyvenv.cfg; exit 1; }`;
     case "switch":
       return script`if [ bin/python -ef "$(command -v ${python})" ]; then ${venv(want, "configure")}; else ${venv(want, "rebuild")}; fi`;
     case "rebuild":
-      return script`${python} -I -c 'import ensurepip' || c3x_fail ${`${python} cannot make environments: install its venv package`}
+      return script`${requireEnsurepip}
 rm -rf bin/python bin/python3 bin/python3.* bin/activate lib/python3.* && ${make} || exit`;
   }
 }
@@ -78,9 +93,10 @@ export function installEnvironment(want: PlainObject, change: EnvironmentChange)
     ...links.flatMap((link) => ["--find-links", link]),
     ...(file === undefined ? [] : ["-r", file]),
   ];
-  // Paths in a requirements file are relative to its directory.
+  // Paths in a requirements file are relative to its directory. pip must not run in one such as /tmp: it tries each URL as a
+  // relative path first, so any user could supply packages in /tmp/https:/pypi.org/simple.
   const inDirectory = (body: Script) =>
-    script`( ${file === undefined ? raw(":") : script`cd -- "$(dirname -- ${file})"`} || exit
+    script`( ${file === undefined ? raw("cd /") : script`cd -- "$(dirname -- ${file})" && { c3x_require_trusted . 2>/dev/null || cd /; }`} || exit
 ${body} ) || exit`;
   // By pipes: the URL of a requirement may hold a token.
   const install = inDirectory(

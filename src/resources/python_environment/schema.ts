@@ -38,7 +38,7 @@ export const pythonEnvironmentSchema = hostResource(
     requirements_file: string({
       optional: true,
       describe:
-        "Path on the host of a `requirements.txt`. A change of it, or of a file that it includes with `-r` or `-c`, is drift; if an earlier step writes it, put that step's `revision` into `triggers`, so that it is installed in the same run. The file, and the files and directories that it refers to, must be writable only by root and the environment's owner.",
+        "Path on the host of a `requirements.txt`. A change of it, or of a file that it includes with `-r` or `-c`, is drift; if an earlier step writes it, put that step's `revision` into `triggers`, so that it is installed in the same run. The file, and the files and directories that it refers to, must be writable only by root and the environment's owner. In a shared directory such as `/tmp`, it must name projects and wheels by absolute paths.",
       check: hostPath,
     }),
     triggers: stepTriggers,

@@ -126,11 +126,25 @@ echo 'open("/tmp/ran", "w")' >/srv/theirs/sitecustomize.py`);
 cp -al /opt/guarded.saved /opt/guarded; cp -a /srv/wheels.saved /srv/wheels`);
     }
 
-    await sh("install -d -o plain /opt/guarded/uploads");
+    // The name of a standard module. Without bin/activate the environment is rebuilt.
+    await sh(`cd /opt/guarded; install -d -o plain html; cp /srv/theirs/sitecustomize.py html/__init__.py
+rm bin/activate`);
     await sh(`echo extra >/srv/app/more.txt; ${list("# not /srv/theirs\\n-r more.txt  # nor /srv/theirs")}`);
     const repaired = await converge("python_environment", venv, stored);
+    expect(await sh("find /tmp -maxdepth 1 -name ran")).toBe("");
     expect(await sh("/opt/guarded/bin/python -Bm extra; chown plain /opt/guarded/lib")).toBe("1.0");
     expect(await remove("python_environment", repaired)).toContain("/opt/guarded/lib can be modified");
+  });
+
+  test("a user's directory beside the requirements file is not taken for a URL", async () => {
+    const links = "http://127.0.0.1:1/wheels";
+    await sh(`echo extra >/var/tmp/list.txt
+su plain -c 'mkdir -p /var/tmp/${links}; cp /srv/wheels/extra* /var/tmp/${links}'
+python3 -m venv --without-pip /opt/linked; cp /usr/share/python-wheels/pip-* /opt/pip.zip
+echo /opt/pip.zip >/opt/linked/lib/python3.11/site-packages/pip.pth
+printf '[global]\\nretries = 0\\n' >/opt/linked/pip.conf`);
+    const venv = { path: "/opt/linked", requirements_file: "/var/tmp/list.txt", find_links: [links] };
+    expect(await fails("python_environment", venv)).toContain("No matching distribution found for extra");
   });
 
   test("a form feed in a requirement does not install a second one", async () => {
