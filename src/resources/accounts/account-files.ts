@@ -109,16 +109,34 @@ const ifOwnHome = ({ home, uid }: User, work: Script): Script =>
 ${work}
 fi`;
 
+/**
+ * Ends the script unless `mv` can rename the home into the working directory. Otherwise it would copy and delete by name, and the
+ * user could replace a directory with a link meanwhile. rename(2) needs the same mount, and on Btrfs the same subvolume.
+ */
+const requireSameFileSystem = (
+  home: string,
+): Script => script`c3x_file_system() { stat -c %d "$1" && { grep ^mnt_id: /proc/self/fdinfo/0 <"$1" 2>/dev/null || :; }; }
+[ "$(c3x_file_system .)" = "$(c3x_file_system ${home})" ] ||
+  c3x_refuse ${`is on another file system than ${home}, and only usermod can copy a home safely. Install the package shadow in an earlier step, or move the home by hand while its user cannot log in`}`;
+
 function changeUser(user: User, { uid, gid, comment, home, shell }: UserFields, movesHome: boolean): Script {
   const moved = { ...user, home: home ?? user.home };
   const move = script`[ ! -e "./$c3x_name" ] || c3x_refuse 'exists already'
+${requireSameFileSystem(user.home)}
 mv ${user.home} "./$c3x_name"`;
   const giveTo = (
     id: number,
   ) => script`c3x_into; find . -mindepth 1 -xdev -depth -user ${user.uid} -print0 | ${toEach(script`c3x_act() { chown -h ${id} "$@"; }`)} &&
 chown ${id} .`;
   return lines([
-    ...(movesHome ? [ifOwnHome(user, besideHome(moved.home, true, move))] : []),
+    ...(movesHome
+      ? [
+          ifOwnHome(
+            user,
+            lines([besideHome(user.home, false, script`:`), besideHome(moved.home, true, move)]),
+          ),
+        ]
+      : []),
     ...(uid === undefined ? [] : [ifOwnHome(moved, besideHome(moved.home, false, giveTo(uid)))]),
     ...[uid, gid, comment, home, shell].flatMap((value, i) =>
       value === undefined ? [] : [set("passwd", user.name, i + 3, value)],

@@ -92,7 +92,9 @@ export const userSchema = hostResource(
     create_home: choice(
       "Whether a new user's home is created, from `/etc/skel`. Default: unless `system` is set.",
     ),
-    move_home: choice("Whether the old home is moved when `home` changes. Default false."),
+    move_home: choice(
+      "Whether the old home is moved when `home` changes. Without `usermod`, as on Alpine, it must stay on the same file system. Default false.",
+    ),
     allow_shared_home: choice(
       "Whether `home` may be set to a path that other users can create, replace or write to, such as one in `/var/tmp` or in another user's directory. Those users can then run code as this user. Such a home is never created, moved or deleted. Default false.",
     ),

@@ -111,6 +111,22 @@ for tool in awk cp mv rm find stat chown sync grep xargs; do ln -s /bin/busybox 
       ).toBe("640:shadow");
     });
 
+    if (tools === "BusyBox")
+      test("a home is not copied to another file system, or moved out of a user's directory", async () => {
+        await sh(`mkdir /mnt/other /mnt/bound /srv/bound; mount -t tmpfs -o mode=755 none /mnt/other
+mount --bind /srv/bound /mnt/bound; install -d -o plain /srv/let`);
+        const mover = { name: "nomad", move_home: true };
+        await made("user", mover);
+        for (const home of ["/mnt/other/nomad", "/mnt/bound/nomad"])
+          expect(problem(await apply("user", { ...mover, home }))).toContain("another file system");
+        await sh("mv /home/nomad /srv/let; sed -i s,/home/nomad,/srv/let/nomad, /etc/passwd");
+        expect(problem(await apply("user", { ...mover, home: "/home/nomad" }))).toContain("others than root");
+        expect(await sh("ls -d /srv/let/nomad/.profile; find /mnt/other /mnt/bound -mindepth 1")).toBe(
+          "/srv/let/nomad/.profile",
+        );
+        await made("user", { name: "nomad", state: "absent" });
+      });
+
     test("a system user takes the group of its name, is not locked, and never gets an empty password", async () => {
       await made("group", { name: "svc", system: true });
       const created = await made("user", { name: "svc", system: true });
