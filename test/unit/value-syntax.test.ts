@@ -83,6 +83,8 @@ describe("a value with another meaning for the program that reads it", () => {
     ["container", "volumes", ["/a:/b "], ["/a:/b :rw"], quadlet],
     ["cron", "command", "echo a\\", "find / -exec true \\;"],
     ["cron", "environment", { A: `"a" 'b'` }, { A: `a "b" 'c'` }],
+    ["mount", "options", ['comment="', "nosuid"], ['context="a,b"', "nosuid"]],
+    ["mount", "options", ["comment=a\\", "nosuid"], ["user=a\\b", "nosuid"]],
     ["sudoers", "defaults", ["lecture_file=a\\ "], ["lecture_file=a\\ b"]],
     ["sshd", "settings", { Banner: "/a\rb" }, { AcceptEnv: "A\r\nB\r\n" }],
     ["ssh_config_option", "value", "a\fb", "a\nb"],

@@ -28,7 +28,7 @@ const implied = new Map([
 ]);
 
 /** Whether the options set a flag or clear it: the last one counts. Undefined if they do not mention it. */
-function flagIn(options: Options, flag: string): boolean | undefined {
+export function flagIn(options: Options, flag: string): boolean | undefined {
   const last = options
     .flatMap((one) => implied.get(one) ?? one)
     .findLast((one) => one === flag || flags[flag]!.includes(one));

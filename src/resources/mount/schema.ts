@@ -15,6 +15,8 @@ const path = absolutePath(() => ({ what: "anything", followsLinks: true }));
 function checkOption(option: string): string | undefined {
   if (!/^.+$/.test(option) || splitOptions(option)[0] !== option)
     return 'must be one option, as in ["nosuid", "nodev"]';
+  if (option.split('"').length % 2 === 0 || option.endsWith("\\"))
+    return "must not have an unclosed quote or end with a backslash: mount would ignore the options after it";
   if (/^(?:pass|password2?|secret)=./.test(option))
     return "must not have a password, since every user can read /etc/fstab: use credentials= or secretfile= with a file";
   return /^(?:remount|move)$/.test(option)
@@ -77,7 +79,7 @@ export const mountSchema: ResourceSchema = {
         optional: true,
         hostEffect: false,
         describe:
-          "Accepts a mount point or local source in a directory that other users can change, such as a home. They can replace it by a link that the next boot follows, and so become root. Default false: such an entry is not written, and nothing is mounted for it.",
+          "Accepts a mount point or local source in a directory that other users can change, such as a home. They can replace it by a link that the next boot follows, and so become root. Also accepts an image file that they can modify, without the options `nosuid` and `nodev`. Default false: such an entry is not written, and nothing is mounted for it.",
       }),
       uuid: deviceUuid,
       boot_error: string({

@@ -5,8 +5,9 @@
 import { lines, raw, type Script, script } from "../../script/script.ts";
 import { goTo, walk } from "../../script/walk/go.ts";
 import { requireTrustedLocation } from "../paths/trusted.ts";
+import { requireTrustedTrees } from "../paths/trusted-tree.ts";
 import type { FstabEntry } from "./fstab.ts";
-import { effectiveOptions, isBind } from "./options.ts";
+import { effectiveOptions, flagIn, isBind } from "./options.ts";
 
 const refusing = (path: string): Script =>
   script`c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }`;
@@ -26,14 +27,23 @@ if [ -n "$c3x_shared" ]; then
 fi`;
 
 const hasLocalSource = ({ source, type, options }: FstabEntry): boolean =>
-  isBind(options) || (/^\/(?!\/|dev\/)/.test(source) && !type.startsWith("fuse."));
+  isBind(options) || (/^\/(?!\/|dev\/(?!shm\/))/.test(source) && !type.startsWith("fuse."));
 
 /** Fails if a user can replace a path of the entry by a link: at boot nothing pins them. */
 export function refuseReplaceablePaths(entry: FstabEntry): Script {
   const paths = [entry.path, ...(hasLocalSource(entry) ? [entry.source] : [])];
   const reason =
     "is in a directory that other users can change. If they replace it by a link, the next boot follows that, which can make them root.";
-  return lines([walk, ...paths.map((path) => requireTrustedLocation(path, reason))]);
+  return lines([walk, ...paths.map((path) => requireTrustedLocation(path, reason)), refuseUsersImage(entry)]);
+}
+
+/** Fails if a user can modify an image file, and so add set-id programs or devices that the options do not disable. */
+function refuseUsersImage(entry: FstabEntry): Script {
+  const { source, options } = entry;
+  const isHarmless = ["nosuid", "nodev"].every((flag) => flagIn(options, flag));
+  if (isHarmless || isBind(options) || !hasLocalSource(entry)) return raw("");
+  return script`[ ! -f ${source} ] || ( ${requireTrustedTrees([source])} ) ||
+  { echo 'To mount an image of another user, add the options "nosuid" and "nodev".' >&2; exit 1; }`;
 }
 
 /** A mount point that was created for a mount that fails is removed again. */

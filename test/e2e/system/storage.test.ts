@@ -127,6 +127,18 @@ describeLab("kinds of storage", () => {
       expect(await must("cat /etc/fstab; ls /srv/theirs; ! findmnt /mnt/view")).toBe("# theirs\ndata\n");
     });
 
+    test("an image that a user can modify needs nosuid and nodev", async () => {
+      await must("install -o plain /dev/null /srv/theirs.img; touch /dev/shm/any.img");
+      const image = { path: "/mnt/image", source: "/srv/theirs.img", type: "ext4" };
+      for (const options of [["noauto"], ["noauto", "nosuid"], ["noauto", "user", "suid"]])
+        expect(await applyText("mount", { ...image, options })).toMatch(/modified by another user.*nosuid/s);
+      expect(
+        await applyText("mount", { ...image, source: "/dev/shm/any.img", options: ["noauto"] }),
+      ).toContain("other users can change");
+      expect(await must("cat /etc/fstab")).toBe("# theirs\n");
+      await removed("mount", await settled("mount", { ...image, options: ["noauto", "nosuid", "nodev"] }));
+    });
+
     test("a user's directories can be mounted, and that user's links lead nowhere", async () => {
       await must("su plain -c 'cd; mkdir own; touch own/file; ln -s /root link'");
       const home = {
