@@ -144,7 +144,7 @@ export function transportContract(
 
     it("tells nothing more of a channel that was closed from here", async () => {
       const reported: string[] = [];
-      const channel = await connection.open("echo first; sleep 0.2; echo second; exit 4", {
+      const channel = await connection.open("echo first; read -r line; echo second; exit 4", {
         stdout: () => reported.push("stdout"),
         stderr: () => reported.push("stderr"),
         exit: () => reported.push("exit"),
