@@ -118,7 +118,9 @@ test("the package brings nothing along, and leaves the tools of the project out"
   for (const name of ["lab.cjs", "bench.cjs"])
     expect(existsSync(join(directory, "node_modules/conn3x/dist", name))).toBe(false);
   for (const program of ["conn3x-commands.cjs", "provider/terraform-provider-conn3x"]) {
-    const text = readFileSync(join(directory, "node_modules/conn3x/dist", program), "utf8");
+    const bundle = readFileSync(join(directory, "node_modules/conn3x/dist", program), "utf8");
+    // The bundler wraps long strings with line continuations, at any position.
+    const text = bundle.replace(/\\\n|\\\\\\n/g, "");
     expect([program, text.includes("protobufjs")]).toEqual([program, false]);
     expect(text).toContain("tfplugin6.Provider");
   }
