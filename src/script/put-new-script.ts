@@ -72,7 +72,8 @@ trap 'rm -f -- ${all}' EXIT
 trap 'exit 1' HUP INT TERM PIPE XFSZ
 umask 077
 set -C
-${lines(files.map(({ print, temporary }) => script`${print} >"$${temporary}" || exit`))}
+${createPrivate(files.filter(isPrivate))}
+${lines(files.map((file) => script`${file.print} ${raw(isPrivate(file) ? ">|" : ">")}"$${file.temporary}" || exit`))}
 [ "$(exec sha256sum -- ${all})" = "${raw(sums.join("\n"))}" ] || exit
 ${forEachValue("chown", files, ownerOf)}
 ${forEachValue("chmod", files, ({ mode = newFileMode }) => octal(mode))}
@@ -81,6 +82,15 @@ rename() { ! [ -e "$2" ] && ! [ -L "$2" ] && mv -f -- "$1" "$2" && printf . || e
 ${lines(files.map(({ temporary, target }) => script`rename "$${temporary}" "$${target}"`))}
 trap - EXIT`;
 }
+
+const isPrivate = ({ mode = newFileMode }: Named): boolean => (mode & 0o004) === 0;
+
+/** Creates empty temporary files, and gives up if a default ACL lets other users open them: see `private-file.ts`. */
+const createPrivate = (files: readonly Named[]): Script =>
+  files.length === 0
+    ? raw("")
+    : script`for file in ${temporaries(files)}; do true >"$file" || exit; done
+for bits in $(c3x_exec_stat "$c3x_bits" ${temporaries(files)} || echo failed); do [ "\${bits#0}" = 600 ] || exit; done`;
 
 /** Sets the variables of files in one directory. A path that only the trusted can change stays what it is. */
 function locate(files: readonly Named[], run: string): Script {

@@ -9,8 +9,10 @@ import {
   preserveFunctions,
   verifyModeAndOwner,
 } from "./preserve-attributes.ts";
+import { privateFile } from "./private-file.ts";
 import type { PutRequest } from "./put-request.ts";
 import { renameOver } from "./rename-over.ts";
+import { sentOnce } from "./repeated-passages.ts";
 import type { Script } from "./script.ts";
 import { lines, raw, script } from "./script.ts";
 import { sweep, sweepFunction, temporaryName } from "./temporary-files.ts";
@@ -30,8 +32,10 @@ export const newFileMode = 0o644;
 /** What must arrive: the bytes, or their SHA-256. */
 type Expected = Buffer | { readonly sha256: string };
 
+const writeFunctions = sentOnce(lines([preserveFunctions, renameOver, privateFile]));
+
 /** The definitions that {@link putCommands} needs. */
-export const putFunctions = lines([walk, held, sweepFunction, preserveFunctions, renameOver]);
+export const putFunctions = lines([walk, held, sweepFunction, writeFunctions]);
 
 export const putScript: typeof putCommands = (request, source, run) =>
   lines([putFunctions, putCommands(request, source, run)]);
@@ -48,7 +52,7 @@ export function putCommands(
   const sha256 = hashOf(request.content);
   return replaceFile(
     request,
-    script`${write(source, temporaryName(request.path, run))}
+    script`${write(source, temporaryName(request.path, run), request)}
 sum=$(c3x_sum exec <"$held") || refuse 'the host has none of sha256sum, shasum, openssl'
 [ "\${sum%%[ *]*}" = ${sha256} ] || exit ${damagedStatus}`,
   );
@@ -62,7 +66,7 @@ sum=$(c3x_sum exec <"$held") || refuse 'the host has none of sha256sum, shasum, 
 export const produceFile = (request: PutRequest, produce: Script): Script =>
   script`(${putFunctions}${replaceFile(
     request,
-    script`${write(raw(":"), temporaryName(request.path))}
+    script`${write(raw(":"), temporaryName(request.path), request)}
 ( ${produce}
 ) || exit`,
   )})`;
@@ -128,8 +132,9 @@ const refuseInPlace = raw(
 /**
  * From here on the new file is what is open as descriptor 3, by a name that no one else can turn to something else. (It is
  * not open for writing any more: a validation may run it.) Where there is no such name, nobody else may have the directory.
+ * The check for a default ACL costs a process, so it is skipped for a world-readable file in a directory that is not shared.
  */
-const write = (source: Script, temporary: Script): Script => script`temp=./${temporary}
+const write = (source: Script, temporary: Script, { mode }: PutRequest): Script => script`temp=./${temporary}
 set -C
 exec 4>"$temp" || { temp=; exit 1; }
 set +C
@@ -138,6 +143,7 @@ if ! [ -e "$held" ]; then
   [ -z "$c3x_shared" ] || refuse 'others can write to its directory, where nothing can be written safely without /proc'
   held=$temp
 fi
+case $c3x_shared:${mode === undefined ? raw("$like_mode") : octal(mode)} in : | :*[4-7]) ;; *) c3x_make_private "$temp" "$held"; esac
 ${source} | cat >&4 || exit 1
 exec 3<"$held" 4>&- || exit 1
 [ "$held" = "$temp" ] || held=/proc/self/fd/3`;
@@ -177,13 +183,14 @@ const keepOld = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
     set -- $(c3x_facts)
     [ "$1 $2 $3 $4 $6" = "$old" ] && c3x_held touch "$@" || c3x_refuse 'was changed while it was looked at'
     set -C
-    exec 6>"$kept" || exit 1
+    exec 4>"$kept" || exit 1
     set +C
-    cat <&5 >&6 || exit 1
-    [ "$(c3x_exec_stat %u:%g -L /proc/self/fd/6)" = "$old_owner" ] || chown -- "$old_owner" /proc/self/fd/6 || exit 1
-    ${copyAclToBackup(raw("/proc/self/fd/6 closed"))}
-    chmod -- "$old_mode" /proc/self/fd/6 || exit 1
-    exec 6>&-; }
+    c3x_make_private "$kept" /proc/self/fd/4
+    cat <&5 >&4 || exit 1
+    [ "$(c3x_exec_stat %u:%g -L /proc/self/fd/4)" = "$old_owner" ] || chown -- "$old_owner" /proc/self/fd/4 || exit 1
+    ${copyAclToBackup(raw("/proc/self/fd/4 closed"))}
+    chmod -- "$old_mode" /proc/self/fd/4 || exit 1
+    exec 4>&-; }
     c3x_open c3x_keep || exit
   fi
 fi`;
@@ -221,7 +228,7 @@ export const hasSelinux = raw(
  * matchpathcon(8). Some file systems have no labels; where there are some, one that cannot be kept would let nobody use
  * the file.
  */
-const keepLabel = script`if ${hasSelinux}; then
+const keepLabel = sentOnce(script`if ${hasSelinux}; then
   messages=
   if [ -n "$old" ]; then messages=$(chcon --reference="$name" -- "$held" 2>&1)
   elif context=$(matchpathcon -n "$c3x_reached/$c3x_name" 2>/dev/null); then messages=$(chcon -- "$context" "$held" 2>&1)
@@ -229,7 +236,7 @@ const keepLabel = script`if ${hasSelinux}; then
     *'not supported'*) ;;
     *) refuse "it cannot be given its SELinux label: $messages" ;;
   esac
-fi`;
+fi`);
 
 /**
  * A link to a directory would swallow the file: GNU and BSD have options against that. Where there are none, the path is

@@ -5,6 +5,7 @@
  * write to it, nobody can change what is found there, and names are enough. `go.ts` has the rules for all others.
  */
 
+import { sentOnce } from "../../script/repeated-passages.ts";
 import { lines, raw, type Script, script } from "../../script/script.ts";
 import { reportSlowRead } from "../../script/slowly.ts";
 import { squattedTest } from "../../script/walk/squatted-test.ts";
@@ -95,7 +96,8 @@ c3x_is_special() {
  * path as it is without links, where that is another and has no line end. With `c3x_print_up_to`, an empty line and the
  * content follow, for a file of at most so many bytes that may leave the host.
  */
-export const lookAtOne: Script = raw(`${squattedTest.text}
+export const lookAtOne: Script = sentOnce(
+  raw(`${squattedTest.text}
 c3x_print_up_to= c3x_nl='
 '
 c3x_look_at() (
@@ -144,4 +146,5 @@ c3x_describe_held() {
   printf '%s\n' "!f\${c3x_linked:+l}\${c3x_shared:+s}$h$c3x_squatted" "\${r#* * * * * }"
   [ "$c3x_hashes" = n ] || echo "\${s%%[ *]*}"
   if [ -z "$h" ] && [ "$9" -le "\${c3x_print_up_to:--1}" ]; then echo; head -c $(($9 + 1)) <&5; fi
-}`);
+}`),
+);

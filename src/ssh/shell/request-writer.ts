@@ -1,6 +1,7 @@
 /**
  * @module The text of the requests to one fact shell, in few bytes and for few processes.
  */
+import { repeatedPassages } from "../../script/repeated-passages.ts";
 import { quote } from "../../script/script.ts";
 import { sweepFunction } from "../../script/temporary-files.ts";
 import { walk } from "../../script/walk/go.ts";
@@ -42,6 +43,6 @@ export function createRequestWriter(token: string, terminal: boolean) {
       const end = `exit ${allAnswered} ) </dev/null; [ $? = ${allAnswered} ] || exit\n`;
       return `${follows ? "" : "( "}${line}${isFollowed ? "" : end}`;
     });
-    return libraries.reduce(abbreviate, lines.join(""));
+    return [...libraries, ...repeatedPassages].reduce(abbreviate, lines.join(""));
   };
 }
