@@ -70,6 +70,16 @@ export const preserveFunctions: Script = lines([
   copyXattrs,
 ]);
 
+/**
+ * Defines `c3x_clone FROM TO`: `cp -p`, which also copies the ACL with BusyBox and uutils if the host has getfacl(1). It needs no
+ * other definitions and uses names, so it is only for directories of the system.
+ */
+export const cloneFile: Script = raw(`c3x_clone() {
+  cp -p -- "$1" "$2" || return
+  c3x_entries=$(getfacl -cpnEs -- "$1" 2>/dev/null) || c3x_entries=
+  [ -z "$c3x_entries" ] || printf '%s\\n' "$c3x_entries" | setfacl --set-file=- -- "$2"
+}`);
+
 const aclLost = raw("c3x_lost 'access control list' 'Install the package acl, or remove the list'");
 
 /**

@@ -2,6 +2,7 @@
  * @module Users and groups on hosts without shadow-utils, such as Alpine. BusyBox has no usermod or groupmod, so the files are
  * edited, by BusyBox's own protocol: `FILE+` is created exclusively as the lock, filled, and renamed.
  */
+import { cloneFile } from "../../script/preserve-attributes.ts";
 import { lines, type Script, script } from "../../script/script.ts";
 import { goToHolder, into } from "../directory/enter.ts";
 import { toEach } from "../directory/one-by-one.ts";
@@ -13,12 +14,13 @@ import type { AccountTools, NewUser, UserFields } from "./tools.ts";
  * `c3x_edit FILE NAME VALUE PROGRAM` filters `/etc/FILE`, if there is one, through awk, with the variables `name` and `value`. The
  * value travels by a pipe, since it may be a password's hash. cat writes the result: on a full disk BusyBox's awk succeeds.
  */
-const prologue = script`c3x_edit() (
+const prologue = script`${cloneFile}
+c3x_edit() (
   file=/etc/$1
   [ -e "$file" ] || exit 0
   (umask 077; set -C; : >"$file+") || { echo "$file cannot be locked. If nobody else is changing it, remove $file+" >&2; exit 1; }
   trap 'rm -f "$file+"' EXIT
-  cp -p "$file" "$file+"
+  c3x_clone "$file" "$file+"
   edited=$(printf '%s\n' "$3" | awk -F: -v OFS=: -v name="$2" "NR == 1 { value = \$0; next } $4" - "$file" && echo .)
   printf %s "\${edited%.}" | cat >"$file+"
   sync "$file+"

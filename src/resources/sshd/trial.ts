@@ -1,6 +1,7 @@
 /**
  * @module The trial of new settings of sshd: write, check, restart; and the way back.
  */
+import { cloneFile } from "../../script/preserve-attributes.ts";
 import { lines, type Script, script } from "../../script/script.ts";
 import type { TrialOperation } from "../operation.ts";
 import { type ConfigFiles, includeLine, listeningPorts, mainFile } from "./config.ts";
@@ -13,10 +14,11 @@ import { type ConfigFiles, includeLine, listeningPorts, mainFile } from "./confi
  *   It does nothing unless `sshd -t` passes, which on Debian needs a directory that goes when the service stops.
  */
 const functions = script`PATH=$PATH:/usr/sbin:/sbin
+${cloneFile}
 c3x_replace() {
   file=$(readlink -f "$1") || return
   shift
-  { [ ! -e "$file" ] || cp -p "$file" "$file.conn3x~"; } && "$@" >"$file.conn3x~" && sync "$file.conn3x~" &&
+  { [ ! -e "$file" ] || c3x_clone "$file" "$file.conn3x~"; } && "$@" >"$file.conn3x~" && sync "$file.conn3x~" &&
     mv -f "$file.conn3x~" "$file" || { rm -f "$file.conn3x~"; return 1; }
 }
 c3x_restart() {

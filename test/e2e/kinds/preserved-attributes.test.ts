@@ -1,5 +1,6 @@
 /** Edits keep a file's mode, owner, ACL and extended attributes with GNU coreutils, uutils and BusyBox. */
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { accountFiles } from "../../../src/resources/accounts/account-files.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { busyboxFirst, softwareStage, unpack, uutilsFirst } from "../software/stage.ts";
 
@@ -8,8 +9,15 @@ const oracle = "PATH=/opt/oracle:/usr/bin:/bin";
 const optionalTools = "/usr/bin/[gs]etfacl /usr/bin/[gs]etfattr /usr/sbin/[gs]etcap";
 const maskedAcl = "setfacl -m u:mail:rw,g::-";
 
+/** Records whether `plain` can open a file that has content, just before its mode is set. */
+const spyingChmod = `#!/bin/dash
+for last do :; done
+[ ! -s "$last" ] || /usr/bin/setpriv --reuid plain --regid plain --clear-groups /bin/dash -c \\
+  'if true <"$0"; then echo opened; else echo denied; fi' "$last" >>/run/opened 2>/dev/null
+exec /bin/chmod "$@"`;
+
 describeLab("attributes of edited files", () => {
-  const { sh, made, fails } = softwareStage();
+  const { sh, made, fails, host } = softwareStage();
   beforeAll(
     () =>
       sh(
@@ -84,6 +92,32 @@ describeLab("attributes of edited files", () => {
       const before = await attributes(path);
       await made("file", { path, content: "new", backup: true, ...settings });
       expect(await attributes(`${path}.*~`)).toBe(before);
+    });
+
+    test.each([
+      ["a new file", "rm f", { mode: "0600" }],
+      ["a private file", "chmod 600 f", {}],
+      ["a file and its backup in a user's directory", "chmod 600 f; chown -R mail .", { backup: true }],
+    ])("a default ACL does not expose %s while it is written", async (_, prepare, settings) => {
+      const path = await prepared(`${prepare}; setfacl -dm u:plain:rw .`);
+      await sh(`: >/run/opened; mv /usr/local/sbin/chmod /run/chmod || :`);
+      await host().must("cat >/usr/local/sbin/chmod; /bin/chmod +x /usr/local/sbin/chmod", spyingChmod);
+      onTestFinished(
+        async () => void (await sh("rm /usr/local/sbin/chmod; /bin/mv /run/chmod /usr/local/sbin || :")),
+      );
+      await made("file", { path, content: "secret", ...settings });
+      expect(await sh("sort -u /run/opened")).toBe("denied");
+      expect(await sh(`cat ${path}; echo; ls -A ${path.slice(0, -1)} | grep -v '~$'`)).toBe("secret\nf");
+    });
+
+    test("an edit of an account file keeps its ACL", async () => {
+      await sh(`${oracle}; ${maskedAcl} /etc/shadow`);
+      const before = await attributes("/etc/shadow");
+      await sh(`${accountFiles.prologue.text}\n${accountFiles.setPassword("mail", `$6$${name[0]}`).text}`);
+      expect([await sh("grep ^mail: /etc/shadow | cut -d: -f2"), await attributes("/etc/shadow")]).toEqual([
+        `$6$${name[0]}`,
+        before,
+      ]);
     });
 
     test("a link to a directory is replaced by a link and by a file", async () => {
