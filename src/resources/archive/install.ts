@@ -140,7 +140,7 @@ owners=${`${owner ?? ""}${group === undefined ? "" : `:${group}`}`} stage="$pref
 trap 'c3x_clean; c3x_unmake' EXIT
 c3x_clean
 umask 022
-(umask 077 && mkdir -- "$stage") || exit
+c3x_mkdir 077 "$stage" || exit
 (
   exec 7<.
   c3x_enter_new_private "$stage" || c3x_refuse 'was changed by somebody else meanwhile'

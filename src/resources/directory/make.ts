@@ -41,7 +41,7 @@ const makeOrNothing = (want: PlainObject): Script => {
 trap c3x_unmake EXIT
 trap 'exit 1' HUP INT TERM PIPE
 ${goToHolder(String(want.path), follows(want), true)}
-(umask 066 && mkdir -- "./$c3x_name")
+c3x_mkdir 066 "./$c3x_name"
 ${into}
 ( c3x_into
   [ -z "$c3x_shared" ] || { c3x_looks_new 066 && c3x_is_empty; } || { (c3x_refuse "$c3x_why") || exit ${replacedStatus}; }

@@ -85,7 +85,7 @@ const holding = (tree: string, deed: string): Script => script`c3x_some() {
   [ $# -gt 0 ] || return $c3x_status
   [ -d /proc/self/fd ] || { printf '%s\n' "what is in $c3x_here can be changed by others, and is not touched" >&2; return 1; }
   c3x_private=${temporaryName(tree)}
-  (umask 077 && mkdir -- "./$c3x_private") || return 1
+  (c3x_shared=y && c3x_mkdir 077 "./$c3x_private") || return 1
   ( c3x_hold "$@" ) 8<. || c3x_worse $?
   rmdir -- "./$c3x_private" 2>/dev/null
   return $c3x_status

@@ -96,7 +96,7 @@ c3x_make() {
   while [ -n "$c3x_rest" ]; do
     c3x_part=\${c3x_rest%%/*} c3x_rest=\${c3x_rest#*/} c3x_why='cannot have a directory made for it'
     [ -n "$c3x_part" ] || continue
-    if (umask 022 && mkdir -- "./$c3x_part"); then c3x_made=$((c3x_made + 1))
+    if c3x_mkdir 022 "./$c3x_part"; then c3x_made=$((c3x_made + 1))
     elif [ -d "./$c3x_part" ]; then c3x_made=0
     else return 1; fi
     c3x_reached=$c3x_reached/$c3x_part

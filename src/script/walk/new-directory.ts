@@ -5,19 +5,29 @@
 import { raw, type Script } from "../script.ts";
 
 /**
- * Shell functions that check the working directory. They need `chain`.
+ * Shell functions for the working directory. They need `chain`.
  *
+ * - `c3x_mkdir UMASK NAME` creates a directory in it. uutils' mkdir calls chmod(2) with the name afterwards, which another user may
+ *   have replaced by a link. In a shared directory Perl is used instead; it is essential on Debian and Ubuntu. BusyBox prints no version.
  * - `c3x_is_empty` succeeds if it has no entries. The marker keeps `$(…)` from dropping a name that consists of line ends.
  * - `c3x_looks_new UMASK` succeeds if it has the owner and mode that mkdir(1) gives under that umask, and sets `c3x_why`.
  *   A default ACL or mount options can override both, so in case of a difference it is compared with a temporary subdirectory.
  */
 export const newDirectory: Script = raw(`c3x_is_empty() { [ "$(ls -A && echo .)" = . ]; }
+c3x_mkdir() (
+  umask "$1"
+  [ -z "$c3x_shared" ] || case $(exec mkdir --version 2>/dev/null) in
+    '' | *GNU*) ;;
+    *) ! command -v perl >/dev/null || exec perl -e 'mkdir shift or die "mkdir: $!\\n"' -- "$2"
+  esac
+  exec mkdir -- "$2"
+)
 c3x_looks_new() {
   c3x_why='was not created: a new directory on its path was replaced by another one. Find out who renamed it'
   set -- "$1" $(c3x_stat "$c3x_modes" .)
   [ $# -eq 3 ] || return 1
   [ "$2 $((0x$3 & 0777))" != "$c3x_me $((0777 & ~$1))" ] || return 0
-  (umask "$1" && mkdir .conn3x-probe) || return 1
+  c3x_mkdir "$1" .conn3x-probe || return 1
   set -- "$2 $3" "$(c3x_stat "$c3x_modes" ./.conn3x-probe)"
   rmdir .conn3x-probe && [ "$1" = "$2" ]
 }`);
