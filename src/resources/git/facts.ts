@@ -9,6 +9,7 @@ import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { enter } from "../directory/enter.ts";
 import { setting } from "../paths/settings.ts";
+import { parseSquatter, reportSquatter, type Squatter } from "../paths/squatted.ts";
 import { AnswerError, type Closer, type Facts, type Found, isOfPlan } from "../reading.ts";
 import { askRecords, parseRecords, type Sections } from "../sections.ts";
 import { asOwner, reportOwner } from "../software/as-owner.ts";
@@ -35,6 +36,8 @@ export interface Checkout {
   readonly branch: string | null;
   /** Of the directory, where the object has an `owner`. */
   readonly owner?: string | undefined;
+  /** Set if any user could have created the directory in advance. */
+  readonly squatter?: Squatter | undefined;
   readonly editedFiles: readonly string[];
   /** Submodules that are missing, edited, or at another commit. */
   readonly staleSubmodules: readonly string[];
@@ -89,6 +92,7 @@ c3x_checkout() (
   c3x_has git || c3x_refuse 'cannot be read: the host has no git'
   c3x_find_owner
   c3x_report_owner . "$2"
+  ${reportSquatter}
   if [ -z "$c3x_user" ]; then c3x_section status "$(c3x_as_user "$c3x_status" 2>&1)"
   else c3x_section status "$(c3x_as_user "$c3x_status" 2>&1 | $c3x_limit head -c 4000000)"; fi
 )`;
@@ -118,7 +122,9 @@ function foundOf(record: Sections): Found<GitFacts> {
       facts: {
         hasGit: record.hasProgram("git"),
         isOccupied: record.has("occupied"),
-        ...(checkout && { checkout: { ...checkout, owner: record.get("owner") } }),
+        ...(checkout && {
+          checkout: { ...checkout, owner: record.get("owner"), squatter: parseSquatter(record) },
+        }),
       },
     }
   );

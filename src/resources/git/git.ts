@@ -19,7 +19,8 @@ import type { StepKind } from "../kind.ts";
 import { guarded, lastingObstacle } from "../obstacles.ts";
 import { type Operation, reportKept } from "../operation.ts";
 import { inTheWay } from "../paths/in-the-way.ts";
-import { importPath, namedOwners, pathId } from "../paths/settings.ts";
+import { importPath, namedOwners, pathId, setting } from "../paths/settings.ts";
+import { refuseSquatted } from "../paths/squatted.ts";
 import { missingProgram } from "../programs.ts";
 import type { Detail } from "../shown.ts";
 import { asOwner, otherOwner, otherOwnerWarning, runAsOwner } from "../software/as-owner.ts";
@@ -145,6 +146,8 @@ function editedFiles(object: PlainObject, { checkout }: GitFacts): readonly Diag
 function operateGit(want: PlainObject, facts: GitFacts, prior?: PlainObject): readonly Operation[] {
   const path = String(want.path);
   const { checkout } = facts;
+  const squatted = refuseSquatted(path, checkout?.squatter, setting(want, "owner"));
+  if (squatted !== undefined) return [squatted];
   const staysOnTarget = checkout?.url === want.url && !isEdited(want, prior, ["ref"]);
   // With drift mode "warn" the commit is left as it is found.
   const target =

@@ -7,8 +7,22 @@
 import { raw, type Script, script } from "../../script/script.ts";
 import { squattedTest } from "../../script/walk/squatted-test.ts";
 import type { Refusal } from "../operation.ts";
+import type { Sections } from "../sections.ts";
 import type { PathFacts } from "./path-facts.ts";
 import { isPrincipal } from "./settings.ts";
+
+/** The owner of an object, and whether the object is squatted. */
+export type Squatter = Pick<PathFacts, "squatted" | "owner" | "uid">;
+
+/** After `walk`, in a query with sections: reports the owner of the working directory if it is squatted. */
+export const reportSquatter: Script = script`${squattedTest}
+if c3x_is_squatted .. .; then c3x_section squatter "$(c3x_stat "%u:$c3x_names" .)"; fi`;
+
+/** Returns the owner that {@link reportSquatter} reported, or undefined if the directory is not squatted. */
+export function parseSquatter(record: Sections): Squatter | undefined {
+  const [uid, owner] = record.get("squatter")?.split(/[:\n]/) ?? [];
+  return owner === undefined ? undefined : { squatted: true, uid: Number(uid), owner };
+}
 
 const reason = (ownerSetting: string): string =>
   `is in a directory that every user can write to, and its owner may have created it in advance. Remove it, choose another path, or set ${ownerSetting} to its current owner if you trust that user`;
@@ -21,7 +35,7 @@ const reason = (ownerSetting: string): string =>
  */
 export function refuseSquatted(
   path: string,
-  facts: Pick<PathFacts, "squatted" | "owner" | "uid"> | undefined,
+  facts: Squatter | undefined,
   owner: string | undefined,
   ownerSetting = "owner",
 ): Refusal | undefined {

@@ -9,13 +9,13 @@ import { lines, type Script, script } from "../../script/script.ts";
 import { reportSlowRead } from "../../script/slowly.ts";
 import { walk } from "../../script/walk/go.ts";
 import { held } from "../../script/walk/held.ts";
-import { squattedTest } from "../../script/walk/squatted-test.ts";
 import { isPlainObject, type Plain } from "../../values/plain.ts";
 import { into } from "../directory/enter.ts";
 import { findExtra } from "../directory/purge.ts";
 import { slices } from "../paths/at-once.ts";
 import type { PathFacts } from "../paths/path-facts.ts";
 import { simplePath } from "../paths/settings.ts";
+import { parseSquatter, reportSquatter, type Squatter } from "../paths/squatted.ts";
 import { follows } from "../paths/subject.ts";
 import { areKnown } from "../plain-settings.ts";
 import { AnswerError, type Closer, type Facts, type Found } from "../reading.ts";
@@ -31,7 +31,7 @@ export interface TreeFacts {
   /** By relative path; nothing below what is not a directory. */
   readonly entries: ReadonlyMap<string, EntryFacts>;
   /** The owner of the tree's own directory; set only if that directory is squatted. */
-  readonly root?: Pick<PathFacts, "squatted" | "owner" | "uid">;
+  readonly root?: Squatter;
   /** With `purge`: all that no other step put there, but for directories with something in them. Names need not be UTF-8. */
   readonly leaves?: readonly Buffer[];
 }
@@ -46,7 +46,7 @@ export const treeFacts: Facts<TreeFacts, TreeSubject> = {
   ],
   hidesAnswer: true,
   most: (trees) => trees * 64 * 1024 * 1024,
-  ask: (subjects) => askRecords(subjects.map(askTree), lines([walk, held, into, squattedTest, functions])),
+  ask: (subjects) => askRecords(subjects.map(askTree), lines([walk, held, into, functions])),
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseTree),
 };
 
@@ -59,7 +59,7 @@ c3x_tree() {
   [ -e "./$c3x_name" ] || exit
   [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
   c3x_into
-  if c3x_is_squatted .. .; then c3x_section squatter "$(c3x_stat "%u:$c3x_words" .)"; fi
+  ${reportSquatter}
   c3x_section entries
 }
 c3x_entries() {
@@ -109,8 +109,7 @@ function parseTree(record: Sections): Found<TreeFacts> {
     const leadsAsWanted = printed.has(`leads:./${name}`);
     entries.set(name, { ...typeAndMode(hex), ...ownership, leadsAsWanted, ...(sha256 && { sha256 }) });
   }
-  const [uid, owner] = record.get("squatter")?.split(":") ?? [];
-  const root = owner === undefined ? undefined : ({ squatted: true, uid: Number(uid), owner } as const);
+  const root = parseSquatter(record);
   return { state: "present", facts: { entries, ...(root && { root }) } };
 }
 

@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { busyboxFirst, softwareStage, unpack } from "../../e2e/software/stage.ts";
@@ -18,6 +18,13 @@ for last do :; done
 [ -f /run/swap ] && [ "\${last##*/}" = "$(cat /run/swap)" ] || exit 0
 rm /run/swap
 mv "$last" displaced && mv private "$last"`;
+
+/** Acts like uutils' mkdir, which calls chmod(2) by name, when `plain` has replaced the new directory by a link. */
+const mkdirWithChmod = `#!/bin/sh
+[ "$1" != --version ] || exec echo mkdir 0.0.17
+/bin/mkdir "$@" || exit
+for last do :; done
+[ "$(stat -c %U "$last/..")" != plain ] || chmod 755 /srv/victim`;
 
 describeLab("objects that a user prepared", () => {
   const { sh, made, fails, planned, host } = softwareStage();
@@ -74,12 +81,27 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
       await sh(
         `rm -rf /srv/team; install -d -o plain -g adm -m 2770 /srv/team; setfacl -d -m u:deploy:rwx,o::- /srv/team`,
       );
-      for (const [kind, settings] of filledDirectories) {
+      // git refuses a checkout below a directory that other users can write to.
+      for (const [kind, settings] of filledDirectories.filter(([kind]) => kind !== "git")) {
         await made(kind, { ...settings, path: `/srv/team/${kind}/app`, owner: "plain" });
         expect(await sh(`cd /srv/team/${kind}; stat -c %U . app; ls -A`)).toBe("plain\nplain\napp");
       }
     });
   });
+
+  test.each(filledDirectories)(
+    "%s does not let the mkdir of uutils change the mode of a link's target",
+    async (kind, settings) => {
+      await host().must(
+        "rm -f /usr/local/sbin/mkdir; cat >/usr/local/sbin/mkdir && chmod +x /usr/local/sbin/mkdir",
+        mkdirWithChmod,
+      );
+      onTestFinished(async () => void (await sh("rm /usr/local/sbin/mkdir")));
+      await sh(`rm -rf ${app}; install -m 600 /dev/null /srv/victim`);
+      await made(kind, { ...settings, path: `${app}/below`, owner: "plain" });
+      expect(await sh("stat -c %a /srv/victim")).toBe("600");
+    },
+  );
 
   describe("in /var/tmp", () => {
     const path = "/var/tmp/app";
@@ -96,16 +118,37 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
       await made(kind, { ...more, path, owner: "plain" });
     });
 
-    test.each(["file", "download"])(
+    test.each(["file", "download", "fragments"] as const)(
       "%s does not adopt a user's file with the right content",
       async (kind) => {
         await asPlain(`echo page >${path}`);
         const checksum = await sh(`sha256sum ${path} | cut -c-64`);
-        const settings = kind === "file" ? { content: "page\n" } : { url: "http://127.0.0.1/page", checksum };
+        const settings = {
+          file: { content: "page\n" },
+          download: { url: "http://127.0.0.1/page", checksum },
+          fragments: { parts: { a: "page" } },
+        }[kind];
         expect(await fails(kind, { ...settings, path })).toContain("may have created it in advance");
         await made(kind, { ...settings, path, owner: "plain" });
       },
     );
+
+    test("git does not adopt a user's complete checkout", async () => {
+      await asPlain(`git clone -q /srv/source ${path}`);
+      const settings = { path, url: "/srv/source", ref: await sh("git -C /srv/source rev-parse HEAD") };
+      await sh(`runuser -u plain -- git -C ${path} checkout -q --detach`);
+      expect(await fails("git", settings)).toContain("may have created it in advance");
+      await made("git", { ...settings, owner: "plain" });
+    });
+
+    test("python_environment does not adopt a user's complete environment", async () => {
+      await asPlain(
+        `mkdir -p ${path}/bin; cd ${path}; touch pyvenv.cfg bin/activate; cp /bin/true bin/python`,
+      );
+      expect(await fails("python_environment", { path, python: "/bin/true" })).toContain(
+        "may have created it in advance",
+      );
+    });
 
     test("link does not adopt a user's link with the right target", async () => {
       await asPlain(`ln -s /srv ${path}`);
