@@ -5,6 +5,7 @@
 import { produceFile } from "../../script/put-script.ts";
 import { lines, raw, type Script, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { checkAuthorityFiles } from "../paths/owned-inputs.ts";
 import { setting } from "../paths/settings.ts";
 import { putRequest, writeOptionsOf } from "../text/write.ts";
 import { printKey } from "./facts.ts";
@@ -75,7 +76,9 @@ key=$(openssl genpkey -algorithm ${keyAlgorithms["ecdsa-p256"]!}) || exit`;
 function sign(want: PlainObject, { validDays }: Profile, authorityPem: string): Script {
   const x509 = script`openssl x509 -req -in request -passin pass: -days ${validDays} -set_serial "0x$(openssl rand -hex 16)" -extfile config -extensions issued`;
   if (want.ca_path === null) return script`printf '%s\n' "$key" | ${x509} -signkey /dev/stdin`;
-  return script`printf %s ${authorityPem} >authority && key=$(${printKey(String(want.ca_key_path))}) &&
+  const authority = [String(want.ca_path), String(want.ca_key_path)];
+  return script`${checkAuthorityFiles(authority, setting(want, "key_owner"))} || exit
+printf %s ${authorityPem} >authority && key=$(${printKey(String(want.ca_key_path))}) &&
 printf '%s\n' "$key" | ${x509} -force_pubkey public -CA authority -CAkey /dev/stdin`;
 }
 

@@ -69,7 +69,8 @@ export const certificateSchema = hostResource(
     ca_key_path: string({
       optional: true,
       hostEffect: false,
-      describe: "Path on the host of that authority's private key.",
+      describe:
+        "Path on the host of that authority's private key. Nothing is signed if anyone but root, the effective user, `key_owner` and system accounts can modify it or `ca_path`.",
       check: hostPath,
     }),
     common_name: string({ required: true, describe: "The subject's common name.", check: subjectText }),

@@ -1,10 +1,12 @@
 /**
  * @module Reads an assembled file and the names in its directory of parts; then, in a second question, those parts.
  */
+import { posix } from "node:path";
 import { lines, script } from "../../script/script.ts";
 import { walk } from "../../script/walk/go.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { askContents, mostOfContents, parseContents } from "../paths/file-contents.ts";
+import { checkSourcesOfFile } from "../paths/owned-inputs.ts";
 import { setting, simplePath } from "../paths/settings.ts";
 import { type PathSubject, pathSubject } from "../paths/subject.ts";
 import { AnswerError, type Closer } from "../reading.ts";
@@ -76,12 +78,28 @@ export const fragmentFacts = textFacts<FragmentFacts, FragmentSubject, string>({
 /** Links count, as in `sites-enabled`, where nobody but root and the acting user can have made them. */
 const subjectsOf = ({ paths }: FragmentFacts) => paths.map((path): PathSubject => [path, true]);
 
+/** Exit status of the query if another user can modify the parts. Its output is then the reason. */
+const untrustedStatus = 77;
+
+/** An empty directory is checked too: a user who can delete parts also decides the content. */
 export const otherParts: Closer<FragmentFacts> = {
-  ask: (facts) =>
-    facts.paths.length === 0
-      ? undefined
-      : { ask: "script", script: askContents(subjectsOf(facts)), hidesAnswer: true, most: mostOfContents(4) },
-  parse({ stdout }, facts) {
+  ask(facts, object) {
+    const directory = setting(object, "directory");
+    if (directory === undefined || facts.problem !== undefined) return undefined;
+    const check = checkSourcesOfFile(
+      [directory, ...facts.paths],
+      posix.dirname(String(object.path)),
+      setting(object, "owner") ?? facts.file?.uid.toString(),
+    );
+    const read = lines([
+      script`${check} 2>&1 || exit ${untrustedStatus}`,
+      ...(facts.paths.length === 0 ? [] : [askContents(subjectsOf(facts))]),
+    ]);
+    return { ask: "script", script: read, hidesAnswer: true, most: mostOfContents(4) };
+  },
+  parse({ status, stdout }, facts) {
+    if (status === untrustedStatus) return { ...facts, problem: stdout.toString("utf8").trim() };
+    if (facts.paths.length === 0) return facts;
     const others = new Map<string, Buffer>();
     for (const [i, found] of parseContents(stdout, subjectsOf(facts)).map(asTextFile).entries()) {
       const path = facts.paths[i]!;

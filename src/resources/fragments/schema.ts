@@ -22,7 +22,7 @@ export const fragmentsSchema = hostResource(
     directory: string({
       optional: true,
       describe:
-        "Absolute path of a directory on the host with further parts, which are only read and are stored nowhere. Left out are directories, hidden files, and copies by editors and package managers (`*~`, `*.bak`, `*.dpkg-*`, `*.rpmnew`, …).",
+        "Absolute path of a directory on the host with further parts, which are only read and are stored nowhere. Left out are directories, hidden files, and copies by editors and package managers (`*~`, `*.bak`, `*.dpkg-*`, `*.rpmnew`, …). The step fails if a user other than root, the effective user and the owner of the file or of the file's directory can modify this directory or a part.",
       check: absolutePath(() => undefined).check!,
     }),
     pattern: string({

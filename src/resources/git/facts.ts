@@ -8,6 +8,7 @@ import { reportSlowRead } from "../../script/slowly.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { enter } from "../directory/enter.ts";
+import { checkOwnedPath } from "../paths/owned-inputs.ts";
 import { setting } from "../paths/settings.ts";
 import { parseSquatter, reportSquatter, type Squatter } from "../paths/squatted.ts";
 import { AnswerError, type Closer, type Facts, type Found, isOfPlan } from "../reading.ts";
@@ -49,7 +50,12 @@ export function gitEnvironment(object: PlainObject): Script {
   const ssh = `ssh -o BatchMode=yes -o IdentitiesOnly=yes -i ${quote(key ?? "")}`;
   return script`unset GIT_DIR GIT_WORK_TREE LANGUAGE XDG_CONFIG_HOME
 export LC_ALL=C GIT_TERMINAL_PROMPT=0 GIT_OPTIONAL_LOCKS=0 GIT_CEILING_DIRECTORIES="\${PWD%/*}" SSH_ASKPASS_REQUIRE=force SSH_ASKPASS=false
-${key === undefined ? raw("") : script`export GIT_SSH_COMMAND=${ssh}`}`;
+${
+  key === undefined
+    ? raw("")
+    : script`${checkOwnedPath(key)} || exit
+export GIT_SSH_COMMAND=${ssh}`
+}`;
 }
 
 /**

@@ -85,7 +85,7 @@ export const gitSchema = hostResource(
       optional: true,
       hostEffect: false,
       describe:
-        "Path on the host of the private key for an SSH `url`. The server must be among the known hosts of the owner or the system.",
+        "Path on the host of the private key for an SSH `url`. The server must be among the known hosts of the owner or the system. A path that any user can create or redirect is refused.",
       check: hostPath,
     }),
     timeout,

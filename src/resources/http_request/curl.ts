@@ -1,9 +1,10 @@
 /**
  * @module Requests by the host's curl(1). URL, headers and body reach it through pipes: none is an argument or in a file.
  */
-import { type Script, script } from "../../script/script.ts";
+import { lines, type Script, script } from "../../script/script.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { printHeld } from "../paths/held.ts";
+import { checkAuthorityFiles, checkOwnedPath } from "../paths/owned-inputs.ts";
 import { entriesOf } from "../plain-settings.ts";
 
 export interface Request {
@@ -26,10 +27,20 @@ export const curlSettings = [
 /** Prints the body of the response, a line feed, and its status. */
 export const curl = (settings: PlainObject, request: Request): Script =>
   script`command -v curl >/dev/null 2>&1 || { echo 'the host has no curl: install it in an earlier step' >&2; exit 127; }
+${requireTrustedPaths(settings)}
 ${withHeadersOf(
   settings.headers_file,
   script`printf %s ${request.body ?? ""} | { printf %s ${configuration(settings, request)} | curl -q -g -sS -K - -w '\n%{http_code}'; } 3<&0`,
 )}`;
+
+/** Whoever controls the socket or the trusted certificates receives the request with its secrets, and chooses the response. */
+const requireTrustedPaths = ({ unix_socket: socket, ca_file: authorities, insecure }: PlainObject): Script =>
+  lines([
+    ...(typeof socket === "string" ? [script`${checkOwnedPath(socket)} || exit`] : []),
+    ...(typeof authorities === "string" && insecure !== true
+      ? [script`${checkAuthorityFiles([authorities])} || exit`]
+      : []),
+  ]);
 
 /**
  * Runs the request with the file's content on descriptor 4. By name, curl would follow a user's link and send the lines of

@@ -74,12 +74,14 @@ export const httpRequestSchema = hostResource(
     }),
     unix_socket: string({
       optional: true,
-      describe: "Socket on the host to connect to instead of the URL's address.",
+      describe:
+        "Socket on the host to connect to instead of the URL's address. It may belong to a service's user. A path that any user can create or redirect, such as a user's socket in `/tmp`, is refused.",
       check: anyPath,
     }),
     ca_file: string({
       ...transport,
-      describe: "File on the host with the certificates to trust. Default: the host's own.",
+      describe:
+        "File on the host with the certificates to trust. It is refused if anyone but root, the effective user and system accounts can modify it. Default: the host's own.",
       check: anyPath,
     }),
     insecure: bool({ ...transport, describe: "Whether any certificate is accepted. Default false." }),

@@ -2,17 +2,24 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { requireTrustedTrees } from "../../../src/resources/paths/trusted-tree.ts";
 import { script } from "../../../src/script/script.ts";
+import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { softwareStage, unpack } from "./stage.ts";
 
 describeLab("local inputs", () => {
-  const { sh, fails, made } = softwareStage();
-  beforeAll(() =>
-    sh(`${unpack("acl")}
+  const { sh, fails, made, planned } = softwareStage();
+  beforeAll(
+    () =>
+      sh(`${unpack("acl curl git openssl")}
 mkdir /opt/busybox /opt/plain-tools; busybox --install -s /opt/busybox
 for tool in sh id awk find ls sed tr readlink; do ln -s "$(command -v $tool)" /opt/plain-tools; done
 printf %s ${script`${requireTrustedTrees(["/srv/top/tree"]).text}`.text} >/opt/check
-mkdir -p /srv/apt; touch /srv/apt/Packages; install -o plain /bin/true /srv/theirs; install -o plain /dev/null /srv/apt/shop.deb`),
+mkdir -p /srv/apt; touch /srv/apt/Packages; install -o plain /bin/true /srv/theirs; install -o plain /dev/null /srv/apt/shop.deb
+install -d -o plain /srv/parts /srv/empty; install -d /srv/mixed; echo part | tee /srv/parts/a >/srv/mixed/a; chown plain /srv/mixed/a
+install -o plain -m 600 /dev/null /var/tmp/theirs; runuser -u plain -- ln -s /run/systemd/private /home/plain/socket
+cd /srv; openssl req -x509 -newkey ed25519 -nodes -subj /CN=ca -keyout ca.key -out ca.crt 2>/dev/null
+install -o plain -m 600 ca.key ca.crt /home/plain; install -d -g mail -m 2770 service; install -g mail -m 664 ca.key ca.crt service`),
+    120_000,
   );
 
   /** The check runs as `deploy`. The kernel is the oracle: `attack` is a change that `plain` tries afterwards. */
@@ -64,7 +71,29 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
   });
 
   const repository = { name: "local", url: "file:/srv/apt", suites: ["./"], update_cache: false };
+  /** The error of the plan, or else that of the apply. */
+  const refusal = async (kind: string, settings: PlainObject) =>
+    (await planned(kind, settings)) || fails(kind, settings);
+  const request = { url: "https://127.0.0.1:1/a", body: "{}" };
+  const checkout = { url: "ssh://127.0.0.1:1/a", path: "/opt/c" };
+  const signed = {
+    path: "/opt/crt",
+    key_path: "/opt/key",
+    common_name: "a",
+    ca_path: "/srv/ca.crt",
+    ca_key_path: "/srv/ca.key",
+  };
   test.for([
+    ["http_request", { ...request, ca_file: "/srv/theirs" }, "/opt/none"],
+    ["http_request", { ...request, unix_socket: "/var/tmp/theirs" }, "/opt/none"],
+    ["http_request", { ...request, unix_socket: "/var/tmp/missing" }, "/opt/none"],
+    ["http_request", { ...request, unix_socket: "/home/plain/socket" }, "/opt/none"],
+    ["git", { ...checkout, ssh_key_file: "/var/tmp/theirs" }, "/opt/c"],
+    ["fragments", { path: "/opt/d", directory: "/srv/parts" }, "/opt/d"],
+    ["fragments", { path: "/opt/d", directory: "/srv/empty" }, "/opt/d"],
+    ["fragments", { path: "/opt/d", directory: "/srv/mixed", owner: "deploy" }, "/opt/d"],
+    ["certificate", { ...signed, ca_path: "/home/plain/ca.crt" }, "/opt/crt"],
+    ["certificate", { ...signed, ca_key_path: "/home/plain/ca.key" }, "/opt/crt"],
     ["repository", { ...repository, trusted: true }, "/etc/apt/sources.list.d/local.sources"],
     ["repository", { ...repository, options: { Trusted: "yes" } }, "/etc/apt/sources.list.d/local.sources"],
     [
@@ -85,8 +114,33 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
     ],
   ] as const)("%s refuses an input that a user can modify: %j", async ([kind, settings, result]) => {
     await sh(`rm -f ${result}`);
-    expect(await fails(kind, settings)).toContain("can be modified by another user");
+    expect(await refusal(kind, settings)).toContain("can be modified by another user");
     await sh(`[ ! -e ${result} ]`);
+  });
+
+  test.for([
+    ["http_request", { ...request, ca_file: "/srv/service/ca.crt" }, "curl: (7)"],
+    ["http_request", { ...request, unix_socket: "/srv/parts/a" }, "curl: (7)"],
+    ["http_request", { ...request, unix_socket: "/var/run/systemd/notify" }, "curl: (7)"],
+    ["git", { ...checkout, ssh_key_file: "/home/plain/ca.key" }, "Connection refused"],
+  ] as const)(
+    "%s tries to connect with an input of a service or user: %j",
+    async ([kind, settings, error]) => {
+      expect(await refusal(kind, settings)).toContain(error);
+    },
+  );
+
+  test.for([
+    ["fragments", { path: "/opt/e", directory: "/srv/mixed", owner: "plain" }],
+    ["fragments", { path: "/home/plain/new/all", directory: "/srv/parts" }],
+    [
+      "certificate",
+      { ...signed, path: "/opt/f", ca_path: "/srv/service/ca.crt", ca_key_path: "/srv/service/ca.key" },
+    ],
+    ["certificate", { ...signed, path: "/opt/g", ca_key_path: "/home/plain/ca.key", key_owner: "plain" }],
+  ] as const)("%s accepts an input of a service or of the result's owner: %j", async ([kind, settings]) => {
+    await made(kind, settings);
+    await sh(`[ -s ${settings.path} ]`);
   });
 
   test("a repository whose signatures are verified may belong to a user", async () => {
