@@ -19,8 +19,7 @@ import { importName, nameId } from "../name-id.ts";
 import { guarded, obstacle } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { setting } from "../paths/settings.ts";
-import { requireTrustedHolders } from "../paths/trusted.ts";
-import { requireTrustedTrees } from "../paths/trusted-tree.ts";
+import { requireTrustedParents, requireTrustedTrees } from "../paths/trusted-tree.ts";
 import { entriesOf } from "../plain-settings.ts";
 import { missingProgram } from "../programs.ts";
 import { type AlternativesFacts, type AlternativesSubject, alternativesFacts } from "./facts.ts";
@@ -92,7 +91,7 @@ function obstacles(
 /** @param links those that the tool may write or remove */
 const run = (purpose: string, links: readonly string[], body: Script): Operation => ({
   do: "script",
-  script: lines([requireTrustedHolders(links, "update-alternatives"), body]),
+  script: lines([requireTrustedParents(links), body]),
   purpose,
   own: true,
 });

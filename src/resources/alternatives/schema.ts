@@ -25,7 +25,7 @@ export const alternativesSchema = hostResource(
     link: string({
       optional: true,
       describe:
-        "The generic link: `/usr/bin/editor`. With it, a `path` that no package has registered is registered; without it, that is an error.",
+        "The generic link: `/usr/bin/editor`. With it, a `path` that no package has registered is registered; without it, that is an error. Only root may have write access to its directory.",
       check: hostPath,
     }),
     priority: number({

@@ -15,7 +15,7 @@ import type { StepKind } from "../kind.ts";
 import { guarded, lastingObstacle, obstacle } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { importPath, pathId, setting, simplePath } from "../paths/settings.ts";
-import { requireTrustedHolders } from "../paths/trusted.ts";
+import { requireTrustedParents } from "../paths/trusted-tree.ts";
 import { failures } from "../programs.ts";
 import type { Facts } from "../reading.ts";
 import { askSections, parseSections } from "../sections.ts";
@@ -119,8 +119,6 @@ ${body}`,
   own: true,
 });
 
-const requireTrusted = (...paths: string[]): Script => requireTrustedHolders(paths, "dpkg-divert");
-
 function operateDivert(want: PlainObject, facts: DivertFacts): readonly Operation[] {
   const [path, to] = [divertFacts.subject(want), targetOf(want)];
   const old = facts.to;
@@ -129,8 +127,8 @@ function operateDivert(want: PlainObject, facts: DivertFacts): readonly Operatio
 c3x_divert $how --divert ${to} --add`;
   const change =
     old === undefined
-      ? lines([requireTrusted(path, to), add])
-      : lines([requireTrusted(path, old, to), retarget(old, to)]);
+      ? lines([requireTrustedParents([path, to]), add])
+      : lines([requireTrustedParents([path, old, to]), retarget(old, to)]);
   return [run(`divert ${path}`, path, change)];
 }
 
@@ -148,7 +146,7 @@ exit 1`;
 function removeDivert(prior: PlainObject, facts: DivertFacts): readonly Operation[] {
   const path = divertFacts.subject(prior);
   if (facts.holder !== local) return [];
-  const moveBack = script`${requireTrusted(path, facts.to!)}
+  const moveBack = script`${requireTrustedParents([path, facts.to!])}
 if c3x_exists ${path} && c3x_exists ${facts.to!}; then
   c3x_fail ${`${path} has replaced the original, and is not overwritten: remove it first`}
 fi

@@ -8,7 +8,7 @@ import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove } from "../settings.ts";
 
 export const divertSchema = hostResource(
-  "A local diversion of dpkg: packages install their version of a file under another name, so that a later step can own the path. Removing it moves the package's file back.",
+  "A local diversion of dpkg: packages install their version of a file under another name, so that a later step can own the path. Removing it moves the package's file back. Only root may have write access to the directories of `path` and `to`.",
   {
     path: absolutePath(() => undefined),
     to: string({

@@ -2,6 +2,7 @@
  * @module Checks that nobody but root and the effective user can modify a path or a directory tree, before a tool executes or
  * installs its content. The check runs as the same user as the tool.
  */
+import { posix } from "node:path";
 import { raw, type Script, script } from "../../script/script.ts";
 
 /**
@@ -153,3 +154,11 @@ export const requireTrustedTrees = (paths: readonly string[]): Script =>
     ? raw("")
     : script`(${trustChecks}
 c3x_require_trusted_tree ${paths}) || exit`;
+
+/**
+ * A self-contained check that ends the script if another user can modify or replace the parent directory of one of the paths.
+ * It is for tools that use predictable temporary names beside a path. For example, dpkg-divert(1) follows a symbolic link at
+ * `PATH.dpkg-divert.tmp` and truncates its target. The sticky bit does not prevent that, so `/tmp` fails the check.
+ */
+export const requireTrustedParents = (paths: readonly string[]): Script => script`(${trustChecks}
+c3x_require_trusted ${[...new Set(paths.map((path) => posix.dirname(path)))]}) || exit`;

@@ -3,9 +3,8 @@
  * Each check is a subshell that fails with the path and a reason. It covers one path and its parents. If the tool also uses the
  * files below a directory, use `trusted-tree.ts`.
  */
-import { posix } from "node:path";
-import { lines, type Script, script } from "../../script/script.ts";
-import { goTo, walk } from "../../script/walk/go.ts";
+import { type Script, script } from "../../script/script.ts";
+import { goTo } from "../../script/walk/go.ts";
 import { simplePath } from "./settings.ts";
 
 const checking = (path: string, check: Script): Script => script`(
@@ -30,10 +29,3 @@ export const requireTrustedLocation = (path: string, reason: string): Script =>
     script`c3x_at ${simplePath(path)} y || { [ $? -eq 2 ] && c3x_enter "$c3x_reached"; } || c3x_refuse "$c3x_why"
   [ -z "$c3x_shared" ] || c3x_refuse ${reason}`,
   );
-
-/** Ends the script if somebody else can replace a directory that one of the paths is in, for a tool that would follow a link there. */
-export function requireTrustedHolders(paths: readonly string[], tool: string): Script {
-  const holders = new Set(paths.map((path) => posix.dirname(path)).filter((holder) => holder !== "/"));
-  const reason = `is in a directory that others than root can change, who could lead ${tool} anywhere by a link`;
-  return lines([walk, ...[...holders].map((holder) => requireTrustedLocation(holder, reason))]);
-}

@@ -105,13 +105,31 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
     ["divert", { path: "/home/plain/link/file" }],
     ["divert", { path: "/home/plain/directory/file" }],
     ["divert", { path: "/srv/private/file", to: "/home/plain/link/other" }],
+    ["divert", { path: "/srv/private/file", to: "/home/plain/other" }],
+    ["divert", { path: "/srv/private/file", to: "/var/tmp/other" }],
+    ["alternatives", { ...tool, link: "/home/plain/tool" }],
     ["alternatives", { ...tool, link: "/home/plain/link/tool" }],
     ["alternatives", { ...tool, link: "/usr/bin/tool", followers: { "/home/plain/link/too": "/bin/true" } }],
   ] as const)("%s: a user cannot lead %j elsewhere", async ([kind, settings]) => {
     await sh(`mkdir -p /srv/private; touch /srv/private/file
 su plain -c 'cd; mkdir -p directory; ln -sfn /srv/private link'`);
-    expect(await fails(kind, settings)).toContain("others than root can change");
+    expect(await fails(kind, settings)).toContain("can be modified by another user");
     expect(await sh("ls /srv/private")).toBe("file");
+  });
+
+  test("divert: a link at dpkg's temporary name does not truncate its target", async () => {
+    await sh(`echo kept >/etc/target; touch /home/plain/page
+su plain -c 'ln -s /etc/target ~/page.dpkg-divert.tmp'`);
+    expect(await fails("divert", { path: "/home/plain/page" })).toContain("/home/plain can be modified");
+    expect(await sh("cat /etc/target")).toBe("kept");
+  });
+
+  test("divert: a removal does not install a user's file", async () => {
+    await sh("mkdir /srv/originals; touch /usr/local/bin/report");
+    const stored = await made("divert", { path: "/usr/local/bin/report", to: "/srv/originals/report" });
+    await sh("chown plain /srv/originals; su plain -c 'cd /srv/originals; rm -f report; touch report'");
+    expect(await remove("divert", stored)).toContain("/srv/originals can be modified");
+    expect(await sh("find /usr/local/bin -name report")).toBe("");
   });
 
   labContractSuite(lab, import.meta.filename);
