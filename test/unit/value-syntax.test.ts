@@ -86,6 +86,12 @@ describe("a value with another meaning for the program that reads it", () => {
     ["mount", "options", ['comment="', "nosuid"], ['context="a,b"', "nosuid"]],
     ["mount", "options", ["comment=a\\", "nosuid"], ["user=a\\b", "nosuid"]],
     ["sudoers", "defaults", ["lecture_file=a\\ "], ["lecture_file=a\\ b"]],
+    ["sudoers", "commands", ["/bin/echo ^a", "!/bin/id ^b$"], ["/bin/echo ^a$", "/bin/echo a ^b"]],
+    ["sudoers", "commands", ["sudoedit  ^a\\$"], ["/bin/echo \\^a"]],
+    ["ini", "value", "A=b\\", "A=b\\c", { path: "/etc/systemd/system/a.service" }],
+    ["ini", "value", "a\\", "a", { path: "/etc/samba/smb.conf" }],
+    ["ini", "value", "a\\", "a", { path: "/srv/app/.git/config" }],
+    ["ini", "section", 'remote "a"] [core] pager = id #"', 'url "http://[::1]/"'],
     ["sshd", "settings", { Banner: "/a\rb" }, { AcceptEnv: "A\r\nB\r\n" }],
     ["ssh_config_option", "value", "a\fb", "a\nb"],
   ];
@@ -93,5 +99,10 @@ describe("a value with another meaning for the program that reads it", () => {
   test.for(rows)("%s refuses %s = %j", ([kind, setting, refused, accepted, others = {}]) => {
     expect(refusedSettings(kind, { ...others, [setting]: refused })).toEqual([setting]);
     expect(refusedSettings(kind, { ...others, [setting]: accepted })).toEqual([]);
+  });
+
+  test("limits refuses a domain that pam_limits would split into two", () => {
+    expect(refusedSettings("limits", { domain: `@${"x".repeat(1022)}*` })).toEqual(["domain"]);
+    expect(refusedSettings("limits", { domain: `@${"x".repeat(255)}` })).toEqual([]);
   });
 });

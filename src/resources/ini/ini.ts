@@ -9,7 +9,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
-import { warningAt } from "../obstacles.ts";
+import { obstacle, warningAt } from "../obstacles.ts";
 import type { PathSubject } from "../paths/subject.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { checkPresence, filePart, splitImportId } from "../text/file-part.ts";
@@ -44,11 +44,19 @@ export const iniKind: StepKind<TextFile, PathSubject> = {
   ...filePart(iniPart),
 };
 
-/** Only a warning: to PHP and `configparser` such a backslash is an ordinary character. */
+/** The usual locations of the files of systemd (including quadlets), Samba and Git. */
+const filesWithContinuations = /\/(?:systemd|samba)\/|(?:[/.]gitconfig|git\/config)$/;
+
+/**
+ * Reports values that end with a backslash. This is an error in files whose reader is known to continue the line, and a warning in
+ * other files, because PHP and `configparser` treat the backslash as an ordinary character.
+ */
 function checkContinuation(config: PlainObject): readonly Diagnostic[] {
   const detail =
-    "systemd, Samba and Git join the next line of the file to such a value, so that the setting in that line is lost.";
+    "systemd, Samba and Git join the next line of the file to such a value, so that the setting in that line is lost. Remove the final backslash, or quote the value.";
+  const report =
+    typeof config.path === "string" && filesWithContinuations.test(config.path) ? obstacle : warningAt;
   return ["value", "values"]
     .filter((name) => stringsOf([config[name] ?? null].flat()).some((text) => text.endsWith("\\")))
-    .map((name) => warningAt(name, "Value ends with a backslash", detail));
+    .map((name) => report(name, "Value ends with a backslash", detail));
 }

@@ -10,6 +10,14 @@ import { badName, createSettings, writeSettings } from "../text/edit-settings.ts
 import { fileOfPart } from "../text/file-part.ts";
 import { iniPart } from "./edit.ts";
 
+/** Git reads the text after a header's closing bracket as further sections and keys (git-config(1), "Syntax"). */
+function badSection(name: string): string | undefined {
+  if (/^\[.*\]$/.test(name)) return "must be written without its brackets";
+  if (/\]./.test(name.replace(/"(?:\\.|[^"\\])*"/g, '""')))
+    return 'must not have text after a "]" outside double quotes, because the bracket ends the section header';
+  return badName(name);
+}
+
 const badValue = (value: string): string | undefined =>
   value !== value.trim() || hasLineBreak(value)
     ? "must be one line, without white space around it"
@@ -23,7 +31,7 @@ export const iniSchema = hostResource(
       optional: true,
       identity: true,
       describe: "Name of the section, which is added if it is missing. Unset: before the first section.",
-      check: (name) => (/^\[.*\]$/.test(name) ? "must be written without its brackets" : badName(name)),
+      check: badSection,
     }),
     key: string({
       required: true,

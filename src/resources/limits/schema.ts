@@ -29,6 +29,16 @@ function badLimit(item: string, value: string, show: Show): string | undefined {
     : `must have whole numbers without a unit, or "unlimited"${found}`;
 }
 
+/** pam_limits reads 1023 bytes at a time, and treats the rest of a longer line as a rule for another domain. */
+const maxDomainBytes = 512;
+
+function badDomain(domain: string): string | undefined {
+  if (Buffer.byteLength(domain) > maxDomainBytes) return `must not be longer than ${maxDomainBytes} bytes`;
+  return /^[^\s#]+$/.test(domain) && !hasLineBreak(domain)
+    ? undefined
+    : "must be a user, @group, a range of ids or *, without white space";
+}
+
 const limits = (describe: string) =>
   stringMap({
     optional: true,
@@ -57,10 +67,7 @@ export const limitsSchema: ResourceSchema = {
         required: true,
         describe:
           "Whose limits: a user, `@group`, a range such as `1000:`, or `*`. On Debian and Ubuntu only `root` itself covers root.",
-        check: (domain) =>
-          /^[^\s#]+$/.test(domain) && !hasLineBreak(domain)
-            ? undefined
-            : "must be a user, @group, a range of ids or *, without white space",
+        check: badDomain,
       }),
       soft: limits(
         "The limits in effect, by item: `{ nofile = 4096 }`. Sizes are in KiB, `cpu` in minutes; `unlimited` lifts one.",

@@ -8,6 +8,7 @@ test.each([
     { users: ["a"], commands: ["/bin/x 1,2\\,3", "/bin/y"], run_as: "ALL:ALL", nopasswd: true, setenv: true },
     "a ALL=(ALL:ALL) NOPASSWD: SETENV: /bin/x 1\\,2\\,3, /bin/y\n",
   ],
+  [{ users: ["#x", "#1000", "!%#27"], commands: ["ALL"] }, "\\#x,#1000,!%#27 ALL=(root) ALL\n"],
   [{ defaults: ["use_pty"] }, "Defaults use_pty\n"],
   [{ content: "# no end" }, "# no end\n"],
 ])("%j", (settings, text) => expect(renderSudoers(settings)).toBe(text));

@@ -14,7 +14,8 @@ export function renderSudoers(settings: PlainObject): string {
   // Older versions of sudo refuse a last line without its end.
   if (typeof content === "string") return content.endsWith("\n") ? content : `${content}\n`;
   const users = stringsOf(settings.users)
-    .map((name) => name.replace(/[\\ ,:=()"]/g, "\\$&"))
+    // "#" starts a comment unless it introduces a numeric ID.
+    .map((name) => name.replace(/[\\ ,:=()"]|#(?!-?\d+$)/g, "\\$&"))
     .join(",");
   const commands = stringsOf(settings.commands).map((command) =>
     command.replace(/\\.|[,:=#]/g, (one) => one.padStart(2, "\\")),

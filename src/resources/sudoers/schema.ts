@@ -14,8 +14,18 @@ const badLine = (text: string): string | undefined =>
     ? "must be one line that is not empty and does not end in a backslash"
     : undefined;
 
+/**
+ * Since sudo 1.9.10, arguments that start with `^` are a regular expression (sudoers(5), "Regular expressions"). It extends to the
+ * next unescaped `$`, even if that is in a later command of the rule.
+ */
+const badRegexpArguments = (command: string): string | undefined =>
+  /^(?:\\.|[^\\ ])+ +\^(?:\\.|[^\\$])*$/.test(command)
+    ? 'must end with "$" if its arguments start with "^", because sudo reads them as a regular expression. For a literal "^", put a backslash before it'
+    : undefined;
+
 const badCommand = (command: string, show: Show): string | undefined =>
   badLine(command) ??
+  badRegexpArguments(command) ??
   (/^!?(\/|sudoedit |[A-Z][A-Z0-9_]*$)/.test(command)
     ? undefined
     : `must be "ALL", an alias, or start with the program's absolute path${show(`, unlike ${JSON.stringify(command)}`)}`);
