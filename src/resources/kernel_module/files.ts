@@ -14,11 +14,17 @@ export const optionsFile = (name: string): string => `/etc/modprobe.d/zz-conn3x-
 /** The kernel makes no difference between `-` and `_`. */
 export const kernelName = (name: string): string => name.replaceAll("-", "_");
 
+/**
+ * Quotes a parameter's value for both the kernel and a shell. If an `install` command of the module contains `$CMDLINE_OPTS`,
+ * modprobe pastes the options into that command (modprobe.d(5)). The schema refuses the characters that are special in quotes.
+ */
+const quoteOption = (value: string): string => (/^[\w,.:/=+@%-]+$/.test(value) ? value : `"${value}"`);
+
 /** `blacklist` alone only ignores the module's aliases: by its name, or as a dependency, it would still load. */
 const blocking = (name: string) => [`blacklist ${name}`, `install ${name} /bin/false`];
 
 export function formatOptionsFile({ name, state, options }: PlainObject): string {
-  const words = entriesOf(options).map(([key, value]) => `${key}=${/\s/.test(value) ? `"${value}"` : value}`);
+  const words = entriesOf(options).map(([key, value]) => `${key}=${quoteOption(value)}`);
   return [
     "# Managed by Conn3x.",
     ...(state === "blocked" ? blocking(String(name)) : []),

@@ -32,7 +32,10 @@ export const kernelModuleSchema: ResourceSchema = {
           "Its parameters. A loaded module gets changed ones at once where the kernel allows that; a warning names those that wait until it is loaded again.",
         check: entries(
           matching(/^\w[\w.-]*$/, "the name of a parameter"),
-          matching(/^[^"\\\n]+$/, "one line without quotes and backslashes"),
+          matching(
+            /^[^"\\\n$`]+$/,
+            "one line without double quotes, backticks, dollar signs and backslashes",
+          ),
         ),
       }),
       live: bool({
