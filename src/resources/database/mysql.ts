@@ -18,6 +18,17 @@ export const identifier = (name: Plain | undefined): string => `\`${String(name)
 
 export const literal = (text: Plain | undefined): string => `'${String(text).replace(/['\\]/g, "$&$&")}'`;
 
+/**
+ * Returns a check for a name that is stored in the grant tables. Their CHAR columns drop trailing spaces, so `"mysql "` would mean
+ * the database `mysql`, and `" "` any user or any host.
+ *
+ * @param bytes the maximum length of the name
+ */
+export const badMysqlName =
+  (bytes: number) =>
+  (name: string): string | undefined =>
+    name.endsWith(" ") ? "must not end with a space, because the server ignores it" : badName(bytes)(name);
+
 /** The second half of an account's name. */
 export const accountHost = string({
   optional: true,
@@ -26,7 +37,7 @@ export const accountHost = string({
   describe:
     "Where the account connects from: a name, an address, or a pattern such as `10.0.%`. Default `localhost`.",
   equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
-  check: badName(255),
+  check: badMysqlName(255),
 });
 
 /** Servers store it in lower case. */

@@ -10,7 +10,15 @@ import { string } from "../../schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { execute, queryFacts } from "../database/client.ts";
 import { droppable, droppingDatabase } from "../database/droppable.ts";
-import { columnsOf, identifier, literal, mysql, mysqlLogin, rowsByTag } from "../database/mysql.ts";
+import {
+  badMysqlName,
+  columnsOf,
+  identifier,
+  literal,
+  mysql,
+  mysqlLogin,
+  rowsByTag,
+} from "../database/mysql.ts";
 import { badName, idOnServer } from "../database/settings.ts";
 import type { StepKind } from "../kind.ts";
 import { importName } from "../name-id.ts";
@@ -33,7 +41,7 @@ const textRule = (describe: string) =>
   });
 
 const schema = hostResource("A database of MySQL or MariaDB.", {
-  name: string({ required: true, identity: true, describe: "Its name.", check: badName(64) }),
+  name: string({ required: true, identity: true, describe: "Its name.", check: badMysqlName(64) }),
   character_set: textRule(
     "Default for new tables, such as `utf8mb4`; existing ones are not converted. Unset: the server's choice.",
   ),

@@ -11,6 +11,7 @@ import { execute } from "../database/client.ts";
 import {
   account,
   accountHost,
+  badMysqlName,
   hostOfAccount,
   identifier,
   mysql,
@@ -18,7 +19,7 @@ import {
   parseAccount,
 } from "../database/mysql.ts";
 import { expandPrivileges, privilegeSettings, unknownPrivileges, without } from "../database/privileges.ts";
-import { badName, idOnServer } from "../database/settings.ts";
+import { idOnServer } from "../database/settings.ts";
 import type { StepKind } from "../kind.ts";
 import { observedSettings } from "../observed-settings.ts";
 import { guarded, obstacle, unknownNames } from "../obstacles.ts";
@@ -34,7 +35,7 @@ const schema = hostResource(
       required: true,
       identity: true,
       describe: "User name of the account.",
-      check: badName(128),
+      check: badMysqlName(128),
     }),
     host: accountHost,
     database: string({
@@ -42,14 +43,14 @@ const schema = hostResource(
       identity: true,
       describe:
         "The database, or `*` for the whole server. Without `table` it is a pattern, as in GRANT: `_` and `%` are wildcards unless a backslash precedes them.",
-      check: badName(64),
+      check: badMysqlName(64),
     }),
     table: string({
       optional: true,
       identity: true,
       standard: "*",
       describe: "One table. Default `*`: all of the database.",
-      check: badName(64),
+      check: badMysqlName(64),
     }),
     ...privilegeSettings,
     ...mysqlLogin,

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_mysql_user`.
  */
 import { bool, number, string } from "../../schema/schema.ts";
-import { accountHost, mysqlLogin } from "../database/mysql.ts";
+import { accountHost, badMysqlName, mysqlLogin } from "../database/mysql.ts";
 import { passwordSettings } from "../database/password.ts";
 import { badCount, badName, keptUnlessSet } from "../database/settings.ts";
 import { hostResource, onRemoveUnused, presence } from "../settings.ts";
@@ -14,7 +14,7 @@ export const mysqlUserSchema = hostResource(
       required: true,
       identity: true,
       describe: "Its user name. Empty for an anonymous account, which can only be `absent`.",
-      check: (name) => (name === "" ? undefined : badName(128)(name)),
+      check: (name) => (name === "" ? undefined : badMysqlName(128)(name)),
     }),
     host: accountHost,
     ...passwordSettings(
