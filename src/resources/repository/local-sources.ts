@@ -14,8 +14,12 @@ export function localSources(want: PlainObject): readonly string[] {
   const options = new Map(entriesOf(want.options).map(([name, value]) => [name.toLowerCase(), value]));
   const words = (...names: string[]) => names.flatMap((name) => options.get(name)?.split(/[\s,]+/) ?? []);
   const isOn = (value: string) => /^(yes|true|on|1)$/i.test(value);
+  // apt has more spellings of true, such as "enable" and "01", so an unknown value counts as unsigned.
+  const isOff = (value: string) => /^(no|false|off|0|disable|without|)$/i.test(value);
   const isUnsigned =
-    want.trusted === true || words("trusted", "allow-insecure").some(isOn) || !words("gpgcheck").every(isOn);
+    want.trusted === true ||
+    !words("trusted", "allow-insecure").every(isOff) ||
+    !words("gpgcheck").every(isOn);
   return [
     ...words("signed-by", "gpgkey"),
     ...(isUnsigned ? [String(want.url), ...words("uris", "baseurl")] : []),

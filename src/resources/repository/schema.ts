@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_repository`.
  */
 import { bool, type ResourceSchema, string, stringList, stringMap } from "../../schema/schema.ts";
-import { each, entries, matching, oneLine } from "../checks.ts";
+import { allOf, each, entries, matching, oneLine } from "../checks.ts";
 import { checkChecksum, checkUrl } from "../download/fetch.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { withoutPassword } from "../software/settings.ts";
@@ -13,7 +13,13 @@ import { formats } from "./formats.ts";
 export const definitionSettings = ["url", "suites", "components", "architectures", "trusted", "options"];
 export const keySettings = ["key", "key_url", "key_checksum", "key_name"];
 
-const words = each(matching(/^[^\s#]+$/, "one word"));
+/** apt appends these words to the URL, so `..` would select a repository other than the one at `url`. */
+const words = each(
+  allOf(
+    matching(/^[^\s#]+$/, "one word"),
+    matching(/^(?!(?:.*(?:\/|%2f))?(?:\.|%2e){2}(?:\/|%2f|$))/i, 'a path below url, without ".."'),
+  ),
+);
 const fileName = matching(
   /^[A-Za-z0-9][\w.-]*$/,
   "letters, digits, dots, dashes and underscores: apt ignores files with other names",

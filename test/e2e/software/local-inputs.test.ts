@@ -98,6 +98,11 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
     ["repository", { ...repository, options: { Trusted: "yes" } }, "/etc/apt/sources.list.d/local.sources"],
     [
       "repository",
+      { ...repository, options: { Trusted: "enable" } },
+      "/etc/apt/sources.list.d/local.sources",
+    ],
+    [
+      "repository",
       { ...repository, options: { "Signed-By": "/srv/theirs" } },
       "/etc/apt/sources.list.d/local.sources",
     ],
