@@ -2,9 +2,11 @@
  * Values must keep their meaning in the programs that read them. These tests cover the values that validation refuses for that
  * reason: line breaks other than a line feed, line continuations, and words with a special meaning.
  */
+import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { validateResource } from "../../src/core/validate/validate.ts";
 import { kinds } from "../../src/resources/index.ts";
+import { formatOptionsFile } from "../../src/resources/kernel_module/files.ts";
 import { type AttributeSchema, schemaType, showValues } from "../../src/schema/schema.ts";
 import { formatPath } from "../../src/values/path.ts";
 import { fromPlain, type Plain, type PlainObject } from "../../src/values/plain.ts";
@@ -85,6 +87,17 @@ describe("a value with another meaning for the program that reads it", () => {
     ["cron", "environment", { A: `"a" 'b'` }, { A: `a "b" 'c'` }],
     ["mount", "options", ['comment="', "nosuid"], ['context="a,b"', "nosuid"]],
     ["mount", "options", ["comment=a\\", "nosuid"], ["user=a\\b", "nosuid"]],
+    ["kernel_module", "options", { a: "$(id)" }, { a: "b=1; c=2" }],
+    ["kernel_module", "options", { a: "`id`" }, { a: "1,2" }],
+    ["mysql_user", "name", " ", "a b"],
+    ["mysql_user", "host", " ", "%"],
+    ["mysql_grant", "user", "root ", "a b"],
+    ["mysql_grant", "database", "mysql ", "a b"],
+    ["mysql_grant", "table", "user ", "a b"],
+    ["mysql_database", "name", "mysql ", "a b"],
+    ["repository", "suites", ["../../var/tmp/a/"], ["./"]],
+    ["repository", "suites", ["a%2f%2E./"], ["stable/updates"]],
+    ["repository", "components", ["main/.."], ["main/debug"], { suites: ["stable"] }],
     ["sudoers", "defaults", ["lecture_file=a\\ "], ["lecture_file=a\\ b"]],
     ["sudoers", "commands", ["/bin/echo ^a", "!/bin/id ^b$"], ["/bin/echo ^a$", "/bin/echo a ^b"]],
     ["sudoers", "commands", ["sudoedit  ^a\\$"], ["/bin/echo \\^a"]],
@@ -106,3 +119,13 @@ describe("a value with another meaning for the program that reads it", () => {
     expect(refusedSettings("limits", { domain: `@${"x".repeat(255)}` })).toEqual([]);
   });
 });
+
+// modprobe.d(5): modprobe pastes the options into an install command as $CMDLINE_OPTS, and runs that command with a shell.
+test.each(["1;echo", "1|echo", "1&echo", "it's", "(1)", "a b", "1,2"])(
+  "a kernel module option is one word for a shell: %s",
+  (value) => {
+    const file = formatOptionsFile({ name: "m", state: "loaded", options: { a: value } });
+    const [, options] = /^options m (.*)$/m.exec(file)!;
+    expect(execFileSync("sh", ["-c", `printf '[%s]' ${options}`], { encoding: "utf8" })).toBe(`[a=${value}]`);
+  },
+);
