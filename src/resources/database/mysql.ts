@@ -8,6 +8,7 @@ import { groupBy } from "../../values/group-by.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { Client } from "./client.ts";
 import { badName, loginSettings } from "./settings.ts";
+import { requireServerSocket } from "./socket-check.ts";
 
 export const mysqlLogin = loginSettings({
   host: "Address of the server as seen from the host, or the path of its socket. Default: the local socket.",
@@ -72,6 +73,7 @@ if command -v mariadb >/dev/null 2>&1; then set -- mariadb
 elif command -v mysql >/dev/null 2>&1; then set -- mysql
 else echo 'the host has neither mysql nor mariadb: install one in an earlier step' >&2; exit 127
 fi
+${isSocket ? requireServerSocket(String(host)) : raw("")}
 ${typeof password === "string" ? withPassword(password) : raw("")}
 printf '%s\n' ${session} ${sql} | "$@" --batch --skip-column-names --skip-force --binary-mode --comments --default-character-set=utf8mb4 --connect-timeout=10 ${options}
 )`;

@@ -8,6 +8,7 @@ import { asUser } from "../as-user.ts";
 import { AnswerError } from "../reading.ts";
 import { type Client, queryFacts } from "./client.ts";
 import { badName, loginSettings } from "./settings.ts";
+import { requireServerSocket } from "./socket-check.ts";
 
 export const postgresqlLogin = loginSettings({
   host: "Address of the server as seen from the host, or the directory of its socket. Default: the local socket.",
@@ -48,9 +49,14 @@ export const psql: Client = (login, sql, purpose) => {
     // The owner of a database must not get functions of its own run by a superuser (CVE-2018-1058).
     PGOPTIONS: `-c search_path=pg_catalog -c ${purpose === "read" ? "statement_timeout=20s" : "lock_timeout=60s"}`,
   }).flatMap(([name, value = null]) => (value === null ? [] : script`export ${`${name}=${value}`}`));
+  // libpq accepts a list of hosts, and treats each absolute path as the directory of a socket.
+  const sockets = String(login.login_host)
+    .split(",")
+    .filter((host) => host.startsWith("/"))
+    .map((directory) => `${directory}/.s.PGSQL.${login.login_port ?? 5432}`);
   return script`(
 command -v psql >/dev/null 2>&1 || { echo 'the host has no psql: install PostgreSQL in an earlier step' >&2; exit 127; }
-${lines(variables)}
+${lines([...sockets.map(requireServerSocket), ...variables])}
 c3x_sql=${sql}
 ${login.login_user === null ? asPostgresIfRoot : asActingUser}
 )`;

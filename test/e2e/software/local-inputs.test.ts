@@ -148,6 +148,20 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
     await sh(`[ -s ${settings.path} ]`);
   });
 
+  test.for([
+    ["postgresql_role", "psql", "/var/tmp", "/var/tmp/.s.PGSQL.5432"],
+    ["mysql_database", "mariadb", "/var/tmp/mysql.sock", "/var/tmp/mysql.sock"],
+  ] as const)("%s sends no password to a user's socket in /var/tmp", async ([kind, client, host, socket]) => {
+    // The stand-in only records whether the client is started.
+    await sh(`printf '#!/bin/sh\ntouch /run/connected; exit 1\n' >/usr/local/bin/${client}; chmod +x /usr/local/bin/${client}
+rm -f /run/connected; install -o plain /dev/null ${socket}`);
+    const settings = { name: "shop", login_host: host, login_user: "admin", login_password: "admin-word" };
+    expect(await refusal(kind, settings)).toContain("any user could have created it");
+    await sh(`[ ! -e /run/connected ]; chown mail ${socket}`);
+    await refusal(kind, settings);
+    await sh("[ -e /run/connected ]");
+  });
+
   test("a repository whose signatures are verified may belong to a user", async () => {
     await made("repository", repository);
     expect(await sh("cat /etc/apt/sources.list.d/local.sources")).toContain("file:/srv/apt");
