@@ -12,6 +12,7 @@ import { obstacle, unknownNames } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { entriesOf, stringsOf } from "../plain-settings.ts";
 import { textOf } from "../text/text-file.ts";
+import { checkBindSources } from "./bind-sources.ts";
 import { engineOperation, sameEntries } from "./engine.ts";
 import type { ContainerFacts } from "./facts.ts";
 import { definitionOf, imagesNamed, isRunning, notShown, secretsOf, variablesOf } from "./observe.ts";
@@ -73,16 +74,22 @@ export function operate(
     isOutdated(want, facts) || (prior !== undefined && !isDeepStrictEqual(prior.triggers, want.triggers));
   if (facts.quadlet) return operateQuadlet(want, facts, mustRenew, changing);
   if (prior?.quadlet === true)
-    return [...pull(want, facts), removeQuadlet(name), create(want, { ...facts, container: undefined })];
-  if (facts.container === undefined || mustRenew) return [...pull(want, facts), create(want, facts)];
+    return [...prepare(want, facts), removeQuadlet(name), create(want, { ...facts, container: undefined })];
+  if (facts.container === undefined || mustRenew) return [...prepare(want, facts), create(want, facts)];
   const running = want.running !== false;
   if (isRunning(facts, want) === running) return [];
-  return [
-    running
-      ? engineOperation("start the container", start(facts, name), statusLegend)
-      : engineOperation("stop the container", stop(facts, name)),
-  ];
+  return running
+    ? [...checkVolumes(want), engineOperation("start the container", start(facts, name), statusLegend)]
+    : [engineOperation("stop the container", stop(facts, name))];
 }
+
+const checkVolumes = ({ volumes }: PlainObject): readonly Operation[] =>
+  checkBindSources(stringsOf(volumes).map((volume) => volume.split(":")[0]!));
+
+const prepare = (want: PlainObject, facts: ContainerFacts): readonly Operation[] => [
+  ...checkVolumes(want),
+  ...pull(want, facts),
+];
 
 const pull = ({ image }: PlainObject, facts: ContainerFacts): readonly Operation[] =>
   imagesNamed(facts, String(image)).length > 0
@@ -119,7 +126,7 @@ function operateQuadlet(
   const [name, running] = [String(want.name), want.running !== false];
   if (writes.length === 0 && !mustRenew && isRunning(facts, want) === running) return [];
   return [
-    ...pull(want, facts),
+    ...prepare(want, facts),
     ...writes,
     running
       ? engineOperation(

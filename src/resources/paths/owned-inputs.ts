@@ -54,6 +54,21 @@ c3x_require_trusted_for() (
 export const checkOwnedPath = (path: string): Script => script`(${functions}
 c3x_require_owned any ${path})`;
 
+/** Accepts paths of any owner and mode, unless one leads through a user's symbolic link to an object of another owner. */
+export const checkUserLinks = (paths: readonly string[]): Script => script`(${trustChecks}
+set -f
+IFS='
+'
+for path in ${paths}; do
+  ancestors=$IFS/
+  c3x_trace "$path"
+  owner=$(stat -c %u -- "$at") && link=$(find $ancestors -prune -type l ! -user 0 ! -user "$owner") || exit
+  [ -z "$link" ] || {
+    printf '%s\n' "\${link%%"$IFS"*} is another user's symbolic link, and leads $path to files of another owner. If that is intended, use the link's target instead" >&2
+    exit 1
+  }
+done)`;
+
 /**
  * Accepts the certificate or key of a certificate authority if only root, the effective user and system accounts can modify it.
  * Services such as Elasticsearch and Vault own the authority that they generate.

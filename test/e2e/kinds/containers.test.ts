@@ -115,6 +115,20 @@ describeLab("containers", () => {
       expect(found).not.toHaveProperty("added");
     });
 
+    test.each([
+      ["container", (path: string) => ({ ...base, running: false, volumes: [`${path}:/data`] })],
+      [
+        "container_volume",
+        (path: string) => ({ engine, options: { type: "none", o: "bind", device: path } }),
+      ],
+    ])("a %s does not bind root's directory through a user's link", async (kind, settings) => {
+      await must("runuser -u plain -- sh -c 'cd; mkdir -p own; ln -sfn /etc foreign; ln -sfn own linked'");
+      const attempt = await apply(kind, { ...settings("/home/plain/foreign/ssh"), name: "bound" });
+      expect(problem(attempt)).toContain("/home/plain/foreign is another user's symbolic link");
+      await must(`! ${engine} ${kind.replace("container_", "")} inspect bound`);
+      await made(kind, { ...settings("/home/plain/linked"), name: "bound" });
+    });
+
     test("one made by hand is taken over as it is; a moved tag, an option and a trigger create it anew", async () => {
       await must(
         `${engine} tag localhost/web:1 moving; ${engine} create --name found -e A=b -p 127.0.0.1:90-91:90-91/udp -v /etc/:/e:ro moving`,
