@@ -1,7 +1,8 @@
 /**
  * @module The spellings that a secret can have after a program has normalised or parsed it.
  */
-import { isIPv6, SocketAddress } from "node:net";
+import { isIPv6 } from "node:net";
+import { canonicalIPv6 } from "../values/ip-address.ts";
 
 /** In characters. Longer secrets are files, which programs do not normalise as a whole. */
 const maxLength = 4096;
@@ -13,9 +14,7 @@ const maxLength = 4096;
 export function secretVariants(secret: string): readonly string[] {
   if (secret.length > maxLength) return [secret];
   const spellings = [secret, secret.trim(), secret.trim().replace(/\s+/g, " "), ...urlParts(secret)];
-  const address = isIPv6(secret)
-    ? [new SocketAddress({ address: secret.split("%")[0]!, family: "ipv6" }).address]
-    : [];
+  const address = isIPv6(secret) ? [canonicalIPv6(secret)] : [];
   return [
     ...new Set([...spellings.flatMap((one) => [one, one.toLowerCase(), one.toUpperCase()]), ...address]),
   ];

@@ -1,7 +1,8 @@
 /**
  * @module The canonical spelling of a host name in `known_hosts` files.
  */
-import { isIPv4, isIPv6, SocketAddress } from "node:net";
+import { isIPv4, isIPv6 } from "node:net";
+import { canonicalIPv6 } from "../values/ip-address.ts";
 
 /** The forms that inet_aton(3) accepts: one to four decimal, octal or hexadecimal numbers. */
 const numericIPv4 = /^(?:0x[\da-f]+|\d+)(?:\.(?:0x[\da-f]+|\d+)){0,3}$/;
@@ -28,5 +29,5 @@ function canonicalAddress(name: string): string {
     return new URL(`http://${lowerCase}`).hostname;
   if (!isIPv6(lowerCase)) return lowerCase;
   const [address, ...zone] = lowerCase.split("%");
-  return [new SocketAddress({ address: address!, family: "ipv6" }).address, ...zone].join("%");
+  return [canonicalIPv6(address!), ...zone].join("%");
 }

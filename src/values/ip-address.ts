@@ -1,7 +1,7 @@
 /**
  * @module IP addresses as numbers and as text (RFC 4291, RFC 5952).
  */
-import { isIPv4, isIPv6 } from "node:net";
+import { isIPv4, isIPv6, SocketAddress } from "node:net";
 
 export interface Address {
   readonly bits: 32 | 128;
@@ -25,6 +25,10 @@ export function parseAddress(text: string): Address | undefined {
   const zeros = rest === undefined ? [] : Array.from({ length: 8 - before.length - after.length }, () => 0);
   return { bits: 128, value: joined([...before, ...zeros, ...after], 16n) };
 }
+
+/** Returns a valid IPv6 address as inet_ntop(3) prints it, without its zone: `FD00:0::2%eth0` becomes `fd00::2`. */
+export const canonicalIPv6 = (address: string): string =>
+  new SocketAddress({ address: address.split("%")[0]!, family: "ipv6" }).address;
 
 const groupsOf = (text: string): number[] =>
   text === "" ? [] : text.split(":").map((group) => Number.parseInt(group, 16));

@@ -6,8 +6,9 @@
  *
  * Reported in containers/ansible-podman-collections#483, #1006.
  */
-import { isIP, isIPv4, isIPv6, SocketAddress } from "node:net";
+import { isIP, isIPv4, isIPv6 } from "node:net";
 import { bool, string, stringList } from "../../schema/schema.ts";
+import { canonicalIPv6 } from "../../values/ip-address.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type EngineSubject, engineSettings } from "../container/engine.ts";
 import { driverSettings, type RecreatedFacts, recreatedKind } from "../container/recreated.ts";
@@ -18,9 +19,7 @@ import { stringsOf } from "../plain-settings.ts";
 import { hostResource, onRemove } from "../settings.ts";
 
 const spelled = (text: string): string =>
-  text.replace(/^[^/]+/, (address) =>
-    isIPv6(address) ? new SocketAddress({ address, family: "ipv6" }).address : address,
-  );
+  text.replace(/^[^/]+/, (address) => (isIPv6(address) ? canonicalIPv6(address) : address));
 
 const equivalent = (a: readonly string[], b: readonly string[]): boolean =>
   sameNames(a.map(spelled), b.map(spelled));

@@ -1,7 +1,8 @@
 /**
  * @module Finds, sets and removes one name in `/etc/hosts`, whose lines are `ADDRESS NAME ALIAS… # COMMENT`: hosts(5).
  */
-import { isIPv6, SocketAddress } from "node:net";
+import { isIPv6 } from "node:net";
+import { canonicalIPv6 } from "../../values/ip-address.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { FilePart } from "../text/file-part.ts";
 import { joinLines, newLine, spliceLines, splitLines, type TextLine } from "../text/lines.ts";
@@ -16,9 +17,7 @@ interface Entry {
 
 /** One spelling for each name and each address. */
 const canonical = (word: string): string =>
-  isIPv6(word) && !word.includes("%")
-    ? new SocketAddress({ address: word, family: "ipv6" }).address
-    : word.toLowerCase();
+  isIPv6(word) && !word.includes("%") ? canonicalIPv6(word) : word.toLowerCase();
 
 const has = (words: readonly string[], word: string): boolean =>
   words.map(canonical).includes(canonical(word));
