@@ -61,8 +61,12 @@ export function lookupName(address: string, port: number): string {
 }
 
 /** The lines that are about the host called `name`. */
-export const keysOfHost = (keys: readonly KnownKey[], name: string): readonly KnownKey[] =>
-  keys.filter((known) => matchesName(known.hosts, name));
+export function keysOfHost(keys: readonly KnownKey[], name: string): readonly KnownKey[] {
+  const canonical = canonicalHostName(name);
+  return keys.filter(({ hosts }) =>
+    typeof hosts === "string" ? isHashOf(hosts, name) : matchesPatterns(hosts, canonical),
+  );
+}
 
 /** What `key` counts as for the host called `name` (see {@link lookupName}). */
 export function judgeHostKey(keys: readonly KnownKey[], name: string, key: Buffer): Verdict {
@@ -79,16 +83,11 @@ export function judgeHostKey(keys: readonly KnownKey[], name: string, key: Buffe
 
 /** Types of the keys that are known for `name`, to ask the host for these. */
 export function knownTypes(keys: readonly KnownKey[], name: string): readonly string[] {
-  const plain = keys.filter((known) => known.marker === undefined && matchesName(known.hosts, name));
+  const plain = keysOfHost(keys, name).filter((known) => known.marker === undefined);
   return [...new Set(plain.map((known) => known.type))];
 }
 
 /** The first authority that may vouch for the host called `name`. */
 export function certifying(keys: readonly KnownKey[], name: string): KnownKey | undefined {
-  return keys.find((known) => known.marker === "cert-authority" && matchesName(known.hosts, name));
-}
-
-/** A hashed name, or a comma list of patterns of which none may be a matching `!` one. */
-function matchesName(hosts: KnownKey["hosts"], name: string): boolean {
-  return typeof hosts === "string" ? isHashOf(hosts, name) : matchesPatterns(hosts, canonicalHostName(name));
+  return keysOfHost(keys, name).find((known) => known.marker === "cert-authority");
 }
