@@ -7,6 +7,7 @@
  */
 import { createHash, randomBytes } from "node:crypto";
 import { plainPath } from "../values/host-path.ts";
+import { sentOnce } from "./repeated-passages.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 import { walk } from "./walk/go.ts";
 
@@ -33,7 +34,8 @@ const digits = (): string => randomBytes(4).toString("hex");
  * has nothing but second names of what is beside it, or what the user has removed there whom that belongs to. Whoever gives
  * another directory such a name loses nothing by it.
  */
-export const sweepFunction = raw(`c3x_sweep() {
+export const sweepFunction = sentOnce(
+  raw(`c3x_sweep() {
   for t in ./.conn3x-????????????-????????-????????-*; do
     n=\${t##*/.conn3x-} p=\${t##*-}
     case $n in *[!0-9a-f-]*) continue ;; esac
@@ -62,7 +64,8 @@ c3x_sweep_links() {
     [ "$1" = "\${2-}" ] || [ "\${1##*:}" = "$c3x_hands" ] || return
     rm -f -- "$t"
   done
-}`);
+}`),
+);
 
 /**
  * Removes what earlier writes left behind in the working directory. After {@link walk} and {@link sweepFunction}.

@@ -12,6 +12,7 @@
  * have been moved to there from elsewhere. The kernel's own protection (`fs.protected_symlinks`) is never relied on.
  */
 import { plainPath } from "../../values/host-path.ts";
+import { sentOnce } from "../repeated-passages.ts";
 import { raw, type Script, script } from "../script.ts";
 import { chain } from "./chain.ts";
 import { newDirectory } from "./new-directory.ts";
@@ -33,7 +34,8 @@ import { newDirectory } from "./new-directory.ts";
  * They change the working directory: call them in a subshell where that matters. `$(pwd)` loses line ends, `$PWD` after
  * `cd -P` does not.
  */
-export const walk: Script = raw(`c3x_whoami() {
+export const walk: Script = sentOnce(
+  raw(`c3x_whoami() {
   if [ -r /proc/self/status ]; then
     while IFS='\t' read -r c3x_n c3x_x c3x_me c3x_x; do [ "$c3x_n" != Uid: ] || return 0; done </proc/self/status
   fi
@@ -129,7 +131,8 @@ c3x_at() {
       *) c3x_go "\${c3x_to%/*}" || return ;;
     esac
   done
-}`);
+}`),
+);
 
 /** Whether a text has a `c3x_why` for a path that is refused because others could redirect it. */
 export const isUnsafePath = (why: string): boolean =>

@@ -6,6 +6,7 @@
  * known by its owner alone. What that user (or, where there are several, everybody) could read already can be read, given to
  * another owner and opened by its mode without revealing anything new. Nothing else is.
  */
+import { sentOnce } from "../repeated-passages.ts";
 import { raw, type Script } from "../script.ts";
 
 /**
@@ -27,7 +28,8 @@ import { raw, type Script } from "../script.ts";
  *   user's own must have the name still: a link to it may have been there.
  * - `c3x_sum [exec]` prints the SHA-256 of its input; `exec` saves a process in a `$(…)`.
  */
-export const held: Script = raw(`c3x_may() {
+export const held: Script = sentOnce(
+  raw(`c3x_may() {
   c3x_why='was changed while it was looked at'
   [ $# -eq 5 ] || return 1
   case $1 in touch | read | give | open:[0-7]*) ;; *) return 1 ;; esac
@@ -109,4 +111,5 @@ c3x_sum() {
   elif command -v openssl >/dev/null 2>&1; then openssl dgst -sha256 -r
   elif command -v busybox >/dev/null 2>&1; then busybox sha256sum
   else return 1; fi
-}`);
+}`),
+);

@@ -2,10 +2,6 @@
  * @module The text of the requests to one fact shell, in few bytes and for few processes.
  */
 import { repeatedPassages } from "../../script/repeated-passages.ts";
-import { quote } from "../../script/script.ts";
-import { sweepFunction } from "../../script/temporary-files.ts";
-import { walk } from "../../script/walk/go.ts";
-import { held } from "../../script/walk/held.ts";
 import type { ChainLink } from "./chain.ts";
 import { evaluated, inSubshell, requestLine, terminalRequestLine } from "./shell-lines.ts";
 
@@ -15,9 +11,6 @@ export interface ShellRequest {
   readonly isTidy?: boolean | undefined;
   readonly link?: ChainLink | undefined;
 }
-
-/** Functions that most scripts about files define, as they stand between single quotes. A shell gets each once, in a variable. */
-const libraries = [walk, held, sweepFunction].map(({ text }) => quote(text).slice(1, -1));
 
 /** The status of a shared subshell that has answered all its requests. After any other the shell ends, so that nobody waits. */
 const allAnswered = 99;
@@ -43,6 +36,6 @@ export function createRequestWriter(token: string, terminal: boolean) {
       const end = `exit ${allAnswered} ) </dev/null; [ $? = ${allAnswered} ] || exit\n`;
       return `${follows ? "" : "( "}${line}${isFollowed ? "" : end}`;
     });
-    return [...libraries, ...repeatedPassages].reduce(abbreviate, lines.join(""));
+    return repeatedPassages.reduce(abbreviate, lines.join(""));
   };
 }
