@@ -4,7 +4,7 @@
  * nor one of megabytes makes it slow. (One regular expression of all would have been too large from some 24 KiB on, and the
  * message of the error quoted it.)
  */
-import { StringIndex } from "../values/string-index.ts";
+import { StringIndex } from "../values/secrets/string-index.ts";
 
 export interface HiddenTexts {
   /** A text that is left out from now on, unless it is too short. */

@@ -9,7 +9,7 @@ import type { Expression, FunctionCall } from "../hcl/tree.ts";
 import { convert, isConversionError } from "../values/convert.ts";
 import { unmark, unmarkDeep, withMarks } from "../values/marks.ts";
 import { formatPath, within } from "../values/path.ts";
-import { markedStrings, registerSecrets } from "../values/secret-registry.ts";
+import { markedStrings, registerSecrets } from "../values/secrets/secret-registry.ts";
 import type { Type } from "../values/type.ts";
 import { isNull, isUnknown, type Mark, unknownValue, type Value } from "../values/value.ts";
 import { isElements, isWhollyKnown } from "../values/walk.ts";

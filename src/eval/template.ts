@@ -6,7 +6,7 @@ import type { SourceRange } from "../diagnostics/source.ts";
 import type { TemplateFor, TemplateIf, TemplatePart } from "../hcl/tree.ts";
 import { convert, isConversionError } from "../values/convert.ts";
 import { withMarks } from "../values/marks.ts";
-import { registerSecrets } from "../values/secret-registry.ts";
+import { registerSecrets } from "../values/secrets/secret-registry.ts";
 import { stringType } from "../values/type.ts";
 import { type Mark, stringValue, Unknown, unknownValue, type Value } from "../values/value.ts";
 import { choose } from "./conditional.ts";

@@ -5,7 +5,7 @@
 
 import { BigFloat } from "../values/big-float.ts";
 import { at } from "../values/path.ts";
-import { maskIfSecret } from "../values/secret-registry.ts";
+import { maskIfSecret } from "../values/secrets/secret-registry.ts";
 import { isUnknown, type Value } from "../values/value.ts";
 import { getPath } from "../values/walk.ts";
 

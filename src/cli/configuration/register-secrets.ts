@@ -6,7 +6,7 @@ import { createProvider } from "../../core/index.ts";
 import { type VariableInput, validateConfiguration } from "../../engine/index.ts";
 import { createSessionPool } from "../../ssh/index.ts";
 import { markPaths } from "../../values/marks.ts";
-import { markedStrings, registerSensitiveSettings } from "../../values/secret-registry.ts";
+import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
 
 /**
  * Evaluates the configuration without contacting hosts and registers its sensitive values, so that the attached provider

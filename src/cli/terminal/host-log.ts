@@ -16,7 +16,7 @@ import {
   type VariableInput,
 } from "../../engine/index.ts";
 import { createSessionPool, type SessionPool, type Tracing } from "../../ssh/index.ts";
-import { textsOf } from "../../values/texts.ts";
+import { textsOf } from "../../values/secrets/texts.ts";
 import type { Options } from "../command-line/option.ts";
 import type { HostLogOption } from "../command-line/shared-options.ts";
 import type { ReadConfiguration } from "../configuration/configuration.ts";

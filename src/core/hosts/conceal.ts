@@ -8,8 +8,8 @@ import type { BlockSchema } from "../../schema/schema.ts";
 import { createConcealer, type SessionPool } from "../../ssh/index.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at, type Path, within } from "../../values/path.ts";
-import { registerSensitiveSettings, secretParts } from "../../values/secret-registry.ts";
-import { textsOf } from "../../values/texts.ts";
+import { registerSensitiveSettings, secretParts } from "../../values/secrets/secret-registry.ts";
+import { textsOf } from "../../values/secrets/texts.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
 

@@ -7,7 +7,7 @@ import { type Endpoint, endpointOf } from "../../login/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { containsHidden, unmarkDeep } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
-import { markedStrings, registerSensitiveSettings } from "../../values/secret-registry.ts";
+import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { getPath, isEntries, isWhollyKnown } from "../../values/walk.ts";
 import type { Loaded, LoadedResource } from "../evaluate/load.ts";

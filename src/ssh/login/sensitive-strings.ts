@@ -2,7 +2,7 @@
  * @module Finds the sensitive values in login settings that are not secrets themselves, such as the address or proxy command.
  */
 import { shortestHidden } from "../../diagnostics/hidden-texts.ts";
-import { secretParts } from "../../values/secret-registry.ts";
+import { secretParts } from "../../values/secrets/secret-registry.ts";
 import type { Login } from "./login.ts";
 
 /** An ssh_config(5) token such as `%h`, or a character that separates shell words, option values or `user@host:port`. */

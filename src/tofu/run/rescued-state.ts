@@ -10,7 +10,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { replaceFile } from "../../files/replace-file.ts";
 import { instanceAddress, resourceAddress } from "../../values/address.ts";
 import { type Json, jsonText } from "../../values/json/json.ts";
-import { maskIfSecret } from "../../values/secret-registry.ts";
+import { maskIfSecret } from "../../values/secrets/secret-registry.ts";
 import { arrayAt, keyAt, objectAt, textAt } from "../program/json.ts";
 
 /** The message that the state comes with. */

@@ -26,7 +26,7 @@ import {
 import { BigFloat } from "../../../values/big-float.ts";
 import { containsHidden, containsMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
-import { maskIfSecret } from "../../../values/secret-registry.ts";
+import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../../values/walk.ts";
 import type { Loaded, LoadedResource } from "../../evaluate/load.ts";

@@ -5,7 +5,7 @@
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type Endpoint, endpointOf, endpointText } from "../../../login/index.ts";
 import { at } from "../../../values/path.ts";
-import { secretParts } from "../../../values/secret-registry.ts";
+import { secretParts } from "../../../values/secrets/secret-registry.ts";
 import type { Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
 import type { Subject } from "../../evaluate/resources/subject.ts";

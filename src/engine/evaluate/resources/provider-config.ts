@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { Block } from "../../../hcl/tree.ts";
 import { schemaType } from "../../../schema/schema.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
-import { markedStrings, registerSensitiveSettings } from "../../../values/secret-registry.ts";
+import { markedStrings, registerSensitiveSettings } from "../../../values/secrets/secret-registry.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { Surroundings } from "../names/surroundings.ts";
 import { createWorld } from "../names/world.ts";

@@ -13,7 +13,7 @@ import type { Expression } from "../../../hcl/tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsHidden, containsMark, withMarks } from "../../../values/marks.ts";
 import { formatPath } from "../../../values/path.ts";
-import { markedStrings, registerSecrets } from "../../../values/secret-registry.ts";
+import { markedStrings, registerSecrets } from "../../../values/secrets/secret-registry.ts";
 import { boolType, stringType } from "../../../values/type.ts";
 import { isNull, unknownValue, type Value } from "../../../values/value.ts";
 import type { Problems } from "../problems.ts";

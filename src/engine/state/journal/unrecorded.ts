@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { maskIfSecret } from "../../../values/secret-registry.ts";
+import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 import type { StateInstance } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
 

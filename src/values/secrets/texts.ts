@@ -1,9 +1,9 @@
 /**
  * @module The texts in a value that could be recognised in other output.
  */
-import { BigFloat } from "./big-float.ts";
-import type { Value } from "./value.ts";
-import { isElements, isEntries } from "./walk.ts";
+import { BigFloat } from "../big-float.ts";
+import type { Value } from "../value.ts";
+import { isElements, isEntries } from "../walk.ts";
 
 /** Strings and numbers at any depth, without keys. */
 export function textsOf({ data }: Value): readonly string[] {

@@ -6,10 +6,11 @@
  * given settings, so an entry has no effect on a run whose settings do not contain it. Entries stay until the process
  * ends, also in a program that starts several runs through the API.
  */
+
+import type { Value } from "../value.ts";
+import { children } from "../walk.ts";
 import { StringIndex } from "./string-index.ts";
 import { textsOf } from "./texts.ts";
-import type { Value } from "./value.ts";
-import { children } from "./walk.ts";
 
 /** Lengths in characters. Shorter strings cannot be masked, and longer ones are files, which are masked line by line. */
 const length = { min: 4, max: 16 * 1024 };
