@@ -26,6 +26,7 @@ import type { Found } from "../reading.ts";
 import { sameSet } from "../string-sets.ts";
 import { isMissing } from "../text/write.ts";
 import { editKeys, entriesFor, keysIn, keysOf, optionsOf, revokeKeys } from "./edit.ts";
+import { existingKeyProblem } from "./existing-keys.ts";
 import { type KeyFiles, keyFileFacts, locate } from "./facts.ts";
 import { keyMembers } from "./members.ts";
 import {
@@ -87,7 +88,7 @@ const digestOf = (keys: readonly KeyLine[]): string =>
     .slice(0, 12);
 
 const isDecided = (object: PlainObject): boolean =>
-  areKnown(object, ["key", "options", "state", "exclusive"]);
+  areKnown(object, ["key", "options", "state", "exclusive", "replace_existing_options"]);
 
 function checkSettings(object: PlainObject): readonly Diagnostic[] {
   if (wantsAbsent(object) && object.exclusive === true) {
@@ -103,6 +104,8 @@ function checkSettings(object: PlainObject): readonly Diagnostic[] {
 function checkPlan(object: PlainObject, found: Found<KeyFiles>, around?: Around): readonly Diagnostic[] {
   if (found.state !== "present" || around === undefined || !isDecided(object)) return [];
   const { facts } = found;
+  const existing = existingKeyProblem(facts, object, around.prior);
+  if (existing !== undefined) return [existing];
   return [
     ...ownKeyWarning(object, facts, around),
     ...otherStepsWarning(object, around),
@@ -135,6 +138,8 @@ function observeKeys(facts: KeyFiles, object: PlainObject): PlainObject {
 const placeholderHomes = ["/nonexistent", "/dev/null"];
 
 function operateKeys(want: PlainObject, found: Found<KeyFiles>, prior?: PlainObject): readonly Operation[] {
+  const existing = found.state === "present" ? existingKeyProblem(found.facts, want, prior) : undefined;
+  if (existing !== undefined) return [asRefusal(existing)];
   const home = found.state === "present" ? found.facts.missingHome : undefined;
   if (!wantsAbsent(want) || home === undefined || placeholderHomes.includes(home))
     return writeKeys(want, found, prior);

@@ -47,6 +47,12 @@ export const authorizedKeySchema = hostResource(
           ? undefined
           : `must be one line of options ${optionSyntax}`,
     }),
+    replace_existing_options: bool({
+      optional: true,
+      hostEffect: false,
+      describe:
+        "Whether `options` also replaces the options of a key that was authorized before this step declared it. Default false: such a key is an error unless `exclusive` is set, so that a value from another host cannot restrict an administrator's key.",
+    }),
     exclusive: bool({
       optional: true,
       observed: true,

@@ -125,6 +125,23 @@ done | xargs`);
     expect(await logins("a b")).toBe("forced");
   });
 
+  test.each([first, second])(
+    "options do not restrict a key in %s that the step did not add",
+    async (file) => {
+      const settings = { user, key: keys.a, options: 'restrict,command="echo forced"' };
+      const stored = await settled("authorized_key", settings);
+      await addByHand(file, keys.b);
+      const hostile = { ...settings, key: keys.b };
+      expect(await fails("authorized_key", hostile, stored)).toContain(
+        "already authorized with other options",
+      );
+      expect(await planned("authorized_key", hostile)).toContain("already authorized with other options");
+      expect(await logins("a b")).toBe("forced b");
+      await converge("authorized_key", { ...hostile, replace_existing_options: true }, stored);
+      expect(await logins("a b")).toBe("forced");
+    },
+  );
+
   const external = findEngines()[0]!;
   /** A circuit with two steps for the user's keys. A step without keys is left out. */
   function twoSteps() {
