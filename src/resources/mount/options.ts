@@ -37,6 +37,14 @@ export function flagIn(options: Options, flag: string): boolean | undefined {
 
 export const isBind = (options: Options): boolean => options.includes("bind") || options.includes("rbind");
 
+/** Returns the local paths that overlayfs and mount.cifs(8) take from the options. Lower layers are separated by colons. */
+export const pathsInOptions = (options: Options): readonly string[] =>
+  options
+    .flatMap(
+      (one) => /^(?:(?:lower|upper|work|data)dir\+?|cred(?:entials)?)=(.*)/.exec(one)?.[1]?.split(":") ?? [],
+    )
+    .filter((path) => path.startsWith("/"));
+
 /** Without those for the boot. With `nofail`, mount(8) would report success for a missing device. */
 export const effectiveOptions = (options: Options): Options =>
   options.filter((one) => !/^(?:defaults|auto|noauto|nofail|x-systemd\..*|comment=.*)$/.test(one));

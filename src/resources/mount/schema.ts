@@ -79,7 +79,7 @@ export const mountSchema: ResourceSchema = {
         optional: true,
         hostEffect: false,
         describe:
-          "Accepts a mount point or local source in a directory that other users can change, such as a home. They can replace it by a link that the next boot follows, and so become root. Also accepts an image file that they can modify, without the options `nosuid` and `nodev`. Default false: such an entry is not written, and nothing is mounted for it.",
+          "Accepts a mount point, a local source or a path in an option such as `lowerdir` in a directory that other users can change, such as a home. They can replace it by a link that the next boot follows, and so become root. Also accepts an image file that they can modify, without the options `nosuid` and `nodev`. Default false: such an entry is not written, and nothing is mounted for it.",
       }),
       uuid: deviceUuid,
       boot_error: string({

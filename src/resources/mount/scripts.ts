@@ -7,7 +7,7 @@ import { goTo, walk } from "../../script/walk/go.ts";
 import { requireTrustedLocation } from "../paths/trusted.ts";
 import { requireTrustedTrees } from "../paths/trusted-tree.ts";
 import type { FstabEntry } from "./fstab.ts";
-import { effectiveOptions, flagIn, isBind } from "./options.ts";
+import { effectiveOptions, flagIn, isBind, pathsInOptions } from "./options.ts";
 
 const refusing = (path: string): Script =>
   script`c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }`;
@@ -31,7 +31,11 @@ const hasLocalSource = ({ source, type, options }: FstabEntry): boolean =>
 
 /** Fails if a user can replace a path of the entry by a link: at boot nothing pins them. */
 export function refuseReplaceablePaths(entry: FstabEntry): Script {
-  const paths = [entry.path, ...(hasLocalSource(entry) ? [entry.source] : [])];
+  const paths = [
+    entry.path,
+    ...(hasLocalSource(entry) ? [entry.source] : []),
+    ...pathsInOptions(entry.options),
+  ];
   const reason =
     "is in a directory that other users can change. If they replace it by a link, the next boot follows that, which can make them root.";
   return lines([walk, ...paths.map((path) => requireTrustedLocation(path, reason)), refuseUsersImage(entry)]);

@@ -120,6 +120,18 @@ describeLab("kinds of storage", () => {
         { ...tmpfs, path: "/srv/theirs/new/deep" },
         { ...tmpfs, path: "/srv/theirs/data", mounted: false },
         { ...bind, path: "/mnt/view", source: "/srv/theirs/data" },
+        {
+          path: "/mnt/view",
+          source: "overlay",
+          type: "overlay",
+          options: ["lowerdir=/usr:/srv/theirs/data"],
+        },
+        {
+          path: "/mnt/view",
+          source: "//files/share",
+          type: "cifs",
+          options: ["noauto", "credentials=/srv/theirs/login"],
+        },
       ])
         expect(await applyText("mount", settings)).toMatch(
           /other users can change.*allow_replaceable_paths/s,
