@@ -12,7 +12,7 @@ import { obstacle, unknownNames } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { entriesOf, stringsOf } from "../plain-settings.ts";
 import { textOf } from "../text/text-file.ts";
-import { checkBindSources } from "./bind-sources.ts";
+import { checkBindSources, containerPaths } from "./bind-sources.ts";
 import { engineOperation, sameEntries } from "./engine.ts";
 import type { ContainerFacts } from "./facts.ts";
 import { definitionOf, imagesNamed, isRunning, notShown, secretsOf, variablesOf } from "./observe.ts";
@@ -83,8 +83,8 @@ export function operate(
     : [engineOperation("stop the container", stop(facts, name))];
 }
 
-const checkVolumes = ({ volumes }: PlainObject): readonly Operation[] =>
-  checkBindSources(stringsOf(volumes).map((volume) => volume.split(":")[0]!));
+const checkVolumes = (want: PlainObject): readonly Operation[] =>
+  checkBindSources(want, containerPaths(want));
 
 const prepare = (want: PlainObject, facts: ContainerFacts): readonly Operation[] => [
   ...checkVolumes(want),

@@ -14,7 +14,7 @@ import { lastingObstacle } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { entriesOf } from "../plain-settings.ts";
 import type { Closer, Facts } from "../reading.ts";
-import { checkBindSources } from "./bind-sources.ts";
+import { checkBindSources, volumePaths } from "./bind-sources.ts";
 import {
   assignments,
   badKeys,
@@ -99,15 +99,11 @@ export function recreatedKind<I>(kind: Recreated<I>): Parts {
       operate: (want, facts) =>
         facts.settings && differing(facts, want).length === 0
           ? []
-          : [...checkDevice(want), ...remove(want, facts), create(kind, want, facts)],
+          : [...checkBindSources(want, volumePaths(want)), ...remove(want, facts), create(kind, want, facts)],
       remove,
     }),
   };
 }
-
-/** The `local` driver of volumes mounts the path in its option `device`. */
-const checkDevice = ({ options }: PlainObject): readonly Operation[] =>
-  checkBindSources(entriesOf(options).flatMap(([name, value]) => (name === "device" ? [value] : [])));
 
 function compared({ settings }: RecreatedFacts, want: PlainObject): PlainObject {
   const named = (map: string) => {

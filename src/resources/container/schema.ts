@@ -12,6 +12,7 @@ import { entriesOf, stringsOf } from "../plain-settings.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { renderedText } from "../text/rendered.ts";
 import { stepTriggers } from "../triggers.ts";
+import { allowReplaceablePaths } from "./bind-sources.ts";
 import { badKeys, engineSettings, sameEntries } from "./engine.ts";
 import { badImage, badPort, badVolume, plainVolume, singlePorts } from "./spellings.ts";
 import { checkMultilineSecrets, hasLineEnd } from "./variables.ts";
@@ -113,6 +114,7 @@ export const containerSchema = hostResource(
       describe: 'Any further options of the engine\'s `create`: `["--memory=512m", "--read-only"]`.',
       check: (options) => options.map(badOption).find(Boolean),
     }),
+    allow_replaceable_paths: allowReplaceablePaths,
     running: bool({
       optional: true,
       observed: true,

@@ -9,6 +9,7 @@
 import { string } from "../../schema/schema.ts";
 import { script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { allowReplaceablePaths } from "../container/bind-sources.ts";
 import { type EngineSubject, engineSettings } from "../container/engine.ts";
 import { driverSettings, type RecreatedFacts, recreatedKind } from "../container/recreated.ts";
 import type { StepKind } from "../kind.ts";
@@ -20,6 +21,7 @@ const schema = hostResource(
     ...engineSettings,
     driver: string({ optional: true, describe: "Its driver. Default `local`." }),
     ...driverSettings('{ type = "tmpfs", device = "tmpfs" }'),
+    allow_replaceable_paths: allowReplaceablePaths,
     on_remove: onRemoveUnused("the volume is removed with all of its data"),
   },
 );

@@ -115,18 +115,38 @@ describeLab("containers", () => {
       expect(found).not.toHaveProperty("added");
     });
 
+    const binding = (path: string) => ({ ...base, running: false, volumes: [`${path}:/data`] });
+    const boundVolume = (path: string) => ({ engine, options: { type: "none", o: "bind", device: path } });
+    const userPaths =
+      "runuser -u plain -- sh -c 'cd; mkdir -p own; touch env; ln -sfn /etc foreign; ln -sfn own linked'";
+
     test.each([
-      ["container", (path: string) => ({ ...base, running: false, volumes: [`${path}:/data`] })],
-      [
-        "container_volume",
-        (path: string) => ({ engine, options: { type: "none", o: "bind", device: path } }),
-      ],
+      ["container", binding],
+      ["container_volume", boundVolume],
     ])("a %s does not bind root's directory through a user's link", async (kind, settings) => {
-      await must("runuser -u plain -- sh -c 'cd; mkdir -p own; ln -sfn /etc foreign; ln -sfn own linked'");
-      const attempt = await apply(kind, { ...settings("/home/plain/foreign/ssh"), name: "bound" });
+      await must(userPaths);
+      const allowed = { name: "bound", allow_replaceable_paths: true };
+      const attempt = await apply(kind, { ...settings("/home/plain/foreign/ssh"), ...allowed });
       expect(problem(attempt)).toContain("/home/plain/foreign is another user's symbolic link");
       await must(`! ${engine} ${kind.replace("container_", "")} inspect bound`);
-      await made(kind, { ...settings("/home/plain/linked"), name: "bound" });
+      await made(kind, { ...settings("/home/plain/linked"), ...allowed });
+    });
+
+    test.each([
+      ["volumes", "container", binding("/home/plain/own")],
+      ["--mount", "container", { ...base, options: ["--mount=type=bind,src=/home/plain/own,dst=/data"] }],
+      ["--env-file", "container", { ...base, options: ["--env-file=/home/plain/env"] }],
+      ["device", "container_volume", boundVolume("/home/plain/own")],
+      [
+        "lowerdir",
+        "container_volume",
+        { engine, options: { type: "overlay", device: "overlay", o: "lowerdir=/usr:/home/plain/own" } },
+      ],
+    ])("refuses a path in %s that a user can replace later", async (_, kind, settings) => {
+      await must(userPaths);
+      const attempt = await apply(kind, { ...settings, name: "replaceable" });
+      expect(problem(attempt)).toMatch(/other users can change.*allow_replaceable_paths/s);
+      await must(`! ${engine} ${kind.replace("container_", "")} inspect replaceable`);
     });
 
     test("one made by hand is taken over as it is; a moved tag, an option and a trigger create it anew", async () => {
