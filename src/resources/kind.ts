@@ -192,8 +192,8 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
     changing?: Changing,
     going?: Going,
   ) => readonly Operation[];
-  /** Whole sentences on why the object may not be as wanted although its operations succeeded. Default: somebody else changes it. */
-  readonly explainMismatch?: (want: PlainObject, after: Found<F>, show: Show) => string;
+  /** Explains in whole sentences why the object differs although its operations succeeded, or returns undefined if that is unknown. */
+  readonly explainMismatch?: (want: PlainObject, after: Found<F>, show: Show) => string | undefined;
   /**
    * The result of the operations, for kinds with results that are not read back.
    *

@@ -18,6 +18,7 @@ import { lines, raw, script } from "./script.ts";
 import { sweep, sweepFunction, temporaryName } from "./temporary-files.ts";
 import { goTo, walk } from "./walk/go.ts";
 import { held } from "./walk/held.ts";
+import { requireNoSquattedParent } from "./walk/squatted-test.ts";
 
 /** Exit status of the script where `stderr` holds the reason in our own words. */
 export const refusedStatus = 71;
@@ -82,6 +83,7 @@ ${inPlace ? capabilities : raw("")}
 trap '[ -z "$temp" ] || rm -f -- "$temp"; c3x_unmake' EXIT
 trap 'exit 1' HUP INT TERM PIPE
 ${goTo(path, follow, parents)}
+${requireNoSquattedParent(owner)}
 name=./$c3x_name
 ${lookAtOld}
 ${inPlace ? refuseInPlace : raw("")}

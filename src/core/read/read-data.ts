@@ -33,7 +33,7 @@ export async function readData(
       throw new Failure(errorDiagnostic("Cannot be read on the host", `What the data source reads ${why}.`));
     }
     const progress = { done: 0, stopping: context.stopping, isQuiet: sensitive };
-    const answers = await perform(session, source.run?.(settings) ?? [], progress);
+    const answers = await perform(session, source.run?.(settings, found.facts) ?? [], progress);
     const result = { ...settings, ...source.result(settings, found.facts, answers) };
     return { state: withPlain(source.schema, config, result), diagnostics: [] };
   } catch (error) {

@@ -13,7 +13,15 @@ import type { Found } from "../reading.ts";
 import { compile } from "../regexp.ts";
 import { runsWhenChanged } from "../run-condition.ts";
 import { checkCommand } from "./check.ts";
-import { type GuardFacts, guardCommands, guardFacts, isDone, isInPlace, isPossible } from "./guards.ts";
+import {
+  findUntrustedResult,
+  type GuardFacts,
+  guardCommands,
+  guardFacts,
+  isDone,
+  isInPlace,
+  isPossible,
+} from "./guards.ts";
 import { resultOf, runCommand } from "./operation.ts";
 import { commandSchema } from "./schema.ts";
 import { commandTitle, shownCommand } from "./title.ts";
@@ -49,6 +57,8 @@ export const commandKind: StepKind<GuardFacts, string | null> = {
   needs: (object) => needsNamed(object, "user", "user").map(asOptional),
   operate: operateCommand,
   outcome: outcomeOf,
+  explainMismatch: (want, after) =>
+    after.state === "present" ? findUntrustedResult(after.facts, want) : undefined,
   remove: () => [],
 };
 
@@ -68,6 +78,9 @@ function operateCommand(
     ];
   }
   const { facts } = found;
+  const untrusted = findUntrustedResult(facts, want);
+  if (untrusted !== undefined)
+    return [{ do: "refuse", summary: "Path belongs to another user", detail: untrusted }];
   if (isDone(facts) === true || !isPossible(facts)) return [];
   return condition.hasToRun(want, prior) ? [runCommand(want)] : [];
 }

@@ -4,7 +4,9 @@
 
 import { quote, raw } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { askPaths, parsePaths } from "../paths/path-facts.ts";
+import { askPaths, type DanglingLink, type PathFacts, parsePaths } from "../paths/path-facts.ts";
+import { setting } from "../paths/settings.ts";
+import { findSquatted, type Squatter } from "../paths/squatted.ts";
 import type { PathSubject } from "../paths/subject.ts";
 import { AnswerError, type Closer, type Facts, isOfPlan } from "../reading.ts";
 import { invocation, writtenInvocation } from "./invocation.ts";
@@ -13,6 +15,8 @@ import { invocation, writtenInvocation } from "./invocation.ts";
 export interface GuardFacts {
   /** Whether what `creates` names exists. */
   readonly created?: boolean;
+  /** Set if another user may have created that path in advance. `"link"` stands for a link, whose owner is not read. */
+  readonly squatter?: Squatter | "link";
   /** Exit status. */
   readonly unless?: number;
   /** Exit status. */
@@ -46,10 +50,28 @@ export const guardFacts: Facts<GuardFacts, string | null> = {
       const one = path === null ? undefined : found.get(path);
       if (one === undefined) return { state: "present", facts: {} };
       if (one.state === "unreadable") return one;
-      return { state: "present", facts: { created: one.state === "present" } };
+      if (one.state === "absent") return { state: "present", facts: { created: false } };
+      const squatter = squatterIn(one.facts);
+      return { state: "present", facts: { created: true, ...(squatter && { squatter }) } };
     });
   },
 };
+
+function squatterIn(facts: PathFacts | DanglingLink): GuardFacts["squatter"] {
+  if (facts.kind === "dangling") return facts.squatted && "link";
+  return facts.squatted || facts.parentSquatter ? facts : undefined;
+}
+
+/** Returns the reason why `creates` is no evidence that the command has run, or undefined if it is. */
+export function findUntrustedResult({ squatter }: GuardFacts, object: PlainObject): string | undefined {
+  const path = String(object.creates);
+  const squatted =
+    squatter === "link" ? `the link ${path}` : findSquatted(path, squatter, setting(object, "user"));
+  return (
+    squatted &&
+    `On the host, ${squatted} is in a directory that every user can write to, and its owner may have created it to skip the command. Remove it, or use a path that other users cannot create. If the command itself gives it to that user, as tar does without --no-same-owner, use unless instead of creates.`
+  );
+}
 
 /** A link counts as well, wherever it leads to. */
 const itself = (path: string): PathSubject => [path, false];
@@ -104,6 +126,7 @@ const guardLine = (name: "unless" | "only_if", text: string): string =>
 
 /** A command whose guards say that it has to be run stands for nothing on the host. */
 export function isInPlace(facts: GuardFacts, object: PlainObject): boolean {
+  if (findUntrustedResult(facts, object) !== undefined) return false;
   const done = isDone(facts);
   if (!isPossible(facts)) return true;
   return done === undefined ? object.ran !== false : done;

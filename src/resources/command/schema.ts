@@ -24,7 +24,7 @@ export const commandSchema = hostResource(
       occupies: () => ({ what: "anything", followsLinks: true }),
       hostEffect: false,
       describe:
-        "Absolute path of something that the command creates. If it exists the command is not run; if it is missing the plan shows that the command will run, and afterwards it must exist.",
+        "Absolute path of something that the command creates. If it exists the command is not run; if it is missing the plan shows that the command will run, and afterwards it must exist. In a directory such as `/tmp`, it must belong to root or to the user that runs the command.",
       check: anyPath,
     }),
     unless: guard(

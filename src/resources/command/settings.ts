@@ -75,7 +75,8 @@ export const commandSettings = (
     equivalent: (a, b) => simplePath(a) === simplePath(b),
     ...flags,
     optional: true,
-    describe: "Working directory. Default: the home directory of the user that it runs as.",
+    describe:
+      "Working directory. Default: the home directory of the user that it runs as. In a directory such as `/tmp`, it must belong to root or to that user.",
     check: anyPath,
   }),
   user: string({

@@ -18,8 +18,8 @@ export interface DataSource<F = unknown, S extends Plain = Plain> {
   /** Checks that types cannot express. Must accept unknown values. */
   readonly check?: (config: PlainObject) => readonly Diagnostic[];
   readonly facts: Facts<F, S>;
-  /** What the user wrote to be run, after the facts are read. */
-  readonly run?: (config: PlainObject) => readonly Operation[];
+  /** Returns the operations that follow the query: the user's command, or a refusal. */
+  readonly run?: (config: PlainObject, facts: F) => readonly Operation[];
   /**
    * @param answers of {@link run}, in order
    * @returns the computed attributes; those that are left out are null

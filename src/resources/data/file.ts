@@ -5,6 +5,7 @@ import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import { bool, number, string } from "../../schema/schema.ts";
 import { absolutePath, observeMetadata } from "../paths/settings.ts";
+import { findSquatted } from "../paths/squatted.ts";
 import { textFileFacts } from "../text/read.ts";
 import { dataSchema, dataSource } from "./data-source.ts";
 
@@ -20,7 +21,7 @@ export const fileData = dataSource({
   }
 }`,
   schema: dataSchema(
-    "A regular file of up to 4 MiB. A missing file is no error: `exists` is false, and the other attributes are null. Wrap a secret content in `sensitive()` where it is used.",
+    "A regular file of up to 4 MiB. A missing file is no error: `exists` is false, and the other attributes are null. In a directory such as `/tmp`, the file must belong to root or the effective user. Wrap a secret content in `sensitive()` where it is used.",
     {
       path: { ...absolutePath(() => undefined), identity: false, describe: "Absolute path on the host." },
       follow: bool({
@@ -39,6 +40,12 @@ export const fileData = dataSource({
     },
   ),
   facts: textFileFacts(({ path, follow }) => [String(path), follow === true]),
+  run({ path }, { file }) {
+    const squatted = findSquatted(String(path), file, undefined);
+    if (squatted === undefined) return [];
+    const detail = `On the host, ${squatted} is in a directory that every user can write to, so any user could have supplied the content. Choose another path, or read the file as its owner with become_user in the ssh block.`;
+    return [{ do: "refuse", summary: "Path belongs to another user", detail }];
+  },
   result(_, { content, file }) {
     if (content === undefined || file === undefined) return { exists: false };
     return {

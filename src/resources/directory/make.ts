@@ -3,6 +3,7 @@
  */
 import { lines, raw, type Script, script } from "../../script/script.ts";
 import { held } from "../../script/walk/held.ts";
+import { requireNoSquattedParent } from "../../script/walk/squatted-test.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { ScriptOperation } from "../operation.ts";
 import { changeMode, changeOwner, type MetadataChange, setting } from "../paths/settings.ts";
@@ -41,6 +42,7 @@ const makeOrNothing = (want: PlainObject): Script => {
 trap c3x_unmake EXIT
 trap 'exit 1' HUP INT TERM PIPE
 ${goToHolder(String(want.path), follows(want), true)}
+${requireNoSquattedParent(owner)}
 c3x_mkdir 066 "./$c3x_name"
 ${into}
 ( c3x_into

@@ -26,7 +26,7 @@ import {
   observeMetadata,
   pathId,
 } from "../paths/settings.ts";
-import { refuseSquatted } from "../paths/squatted.ts";
+import { refuseSquattedFile } from "../paths/squatted.ts";
 import type { PathSubject } from "../paths/subject.ts";
 import { failures } from "../programs.ts";
 import type { Found } from "../reading.ts";
@@ -93,7 +93,7 @@ function operateDownload(want: PlainObject, found: Found<FileFacts>): readonly O
   const other = otherThing(path, want, facts);
   if (other !== undefined) return [refuse(other)];
   if (facts.kind !== "file" || facts.sha256 !== want.sha256) return [download];
-  const squatted = want.owner === null && refuseSquatted(path, facts, undefined);
+  const squatted = refuseSquattedFile(path, facts, want);
   if (squatted) return [squatted];
   const adjust = adjustMetadata(path, want, facts);
   if (adjust.length === 0 || !facts.shared) return adjust;

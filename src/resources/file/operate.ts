@@ -9,7 +9,7 @@ import { type Operation, reportKept } from "../operation.ts";
 import { inTheWay, refusedFor } from "../paths/in-the-way.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
 import { adjustMetadata } from "../paths/settings.ts";
-import { refuseSquatted } from "../paths/squatted.ts";
+import { refuseSquattedFile } from "../paths/squatted.ts";
 import { follows } from "../paths/subject.ts";
 import { noWritingInPlace, otherNames } from "../paths/writing.ts";
 import type { Found } from "../reading.ts";
@@ -29,7 +29,7 @@ export function operateFile(want: PlainObject, found: Found<FileFacts>): readonl
   if (problem !== undefined) return [refuse(problem)];
   if (!isFile(facts, want) || facts.kind !== "file") return [put];
   if (facts.sha256 !== wanted.sha256) return [put];
-  const squatted = want.owner === null && refuseSquatted(path, facts, undefined);
+  const squatted = refuseSquattedFile(path, facts, want);
   if (squatted) return [squatted];
   const adjust = adjustMetadata(path, want, facts);
   // Where others can turn the name to another file meanwhile, only a new file is given to somebody.

@@ -21,7 +21,7 @@ import {
   pathId,
   setting,
 } from "../paths/settings.ts";
-import { refuseSquatted } from "../paths/squatted.ts";
+import { refuseSquattedFile } from "../paths/squatted.ts";
 import type { Found } from "../reading.ts";
 import { checkWrite } from "../text/file-part.ts";
 import { planRendered } from "../text/rendered.ts";
@@ -124,7 +124,7 @@ function operate(want: PlainObject, found: Found<FragmentFacts>, prior?: PlainOb
     const detail = `On the host, ${options.path} is left as it is: ${problem}.`;
     return [{ do: "refuse", summary: "Cannot assemble the file", detail }];
   }
-  const squatted = want.owner === null && refuseSquatted(options.path, found.facts.file, undefined);
+  const squatted = refuseSquattedFile(options.path, found.facts.file, want);
   if (squatted) return [squatted];
   const isLeftToHost = want.rendered === null && want.assembled === null && prior?.assembled !== true;
   return writeText(found.facts, (isLeftToHost && content) || assemble(want, others), options);

@@ -41,6 +41,8 @@ export interface PathFacts {
   readonly hidden?: true;
   /** Whether an untrusted user owns it in a directory such as `/tmp`, and so may have created it in advance. */
   readonly squatted?: true;
+  /** The owner of a parent directory that is squatted in the same way. */
+  readonly parentSquatter?: { readonly uid: number; readonly owner: string };
 }
 
 /** Why the content of a {@link PathFacts.hidden} file is not known. */
@@ -53,6 +55,8 @@ export interface DanglingLink {
   readonly link: true;
   /** Whether it was followed, and led nowhere. */
   readonly followed?: true;
+  /** Whether the link or one of its parent directories is {@link PathFacts.squatted squatted}. */
+  readonly squatted?: true;
 }
 
 /** What is at paths, with the hashes of files: one question for all kinds that need no more. */
@@ -208,7 +212,11 @@ function parseKind(
   if (!word.startsWith("!")) return word;
   if (word === "!u") return { state: "unreadable", why: next() };
   if (word === "!x") return { state: "present", facts: { kind: "dangling", link: true, followed: true } };
-  const parts = /^!(?<kind>[dfno])(?<link>l?)(?<shared>s?)(?<hidden>h?)(?<squatted>q?)$/.exec(word)?.groups;
+  if (word === "!q") return { state: "present", facts: { kind: "dangling", link: true, squatted: true } };
+  const parts =
+    /^!(?<kind>[dfno])(?<link>l?)(?<shared>s?)(?<hidden>h?)(?<squatted>q?)(?:p(?<uid>\d+):(?<owner>.*))?$/.exec(
+      word,
+    )?.groups;
   if (parts === undefined) return word.slice(1);
   const kind = parts.kind!;
   const facts: PathFacts = {
@@ -217,6 +225,7 @@ function parseKind(
     ...(parts.shared === "" ? {} : { shared: true }),
     ...(parts.hidden === "" ? {} : { hidden: true }),
     ...(parts.squatted === "" ? {} : { squatted: true }),
+    ...(parts.owner === undefined ? {} : { parentSquatter: { uid: Number(parts.uid), owner: parts.owner } }),
   };
   return foundOf(kind, facts, hash && kind === "f" ? parseHash(next()) : undefined);
 }

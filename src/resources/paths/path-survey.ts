@@ -92,7 +92,8 @@ c3x_is_special() {
  * `c3x_look_at PATH` prints all about one path, after `walk` and `held`: a word of `c3x_kinds`, or one that begins with `!`
  * and what belongs to it. `!u` is followed by the reason; any other by what `stat` says of it, and a readable file by its
  * hash where there are to be some. Letters after the kind: `l`, behind a link; `s`, others can change what is there; `h`,
- * the content must not leave the host; `q`, it is squatted (`squatted.ts`). `!x` is a link that was followed, and leads nowhere. Before all of it stands `@` and the
+ * the content must not leave the host; `q`, it is squatted (`squatted.ts`); `pUID:NAME`, that user has squatted a parent.
+ * `!q` is a squatted link. `!x` is a link that was followed, and leads nowhere. Before all of it stands `@` and the
  * path as it is without links, where that is another and has no line end. With `c3x_print_up_to`, an empty line and the
  * content follow, for a file of at most so many bytes that may leave the host.
  */
@@ -110,8 +111,9 @@ c3x_look_at() (
     *) c3x_unreadable; exit ;;
   esac
   p=./$c3x_name c3x_squatted=
-  if [ -e "$p" ] && c3x_is_squatted . "$p"; then c3x_squatted=q; fi
-  if [ -L "$p" ]; then echo x
+  if c3x_is_squatted . "$p" 2>/dev/null; then c3x_squatted=q; fi
+  [ -z "$c3x_squatted_dir" ] || c3x_squatted=\${c3x_squatted}p$(c3x_stat "%u:\${c3x_names%%"$c3x_nl"*}" "$c3x_squatted_dir")
+  if [ -L "$p" ]; then if [ -n "$c3x_squatted" ]; then echo '!q'; else echo x; fi
   elif [ -d "$p" ]; then c3x_describe d
   elif [ -f "$p" ] && [ -r "$p" ]; then
     c3x_why='was changed while it was looked at'

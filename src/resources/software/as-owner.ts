@@ -6,13 +6,13 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { string } from "../../schema/schema.ts";
 import { lines, raw, type Script, script } from "../../script/script.ts";
+import { requireNoSquattedParent } from "../../script/walk/squatted-test.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { asUser } from "../as-user.ts";
 import { matching } from "../checks.ts";
 import { goToHolder, into } from "../directory/enter.ts";
 import { warningAt } from "../obstacles.ts";
 import { setting } from "../paths/settings.ts";
-import { requireNotSquatted } from "../paths/squatted.ts";
 import { failures } from "../programs.ts";
 
 /** @param tool what runs as the owner */
@@ -124,7 +124,7 @@ if [ -e "./$c3x_name" ]; then
   c3x_into
   c3x_chain "$PWD" || c3x_refuse "$c3x_why"
 else c3x_make "$c3x_reached/$c3x_name" || c3x_refuse "$c3x_why"; fi
-${requireNotSquatted(owner)}`;
+${requireNoSquattedParent(owner)}`;
 
 const giveIfEmpty = (
   owner: string,

@@ -18,6 +18,8 @@ import { raw, type Script } from "../script.ts";
  *   - `c3x_shared` is `y` where there is anybody;
  *   - `c3x_shut` has `UID:GID:G` of the directories that not everybody may search, from the one looked at up to the last that
  *     somebody else can change; `G` is `x` where their group may.
+ *   - `c3x_squatted_dir` is the relative path of a directory on the way that an untrusted user owns in a directory such as
+ *     `/tmp`, or empty. `squatted-test.ts` has the rule.
  *   It fails, with `c3x_why`, where the path leads from a directory of one user to one of another: `c3x_unsafe` is then set.
  */
 export const chain: Script = raw(`if [ -d /proc/1 ]; then
@@ -41,7 +43,7 @@ c3x_is_own_group() {
     END { exit others || !own }' /etc/passwd /etc/group 2>/dev/null
 }
 c3x_chain() {
-  c3x_d=$1 c3x_up=\${2:-.} c3x_hands='*' c3x_shared=y c3x_unsafe=
+  c3x_d=$1 c3x_up=\${2:-.} c3x_level=\${2:-.} c3x_hands='*' c3x_shared=y c3x_unsafe= c3x_squatted_dir=
   set -- "$c3x_up"
   while [ -n "$c3x_d" ]; do c3x_d=\${c3x_d%/*} c3x_up=$c3x_up/..; set -- "$@" "$c3x_up"; done
   c3x_levels=$# c3x_why='cannot be reached: the directories above it cannot be looked at'
@@ -57,7 +59,8 @@ c3x_chain() {
       fi
     fi
     if [ $((0x$2 & 0x12)) -eq 0 ]; then :
-    elif [ $((0x$2 & 0x200)) -ne 0 ] && [ -n "$c3x_below" ]; then :
+    elif [ $((0x$2 & 0x200)) -ne 0 ] && [ -n "$c3x_below" ]; then
+      [ $((0x$2 & 2)) -eq 0 ] || [ "$c3x_below" = "$1" ] || c3x_is_trusted "$c3x_below" || c3x_squatted_dir=\${c3x_level%/..}
     elif [ $((0x$2 & 2)) -eq 0 ] && [ -n "$c3x_hand" ] && c3x_is_own_group "$1" "$3"; then :
     else c3x_hand='*'; fi
     if [ -n "$c3x_hand" ]; then
@@ -67,7 +70,7 @@ c3x_chain() {
     if [ $((0x$2 & 9)) -ne 9 ]; then
       if [ $((0x$2 & 8)) -ne 0 ]; then c3x_passed="$c3x_passed $1:$3:x"; else c3x_passed="$c3x_passed $1:$3:"; fi
     fi
-    c3x_below=$1
+    c3x_below=$1 c3x_level=$c3x_level/..
     shift 3
   done
   c3x_shared=\${c3x_hands:+y}

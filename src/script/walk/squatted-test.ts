@@ -1,7 +1,7 @@
 /**
  * @module Detects an object that another user may have created in advance in a directory such as `/tmp`.
  */
-import { raw, type Script } from "../script.ts";
+import { raw, type Script, script } from "../script.ts";
 
 /**
  * Defines `c3x_is_squatted PARENT OBJECT`, after `walk`. It succeeds if the parent is sticky and world-writable (0x202), and the
@@ -12,3 +12,20 @@ export const squattedTest: Script = raw(`c3x_is_squatted() {
   set -- $(c3x_stat "$c3x_modes" "$1" "$2")
   [ $# -ne 4 ] || { [ $((0x$2 & 0x202)) -eq $((0x202)) ] && [ "$3" != "$1" ] && ! c3x_is_trusted "$3"; }
 }`);
+
+/**
+ * Returns the explanation that follows the name of a squatted object in a message.
+ *
+ * @param ownerSetting the setting with which the step can name that object's owner
+ */
+export const squattedReason = (ownerSetting: string): string =>
+  `is in a directory that every user can write to, and its owner may have created it in advance. Remove it, choose another path, or set ${ownerSetting} to its current owner if you trust that user`;
+
+/**
+ * Calls `c3x_refuse` if the working directory or one of its parents is squatted, after `c3x_chain` or a function that calls it.
+ *
+ * @param owner the user name or uid that the step sets; that user's directory is accepted
+ */
+export const requireNoSquattedParent = (owner: string | undefined): Script =>
+  script`[ -z "$c3x_squatted_dir" ] ||${owner === undefined ? raw("") : script` [ -n "$(find "$c3x_squatted_dir" -prune -user ${owner})" ] ||`}
+  c3x_refuse "uses the directory $(cd -P "$c3x_squatted_dir" && pwd) (owner $(c3x_stat %U "$c3x_squatted_dir")), which "${squattedReason("owner")}`;

@@ -6,7 +6,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import type { PlainObject } from "../../../src/values/plain.ts";
+import { fileData } from "../../../src/resources/data/file.ts";
+import { schemaType } from "../../../src/schema/schema.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { busyboxFirst, softwareStage, unpack } from "../../e2e/software/stage.ts";
 import { describeLab } from "../../lab/for-tests.ts";
@@ -27,7 +29,7 @@ for last do :; done
 [ "$(stat -c %U "$last/..")" != plain ] || chmod 755 /srv/victim`;
 
 describeLab("objects that a user prepared", () => {
-  const { sh, made, fails, planned, host } = softwareStage();
+  const { sh, made, settled, fails, planned, host, ssh, provider } = softwareStage();
   const source = mkdtempSync(join(tmpdir(), "conn3x-prepared-"));
   writeFileSync(join(source, "page"), "page\n");
   afterAll(() => rmSync(source, { recursive: true }));
@@ -132,6 +134,72 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
         await made(kind, { ...settings, path, owner: "plain" });
       },
     );
+
+    test.each([...filledDirectories, ["file", { content: "page\n" }] as const])(
+      "%s accepts a user's parent directory only for that owner",
+      async (kind, more) => {
+        await prepareDirectory();
+        const settings = { ...more, path: `${path}/below/new` };
+        for (const owner of [null, "deploy"])
+          expect(await fails(kind, { ...settings, owner })).toContain("may have created it in advance");
+        expect(await sh(`ls -A ${path}`)).toBe("");
+        await made(kind, { ...settings, owner: "plain" });
+      },
+    );
+
+    test.each([
+      ["directory", {}, "mkdir new"],
+      ["file", { content: "page\n" }, "echo page >new"],
+    ])("%s adopts nothing below a user's parent directory", async (kind, more, prepare) => {
+      await asPlain(`mkdir ${path}; cd ${path}; ${prepare}`);
+      for (const owner of [null, "deploy"])
+        expect(await fails(kind, { ...more, path: `${path}/new`, owner })).toContain("created it in advance");
+    });
+
+    test.each([
+      ["file", `touch ${path}`, path],
+      ["link", `ln -s /srv ${path}`, path],
+      ["parent directory", `mkdir ${path}; touch ${path}/done`, `${path}/done`],
+    ])("a user's %s does not satisfy creates of a command", async (_, prepare, creates) => {
+      await asPlain(prepare);
+      expect(await fails("command", { run: "true", creates })).toContain("created it to skip the command");
+    });
+
+    test("creates accepts the result of the command's own user, and explains another owner", async () => {
+      await asPlain("true");
+      await settled("command", { run: `touch ${path}`, creates: path, user: "plain" });
+      const settings = { run: `install -o plain /dev/null ${path}2`, creates: `${path}2` };
+      expect(await fails("command", settings)).toContain("use unless instead of creates");
+    });
+
+    test.each([
+      ["directory", `mkdir -p ${path}/src`],
+      ["link", `mkdir -p ~/src; ln -s ~ ${path}`],
+    ])("a command runs in a user's %s only as that user", async (_, prepare) => {
+      await asPlain(prepare);
+      const settings = { run: "touch ran", cwd: `${path}/src` };
+      expect(await fails("command", settings)).toContain("may have created it in advance");
+      await asPlain(`${prepare}; [ ! -e ${path}/src/ran ]`);
+      await made("command", { ...settings, user: "plain" });
+    });
+
+    test.each([
+      ["file", `echo forged >${path}`, path],
+      ["parent directory", `mkdir ${path}; echo forged >${path}/token`, `${path}/token`],
+    ])("the data source conn3x_file reads a user's %s only as that user", async (_, prepare, file) => {
+      await asPlain(prepare);
+      const read = async (login: PlainObject) => {
+        const config = fromPlain(
+          { path: file, ssh: { ...ssh(), bastion: [], ...login } },
+          schemaType(fileData.schema),
+        );
+        return (await provider().readData({ type: "conn3x_file", config })).diagnostics.map(
+          ({ summary }) => summary,
+        );
+      };
+      expect(await read({})).toEqual(["Path belongs to another user"]);
+      expect(await read({ become: true, become_user: "plain" })).toEqual([]);
+    });
 
     test("git does not adopt a user's complete checkout", async () => {
       await asPlain(`git clone -q /srv/source ${path}`);
