@@ -103,6 +103,45 @@ describe("parseFacts", () => {
     });
   });
 
+  test.each<[line: string, facts: object]>([
+    ["uname * $(id) -x", { hostname: "", fqdn: "", kernel: "", architecture: "" }],
+    ["fqdn *", { fqdn: "a" }],
+    [
+      "os ID=a;id\nos VERSION_ID=../1\nos VERSION_CODENAME='a b'",
+      { os: { family: "", name: "", version: "", codename: "" } },
+    ],
+    [
+      "machine_id ../a\nvirtualization `id`\ntimezone ../a",
+      { machine_id: "", virtualization: "", timezone: "" },
+    ],
+    ["package_manager a b\ninit_system a|b", { package_manager: "", init_system: "" }],
+    ["address 0.0.0.0/1\nip 2: eth0 inet 1;id/24\naddress ::1%a", { addresses: [] }],
+    [
+      "route default via $(id) dev a;b src 0.0.0.0/1",
+      { default_route: { interface: "", gateway: "", address: "" } },
+    ],
+    [
+      "resolver nameserver a;b\nresolver nameserver fe80::1%eth0\nresolver search * a.org",
+      { dns: { servers: ["fe80::1%eth0"], search: ["a.org"] } },
+    ],
+    ["link a;b||1500|up|\nlink eth0.2|$(id)|1500|up|", { interfaces: { "eth0.2": { mac: "" } } }],
+    ["mount /dev/a /b\rc ext4 rw 0 0", { mounts: [{ path: "/b\rc", type: "ext4" }] }],
+    ["mount /dev/sdb1 /tmp/a fuse.ext4 rw,user_id=1000,group_id=1000 0 0", { mounts: [] }],
+    ["mount /a:/b /srv fuse.mergerfs rw,user_id=0,group_id=0 0 0", { mounts: [{ path: "/srv" }] }],
+    [
+      "uname A_1.b 5.14.0-427.el9.x86_64+debug x",
+      { hostname: "A_1.b", kernel: "5.14.0-427.el9.x86_64+debug" },
+    ],
+  ])("reports only values that have the syntax of their fact: %j", (line, facts) => {
+    expect(parseFacts(`${line}\nuname a 6.1 x\nreboot unneeded`)).toMatchObject(facts);
+  });
+
+  test("leaves out disks and interfaces with invalid names", () => {
+    const answer = "uname a 6.1 x\ndisk ../a|1|\ndisk cciss!c0d0|1|\nlink $(id)||1|up|\nreboot unneeded";
+    const { disks, interfaces } = parseFacts(answer);
+    expect(Object.keys({ ...(disks as object), ...(interfaces as object) })).toEqual(["cciss!c0d0"]);
+  });
+
   test.each(["", "Permission denied\n", "uname a 6.1 x\n"])("%j are no facts", (answer) => {
     expect(() => parseFacts(answer)).toThrow(AnswerError);
   });

@@ -2,6 +2,7 @@
  * @module Facts about a host's machine: processors, memory, disks, and who runs it.
  */
 import type { PlainObject } from "../../values/plain.ts";
+import { isName, nameOrEmpty } from "./syntax.ts";
 
 /** By vendor, product, asset tag and BIOS version, each followed by a `|`: the marks that cloud-init's documentation names. */
 export const clouds: Readonly<Record<string, RegExp>> = {
@@ -38,9 +39,13 @@ export function hardwareFacts(reported: (word: string) => readonly string[]): Pl
     cpus: count("cpus") || 1,
     memory_mib: Math.floor(count("MemTotal") / 1024),
     swap_mib: Math.floor(count("SwapTotal") / 1024),
-    disks: Object.fromEntries(reported("disk").map(disk)),
+    disks: Object.fromEntries(
+      reported("disk")
+        .map(disk)
+        .filter(([name]) => isName(name)),
+    ),
     hardware: { vendor, product },
-    virtualization: reported("virtualization")[0] || marked(hypervisors),
+    virtualization: nameOrEmpty(reported("virtualization")[0]) || marked(hypervisors),
     cloud: marked(clouds),
   };
 }

@@ -1,9 +1,10 @@
 /**
  * @module Facts about a host's network: interfaces, addresses, default route and resolver.
  */
-import { isIPv4 } from "node:net";
+import { isIP, isIPv4 } from "node:net";
 import { groupBy } from "../../values/group-by.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./syntax.ts";
 
 /** The loopback, and those that come and go with each container or virtual machine. */
 const unlisted = /^(?:lo$|veth|vnet\d|cali|lxc[0-9a-f]{6})/;
@@ -12,16 +13,23 @@ const unlisted = /^(?:lo$|veth|vnet\d|cali|lxc[0-9a-f]{6})/;
 export function networkFacts(reported: (word: string) => readonly string[]): PlainObject {
   const assigned = reported("ip").flatMap(assignedAddress);
   const byInterface = groupBy(assigned, ({ name }) => name);
-  const addresses = [...new Set([...assigned.map(({ address }) => address), ...reported("address")])].sort();
+  const addresses = [
+    ...new Set([...assigned.map(({ address }) => address), ...reported("address").filter(isAddress)]),
+  ].sort();
   const interfaces = reported("link")
     .map((line) => line.split("|"))
-    .filter(([name = ""]) => !unlisted.test(name) || byInterface.has(name))
+    .filter(([name = ""]) => isName(name) && (!unlisted.test(name) || byInterface.has(name)))
     .map(([name = "", mac = "", mtu, state]) => {
       const own = (byInterface.get(name) ?? []).map(({ address, prefix }) => `${address}/${prefix}`);
       // Tunnels never report a carrier: their state is "unknown" while they are up.
       return [
         name,
-        { mac, mtu: Number(mtu) || 0, up: state === "up" || state === "unknown", addresses: own },
+        {
+          mac: /^[\da-f:]+$/.test(mac) ? mac : "",
+          mtu: Number(mtu) || 0,
+          up: state === "up" || state === "unknown",
+          addresses: own,
+        },
       ];
     });
   return {
@@ -42,17 +50,19 @@ interface Assigned {
 function assignedAddress(line: string): readonly Assigned[] {
   const [, name, address = "", prefix = ""] =
     /^\d+: (\S+) +inet6? ([^/ ]+)(?: peer [^/ ]+)?\/(\d+)/.exec(line) ?? [];
-  return name === undefined || line.includes(" temporary ") ? [] : [{ name, address, prefix }];
+  return name === undefined || !isAddress(address) || line.includes(" temporary ")
+    ? []
+    : [{ name, address, prefix }];
 }
 
 /** `default via 10.0.0.1 dev eth0 src 10.0.0.5 metric 100`: the kernel lists the one in use first. */
 function defaultRoute(routes: readonly string[], assigned: readonly Assigned[]): PlainObject {
   const route = routes.find((line) => line.startsWith("default ")) ?? "";
   const after = (word: string) => new RegExp(`\\b${word} (?:inet6 )?(\\S+)`).exec(route)?.[1] ?? "";
-  const [device, gateway] = [after("dev"), after("via")];
+  const [device, gateway] = [nameOrEmpty(after("dev")), addressOrEmpty(after("via"))];
   const own = assigned.filter(({ name }) => name === device).map(({ address }) => address);
   const fitting = own.find((address) => address.includes(":") === gateway.includes(":"));
-  return { interface: device, gateway, address: after("src") || (fitting ?? own[0] ?? "") };
+  return { interface: device, gateway, address: addressOrEmpty(after("src")) || (fitting ?? own[0] ?? "") };
 }
 
 /** resolv.conf(5). Behind the stub of systemd-resolved are the servers that it asks. */
@@ -62,7 +72,7 @@ function resolver(lines: readonly string[], upstream: readonly string[]): PlainO
   const servers = (from: readonly string[]) => values(from, /^nameserver\s/).map(([address = ""]) => address);
   const isStub = servers(lines).join() === "127.0.0.53" && servers(upstream).length > 0;
   return {
-    servers: servers(isStub ? upstream : lines),
-    search: (values(lines, /^(?:search|domain)\s/).at(-1) ?? []).filter((domain) => domain !== "."),
+    servers: servers(isStub ? upstream : lines).filter((address) => isIP(address) !== 0),
+    search: (values(lines, /^(?:search|domain)\s/).at(-1) ?? []).filter(isName),
   };
 }

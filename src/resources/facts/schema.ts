@@ -9,7 +9,7 @@ import { clouds } from "./hardware.ts";
 const fact = { computed: true, observed: true } as const;
 
 export const factsSchema = hostResource(
-  "Facts about a host. It changes nothing there. Each refresh reads them again; for a host that does not answer the stored facts are kept. For facts of your own there is the step `custom_facts`.",
+  "Facts about a host. It changes nothing there. Each refresh reads them again; for a host that does not answer the stored facts are kept. A name, version or address with an invalid syntax is reported as empty, or left out of its list. For facts of your own there is the step `custom_facts`.",
   {
     known_in_plan: bool({
       optional: true,
@@ -78,7 +78,8 @@ export const factsSchema = hostResource(
     }),
     mounts: ofType(listOf(objectOf({ path: stringType, device: stringType, type: stringType })), {
       ...fact,
-      describe: "Mounted file systems on devices: mount point, device and type.",
+      describe:
+        "Mounted file systems on devices: mount point, device and type. FUSE mounts of other users than root are left out.",
     }),
     virtualization: string({
       ...fact,
