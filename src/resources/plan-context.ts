@@ -58,6 +58,6 @@ export interface RunLogin {
   readonly port: number;
   /** The accepted public key as `TYPE BASE64`; null after a login by password; absent where that is not known. */
   readonly key?: string | null;
-  /** Absent where the run does not use sudo. */
-  readonly sudo?: { readonly hasPassword: boolean };
+  /** Absent where the run does not use sudo. `user` is the become user. */
+  readonly sudo?: { readonly hasPassword: boolean; readonly user: string };
 }

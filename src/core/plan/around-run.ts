@@ -11,10 +11,13 @@ export function aroundRun({ plannedChanges }: Context, session: Session): Pick<A
   const provided = (type: string) => plannedChanges.provided(hostOf(session), type);
   const current = session.access.current();
   if (current === undefined) return { provided };
-  const { become, becomeMethod, becomePassword } = session.login;
+  const { become, becomeMethod, becomePassword, becomeUser } = session.login;
   const usesSudo = become && becomeMethod === "sudo" && current.user !== "root";
   return {
     provided,
-    login: { ...current, ...(usesSudo && { sudo: { hasPassword: becomePassword !== undefined } }) },
+    login: {
+      ...current,
+      ...(usesSudo && { sudo: { hasPassword: becomePassword !== undefined, user: becomeUser } }),
+    },
   };
 }

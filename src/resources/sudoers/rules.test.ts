@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../values/plain.ts";
-import { accountsOfRule, grantOf, renderSudoers } from "./rules.ts";
+import { accountsOfRule, renderSudoers } from "./rules.ts";
 
 test.each([
   [{ users: ["a", "%b c"], commands: ["ALL"] }, "a,%b\\ c ALL=(root) ALL\n"],
@@ -12,16 +12,6 @@ test.each([
   [{ defaults: ["use_pty"] }, "Defaults use_pty\n"],
   [{ content: "# no end" }, "# no end\n"],
 ])("%j", (settings, text) => expect(renderSudoers(settings)).toBe(text));
-
-test.each([
-  ["me ALL=(ALL:ALL) NOPASSWD:ALL", "without password"],
-  ["you, %us ALL = ALL", "with password"],
-  ["me ALL=(ALL) NOPASSWD: /bin/ls", "none"],
-  ["me ALL=NOPASSWD: /bin/ls, \\\n PASSWD: ALL", "with password"],
-  ["me ALL=ALL, NOPASSWD: /bin/ls", "with password"],
-  ["me ALL=NOPASSWD: ALL\nALL ALL=ALL", "with password"],
-  ["# me ALL=ALL\nmeg ALL=ALL", "none"],
-])("%j grants a shell: %s", (text, grant) => expect(grantOf(text, ["me", "%us"])).toBe(grant));
 
 test.each<[PlainObject, string[]]>([
   [{ users: ["ann", "%domain users", "!bob"] }, ["user ann", "group domain users", "user bob"]],

@@ -1,5 +1,5 @@
 /**
- * @module The text of a sudoers(5) file from settings, and what such a text grants a run.
+ * @module The text of a sudoers(5) file from settings, and the accounts that it names.
  */
 import type { PlainObject } from "../../values/plain.ts";
 import type { NamedNeed } from "../kind.ts";
@@ -40,28 +40,4 @@ export function accountsOfRule({ users = null, run_as }: PlainObject): readonly 
     ...named("run_as", "user", asUsers.split(",")),
     ...named("run_as", "group", asGroups.split(",")),
   ];
-}
-
-/** Whether a rule lets somebody run a shell, which is what a run does with sudo. */
-export type Grant = "none" | "with password" | "without password";
-
-/**
- * What the last rule of the text about a shell grants. Aliases are not resolved: it serves a warning.
- * @param names the user's, and those of its groups after `%`
- */
-export function grantOf(text: string, names: readonly string[]): Grant {
-  const grants = text
-    .replaceAll("\\\n", " ")
-    .split("\n")
-    .flatMap((line): Grant[] => {
-      const [, users = "", commands = ""] =
-        /^\s*([^#\s]\S*)\s+[^\s=]+\s*=(.*)$/.exec(line.replace(/\s*,\s*/g, ",")) ?? [];
-      if (!users.split(",").some((user) => user === "ALL" || names.includes(user))) return [];
-      const [upToShell] =
-        /^(?:.*[\s,:])?(?:ALL|(?:\/usr)?\/bin\/sh)\s*(?:,|#|$)/.exec(commands.replace(/\([^)]*\)/g, " ")) ??
-        [];
-      if (upToShell === undefined) return [];
-      return [upToShell.match(/(NO)?PASSWD/g)?.at(-1) === "NOPASSWD" ? "without password" : "with password"];
-    });
-  return grants.at(-1) ?? "none";
 }

@@ -27,7 +27,8 @@ import { type Closer, type Found, isOfPlan } from "../reading.ts";
 import { askSections, parseSections } from "../sections.ts";
 import { renderedFile } from "../text/rendered.ts";
 import { type TextFile, textOf, withheldText } from "../text/text-file.ts";
-import { accountsOfRule, grantOf, renderedFrom, renderSudoers, ruleSettings } from "./rules.ts";
+import { findGrant } from "./grant.ts";
+import { accountsOfRule, renderedFrom, renderSudoers, ruleSettings } from "./rules.ts";
 import { sudoersSchema } from "./schema.ts";
 
 export interface SudoersFacts extends TextFile {
@@ -181,17 +182,19 @@ function ownRuleWarning(
   const text = wantsAbsent(object) ? "" : setting(object, "rendered");
   if (login?.sudo === undefined || text === undefined) return [];
   const names = [login.user, ...allGroupsOf(database, login.user).map((group) => `%${group}`)];
-  const [before, after] = [grantOf(old, names), grantOf(text, names)];
+  const [before, after] = [findGrant(old, names, login.sudo.user), findGrant(text, names, login.sudo.user)];
   if (
     after === before ||
     after === "without password" ||
+    (after === "none" && before === "denied") ||
     (after === "with password" && login.sudo.hasPassword)
   )
     return [];
-  const loss =
-    after === "none"
-      ? "no longer allows that. Unless another rule does"
-      : "will ask for a password, which the run does not have. Unless a later rule overrides it";
+  const loss = {
+    none: "no longer allows that. Unless another rule does",
+    denied: "forbids the shell that it needs, or sets noexec. Unless a later rule overrides it",
+    "with password": "will ask for a password, which the run does not have. Unless a later rule overrides it",
+  }[after];
   return [
     lockoutWarning(
       "name",

@@ -1,0 +1,69 @@
+/**
+ * @module Whether a sudoers(5) file lets a run start its shell. The result only serves a warning, so host lists, and aliases other
+ * than the file's own command aliases, are not resolved.
+ */
+
+/** `none` if no rule applies, so that other files decide. `denied` overrides the rules of earlier files. */
+export type Grant = "none" | "denied" | "with password" | "without password";
+
+/**
+ * Returns the grant of the last rule that applies to `/bin/sh`.
+ *
+ * @param names the login user's name, and the names of its groups after `%`
+ * @param becomeUser the user that the shell runs as
+ */
+export function findGrant(text: string, names: readonly string[], becomeUser = "root"): Grant {
+  const lines = text
+    .replaceAll("\\\n", " ")
+    .split("\n")
+    .map((line) =>
+      line
+        .replace(/(?:^|\s)#(?!\d).*/, "")
+        .replace(/\s*,\s*/g, ",")
+        .trim(),
+    );
+  const shells = ["ALL", "/bin/sh", "/usr/bin/sh"];
+  let grant: Grant = "none";
+  let hasNoExec = false;
+  for (const line of lines) {
+    const [, alias, members = ""] = /^Cmn?d_Alias\s+(\w+)\s*=\s*(.*)$/.exec(line) ?? [];
+    const [, scope = "ALL", options] = /^Defaults(?::(\S+))?\s+(.*)$/.exec(line) ?? [];
+    const [, users = "", commands = ""] = /^([^#\s]\S*)\s+[^\s=]+\s*=(.*)$/.exec(line) ?? [];
+    if (alias !== undefined) {
+      if (matchList(members, shells)) shells.push(alias);
+    } else if (options !== undefined) {
+      if (matchList(scope, ["ALL", ...names])) hasNoExec = matchList(options, ["noexec"]) ?? hasNoExec;
+    } else if (matchList(users, ["ALL", ...names])) {
+      grant = findCommandGrant(commands, shells, becomeUser) ?? grant;
+    }
+  }
+  return hasNoExec ? "denied" : grant;
+}
+
+/** Returns whether the last matching member of a list is not negated, or undefined if no member matches. */
+function matchList(list: string, names: readonly string[]): boolean | undefined {
+  const member = list.split(",").findLast((one) => names.includes(one.replace(/^!\s*/, "").trim()));
+  return member === undefined ? undefined : !member.startsWith("!");
+}
+
+/** A `Runas_Spec` and tags also apply to the later commands of a rule, until they are overridden (sudoers(5), "Tag_Spec"). */
+function findCommandGrant(
+  commands: string,
+  shells: readonly string[],
+  becomeUser: string,
+): Grant | undefined {
+  let grant: Grant | undefined;
+  let runAs = "root";
+  const tags: string[] = [];
+  const specification = /\s*(?:\(([^)]*)\))?\s*((?:[A-Z_]+\s*:\s*)*)((?:\\.|[^\\,])+)/g;
+  for (const [, users = runAs, tagList = "", command = ""] of commands.matchAll(specification)) {
+    runAs = users.split(":")[0]!.trim();
+    tags.push(...tagList.split(/\W+/));
+    const isAllowed = matchList(command, shells);
+    if (isAllowed === undefined || !matchList(runAs, ["ALL", becomeUser])) continue;
+    const isOff = (tag: string) => tags.lastIndexOf(`NO${tag}`) > tags.lastIndexOf(tag);
+    if (!isAllowed || isOff("EXEC")) grant = "denied";
+    else grant = isOff("PASSWD") ? "without password" : "with password";
+  }
+  return grant;
+}
