@@ -11,18 +11,23 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { script } from "../../script/script.ts";
 import { at } from "../../values/path.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
+import { askDatabase, type Database, parseDatabase } from "../accounts/database.ts";
 import type { NamedNeed, StepKind } from "../kind.ts";
 import { importName, nameId } from "../name-id.ts";
 import type { Refusal } from "../operation.ts";
 import type { PathSubject } from "../paths/subject.ts";
 import { type Found, isOfPlan } from "../reading.ts";
+import { askSections, parseSections } from "../sections.ts";
 import { renderedFile } from "../text/rendered.ts";
 import { type TextFile, textOf } from "../text/text-file.ts";
+import { findLockouts } from "./lockout.ts";
 import { limitsPath, limitsSchema, renderedFrom } from "./schema.ts";
 
 interface LimitsFacts extends TextFile {
   /** `fs.nr_open`; only read for a change. */
   readonly mostOpenFiles?: number;
+  /** Only read for a change. */
+  readonly database?: Database;
 }
 
 const types = ["soft", "hard"] as const;
@@ -54,16 +59,26 @@ export const limitsKind: StepKind<LimitsFacts, PathSubject> = {
   closer: {
     ask: (_facts, _object, look) =>
       look === "act" || isOfPlan(look)
-        ? { ask: "script", script: script`cat /proc/sys/fs/nr_open` }
+        ? {
+            ask: "script",
+            hidesAnswer: true,
+            script: askSections(askDatabase([], []), script`c3x_section nr_open; cat /proc/sys/fs/nr_open`),
+          }
         : undefined,
-    parse: ({ status, stdout }, facts) =>
-      status === 0 ? { ...facts, mostOpenFiles: Number(stdout) } : facts,
+    parse({ stdout }, facts) {
+      const sections = parseSections(stdout);
+      return { ...facts, mostOpenFiles: Number(sections.get("nr_open")), database: parseDatabase(sections) };
+    },
   },
   observe: (facts, object) =>
     file.observe(facts, object.id === null ? { ...object, ...parse(textOf(facts)) } : object),
   needs: namedDomain,
-  planCheck: (object, found) =>
-    tooManyFiles(object, found).map(({ summary, detail }) => errorDiagnostic(summary, detail)),
+  planCheck: (object, found, around) => [
+    ...tooManyFiles(object, found).map(({ summary, detail }) => errorDiagnostic(summary, detail)),
+    ...(found.state === "present" && found.facts.database && around?.login
+      ? findLockouts(object, found.facts.database, around.login)
+      : []),
+  ],
   operate: (want, found) => [...tooManyFiles(want, found), ...file.operate(want, found)],
 };
 

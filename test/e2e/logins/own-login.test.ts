@@ -46,6 +46,7 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     ["sshd", { name: "a", settings: { Port: "2222" } }],
     ["sshd", { name: "a", settings: { AllowGroups: "wheel" } }],
     ["sshd", { name: "a", settings: { PubkeyAuthentication: "false" } }],
+    ["limits", { name: "a", domain: "@staff", hard: { nonewprivs: "1" } }],
   ])("a plan warns of %s %j", async (kind, settings) => {
     expect(await planProblems(kind, settings)).toMatchObject([lockout]);
   });
