@@ -13,6 +13,7 @@ import { importName } from "../name-id.ts";
 import { unitsToEnable } from "./also.ts";
 import { observeService, serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
+import { findSshLockout } from "./lockout.ts";
 import { runningService } from "./name.ts";
 import { checkServicePlan, operateService, removeService, startsService, stoppedService } from "./operate.ts";
 import { serviceSchema } from "./schema.ts";
@@ -37,7 +38,10 @@ export const serviceKind: StepKind<ServiceFacts> = {
   isThere: ({ exists }) => exists,
   keepsUnlessAsked: true,
   plan: planService,
-  planCheck: checkServicePlan,
+  planCheck: (want, found, around) => [
+    ...checkServicePlan(want, found),
+    ...(found.state === "present" ? findSshLockout(want, found.facts, around) : []),
+  ],
   takesAway: ({ name, running }) => (running === false ? [runningService(String(name))] : []),
   gone: stoppedService,
   closer: unitsToEnable,

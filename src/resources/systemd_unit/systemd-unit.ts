@@ -16,6 +16,7 @@ import type { Operation } from "../operation.ts";
 import { setting } from "../paths/settings.ts";
 import { observeService } from "../service/facts.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
+import { findSshLockout } from "../service/lockout.ts";
 import { checkServicePlan, operateService, startsService } from "../service/operate.ts";
 import { converging, quickScript, slowScript } from "../system/converge.ts";
 import { textOf, withheldText } from "../text/text-file.ts";
@@ -86,7 +87,10 @@ handler "restart" {
     noun: "unit",
     schema: systemdUnitSchema,
     obstacle: findObstacle,
-    warnings,
+    warnings: (want, facts, around) => [
+      ...warnings(want, facts, around),
+      ...(facts.unit ? findSshLockout(want, facts.unit, around) : []),
+    ],
     effects,
     operate,
     remove,

@@ -47,6 +47,8 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     ["sshd", { name: "a", settings: { AllowGroups: "wheel" } }],
     ["sshd", { name: "a", settings: { PubkeyAuthentication: "false" } }],
     ["limits", { name: "a", domain: "@staff", hard: { nonewprivs: "1" } }],
+    ["service", { name: "sshd", enabled: false }],
+    ["systemd_unit", { name: "ssh.service", drop_in: "a", content: "[Unit]\n", running: false }],
   ])("a plan warns of %s %j", async (kind, settings) => {
     expect(await planProblems(kind, settings)).toMatchObject([lockout]);
   });
