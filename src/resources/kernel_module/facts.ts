@@ -3,6 +3,8 @@
  */
 
 import { script } from "../../script/script.ts";
+import { isRequiredAtBoot } from "../mount/boot-check.ts";
+import { type FstabEntry, fstabEntries, fstabPath } from "../mount/fstab.ts";
 import type { View } from "../observed-settings.ts";
 import type { Closer } from "../reading.ts";
 import type { Sections } from "../sections.ts";
@@ -18,6 +20,8 @@ export interface ModuleFacts {
   readonly loaded: boolean;
   readonly builtIn: boolean;
   readonly hasModprobe: boolean;
+  /** The first entry of fstab that needs the module, and without which the boot fails. */
+  readonly bootMount: FstabEntry | undefined;
   /** The modules that this kernel can load; only read before one is loaded. */
   readonly installed?: ReadonlySet<string>;
 }
@@ -29,10 +33,22 @@ const moduleNames = (paths: string): ReadonlySet<string> =>
 
 const builtInModules = parsedOnce((sections: Sections) => moduleNames(sections.get("modules.builtin") ?? ""));
 
+const requiredMounts = parsedOnce((sections: Sections) =>
+  fstabEntries({ content: sections.bytes(fstabPath) }).filter(isRequiredAtBoot),
+);
+
+/** The modules of file systems that need more than the module of their own name. */
+const filesystemModules = new Map([
+  ["vfat", ["vfat", "fat"]],
+  ["msdos", ["msdos", "fat"]],
+  ["iso9660", ["isofs"]],
+]);
+
 export const moduleFacts = systemFacts<ModuleFacts, string>({
   subject: ({ name }) => String(name),
   files: (name) => [loadFile(name), optionsFile(name)],
   ask: (names) => script`c3x_programs modprobe
+c3x_show ${fstabPath}
 unseen=
 for name in ${names.map(kernelName)}; do
   if [ -e "/sys/module/$name/initstate" ]; then c3x_section "loaded $name"
@@ -48,6 +64,9 @@ if [ -n "$unseen" ]; then ${enterIndexes} && c3x_show modules.builtin; fi`,
     loaded: sections.has(`loaded ${kernelName(name)}`),
     builtIn: sections.has(`built in ${kernelName(name)}`) || builtInModules(sections).has(kernelName(name)),
     hasModprobe: sections.hasProgram("modprobe"),
+    bootMount: requiredMounts(sections).find(({ type }) =>
+      (filesystemModules.get(type) ?? [type]).includes(name),
+    ),
   }),
 });
 

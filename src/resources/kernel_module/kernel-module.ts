@@ -4,6 +4,7 @@
  * Faults that it avoids:
  * - A module that is built into the kernel is "loaded" on every run, or counts as blocked.
  * - A blacklisted module can still be loaded by its name.
+ * - A hardening guide blocks `vfat`, and the next boot fails because it cannot mount `/boot/efi`.
  * - New parameters of a loaded module are ignored without a word.
  *
  * Reported in ansible-collections/community.general#1608.
@@ -15,7 +16,7 @@ import { lines, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { importName } from "../name-id.ts";
-import { obstacle, warningAt } from "../obstacles.ts";
+import { lastingObstacle, obstacle, warningAt } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { entriesOf } from "../plain-settings.ts";
 import { missingProgram } from "../programs.ts";
@@ -68,6 +69,10 @@ function liveChange(want: PlainObject, { loaded, builtIn }: ModuleFacts): "load"
 }
 
 function findObstacle(want: PlainObject, facts: ModuleFacts): Diagnostic | undefined {
+  if (want.state === "blocked" && facts.bootMount !== undefined && !facts.builtIn) {
+    const detail = `/etc/fstab needs this module to mount ${facts.bootMount.path}. If the module is blocked, the next boot can end in emergency mode, without sshd. Leave the module out on this host, or first remove the entry or add the option "nofail" to it.`;
+    return lastingObstacle("state", "Module is required at boot", detail);
+  }
   const change = liveChange(want, facts);
   if (change !== undefined && !facts.hasModprobe) return missingProgram("name", "modprobe", "kmod");
   const name = kernelName(String(want.name));

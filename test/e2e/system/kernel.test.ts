@@ -87,6 +87,16 @@ describeLab("kinds of the kernel", () => {
       );
     });
 
+    test("refuses to block a file system that the boot needs", async () => {
+      const blocked = { name: "vfat", state: "blocked", live: false };
+      await must("cp /etc/fstab /root/fstab; echo '/dev/sda1 /boot/efi vfat umask=0077 0 1' >>/etc/fstab");
+      expect(await planText("kernel_module", { ...blocked, name: "fat" })).toContain("/boot/efi");
+      expect(await planText("kernel_module", blocked)).toContain("/boot/efi");
+      await must("sed -i s/umask=0077/nofail/ /etc/fstab");
+      expect(await planText("kernel_module", blocked)).not.toContain("/boot/efi");
+      await must("cp /root/fstab /etc/fstab");
+    });
+
     test("parameters that have to wait are named; a blocked module does not load by name", async () => {
       const name = "usb-storage";
       const loaded = await settled("kernel_module", { name });
