@@ -107,6 +107,8 @@ describe("a value with another meaning for the program that reads it", () => {
     ["ini", "section", 'remote "a"] [core] pager = id #"', 'url "http://[::1]/"'],
     ["sshd", "settings", { Banner: "/a\rb" }, { AcceptEnv: "A\r\nB\r\n" }],
     ["ssh_config_option", "value", "a\fb", "a\nb"],
+    ["hosts_entry", "addresses", ["192.0.2.1"], ["127.0.0.1", "0::1"], { name: "LocalHost" }],
+    ["hosts_entry", "addresses", ["::1", "fd00::1"], ["127.0.1.1"], { aliases: ["localhost.localdomain"] }],
   ];
 
   test.for(rows)("%s refuses %s = %j", ([kind, setting, refused, accepted, others = {}]) => {
