@@ -107,6 +107,10 @@ describe("a value with another meaning for the program that reads it", () => {
     ["ini", "section", 'remote "a"] [core] pager = id #"', 'url "http://[::1]/"'],
     ["sshd", "settings", { Banner: "/a\rb" }, { AcceptEnv: "A\r\nB\r\n" }],
     ["ssh_config_option", "value", "a\fb", "a\nb"],
+    ["ssh_config_option", "host", "a'b", "a !b *.c"],
+    ["sudoers", "defaults", ["env_keep+=A, !authenticate"], ['passprompt="a, \\"b, c"']],
+    ["sudoers", "defaults", ['env_keep+="A", !authenticate, env_keep+="B"'], ["passprompt=a\\,b"]],
+    ["sysctl", "value", "a\\", "a\\b"],
     ["hosts_entry", "addresses", ["192.0.2.1"], ["127.0.0.1", "0::1"], { name: "LocalHost" }],
     ["hosts_entry", "addresses", ["::1", "fd00::1"], ["127.0.1.1"], { aliases: ["localhost.localdomain"] }],
   ];

@@ -19,9 +19,9 @@ export const sshConfigOptionSchema = hostResource(
       describe:
         "What follows `Host`: names or patterns, `*` for all. A new block goes before the blocks with patterns, since the first value counts.",
       check: (host) =>
-        /^[^\s#"]+( [^\s#"]+)*$/.test(host) && !hasLineBreak(host)
+        /^[^\s#"']+( [^\s#"']+)*$/.test(host) && !hasLineBreak(host)
           ? undefined
-          : "must be names or patterns with one space between them",
+          : "must be names or patterns without quotes, with one space between them",
     }),
     name: string({
       required: true,

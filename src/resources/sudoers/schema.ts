@@ -30,6 +30,13 @@ const badCommand = (command: string, show: Show): string | undefined =>
     ? undefined
     : `must be "ALL", an alias, or start with the program's absolute path${show(`, unlike ${JSON.stringify(command)}`)}`);
 
+/** A comma outside of quotes starts another option, such as `!authenticate`. */
+const badDefault = (text: string): string | undefined =>
+  badLine(text) ??
+  (text.replace(/\\.|"(?:\\.|[^\\"])*"/g, "").includes(",")
+    ? "must be one option. Use an element for each option, and double quotes around a value with a comma"
+    : undefined);
+
 const nonEmptyList = (describe: string, check: typeof badCommand) =>
   stringList({
     optional: true,
@@ -73,8 +80,8 @@ const settings = hostResource(
       describe: "Whether the users may keep or set environment variables. Default false.",
     }),
     defaults: nonEmptyList(
-      "`Defaults` for the `users`, or without those for everybody: `!requiretty`.",
-      badLine,
+      "`Defaults` for the `users`, or without those for everybody, with one option in each element: `!requiretty`.",
+      badDefault,
     ),
     content: string({
       optional: true,

@@ -37,7 +37,8 @@ export const sysctlSchema: ResourceSchema = {
         check: (value, show) =>
           /^(?:true|false)$/.test(value)
             ? "must be 1 or 0: the kernel knows no booleans"
-            : matching(/^.*$/, "one line")(value, show),
+            : // BusyBox's sysctl joins a line that ends with a backslash to the next one.
+              matching(/^.*(?<!\\\s*)$/, "one line that does not end with a backslash")(value, show),
         equivalent: (a, b) => normalValue(a) === normalValue(b),
       }),
       file: string({
