@@ -23,6 +23,8 @@ export interface PutRequest {
    * `%%` for a percent sign. Any status but 0 leaves the old file as it is.
    */
   readonly validate?: string;
+  /** Whether `validate` comes from the kind and not from the user. It then runs in the open shell, and needs no new `sudo`. */
+  readonly isValidationBuiltIn?: boolean;
   /** Whether a file that is replaced is kept beside it, as `PATH.YYYY-MM-DDTHHMMSSZ-RANDOM~`. */
   readonly backup?: boolean;
   /**

@@ -200,7 +200,8 @@ export function createHostSession(
       refuseWhenClosed();
       const job = putJob(login, request);
       // What the user supplies never runs in the fact shell.
-      const ownChannel = job.stdin !== undefined || request.validate !== undefined;
+      const ownChannel =
+        job.stdin !== undefined || (request.validate !== undefined && !request.isValidationBuiltIn);
       const work = ownChannel ? runOn(job, "facts") : queue.act(job.script, request.link);
       if (!ownChannel) onQueued?.();
       const answer = await work;

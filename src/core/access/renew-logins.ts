@@ -25,7 +25,7 @@ export async function renewWhere(
       await one.logInAgain();
     } catch (error) {
       if (!(error instanceof HostError) || error.code === "closed") throw error;
-      const detail = `After this step a new login on ${login.host} fails: ${error.message}\nThis run goes on over the connection that it has. The next one needs other ssh settings.`;
+      const detail = `After this step a new login on ${login.host} fails: ${error.message}\nThis run continues over its open connection, but a step that needs sudo again can fail. Unless a later step restores the login, the next run needs other ssh settings.`;
       note?.(warningDiagnostic("The login of this run no longer works", detail));
     }
   };

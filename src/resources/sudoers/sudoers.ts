@@ -55,6 +55,8 @@ const file = renderedFile({
     owner: "0",
     group: "0",
     validate: "visudo -cf %s",
+    // A rename deletes the old file first, and that file may have held the only rule of the run's user.
+    isValidationBuiltIn: true,
   }),
 });
 

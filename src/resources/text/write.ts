@@ -22,6 +22,7 @@ export interface WriteOptions {
   readonly group?: string | undefined;
   /** A command that must accept the new file, `%s`, before it replaces the old one. */
   readonly validate?: string | undefined;
+  readonly isValidationBuiltIn?: boolean;
   /** Whether missing directories are created. */
   readonly parents?: boolean;
   readonly backup?: boolean;
@@ -57,6 +58,7 @@ export function putRequest(options: WriteOptions): PutRequest {
     ...(owner !== undefined && { owner }),
     ...(group !== undefined && { group }),
     ...(validate !== undefined && { validate }),
+    ...(options.isValidationBuiltIn && { isValidationBuiltIn: true }),
     ...(parents && { parents }),
     ...(backup && { backup }),
     ...(inPlace && { inPlace }),

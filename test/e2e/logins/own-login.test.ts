@@ -1,5 +1,5 @@
 /** Steps that change the login of the run itself: later steps follow, plans warn, and sshd never locks the run out. */
-import { afterEach, beforeAll, expect, test } from "vitest";
+import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { script } from "../../../src/script/script.ts";
 import { beginTrial, confirmTrial } from "../../../src/script/trial.ts";
 import { publicKey } from "../../contract/public-keys.ts";
@@ -9,7 +9,7 @@ import { kindStage } from "../kind-stage.ts";
 const lockout = { severity: "warning", summary: "Takes away what this run is logged in by" };
 
 describeLab("the run's own login", () => {
-  const { host, ssh, made, apply, again, problem, planProblems, object } = kindStage();
+  const { host, ssh, made, apply, again, problem, planProblems, object, driver } = kindStage();
   const sh = async (text: string) => (await host().must(text)).trim();
   const asDeploy = async (run: string) =>
     String(object(await made("command", { run, ssh: ssh({ become: false }) })).stdout).trim();
@@ -51,6 +51,19 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     ["systemd_unit", { name: "ssh.service", drop_in: "a", content: "[Unit]\n", running: false }],
   ])("a plan warns of %s %j", async (kind, settings) => {
     expect(await planProblems(kind, settings)).toMatchObject([lockout]);
+  });
+
+  test("the only sudo rule of the run's user can move to another file", async () => {
+    const rule = { users: ["deploy"], commands: ["ALL"], nopasswd: true };
+    const old = await made("sudoers", { ...rule, name: "old" });
+    await sh("mv /etc/sudoers.d/deploy /root/rule");
+    onTestFinished(
+      async () => void (await sh("mv /root/rule /etc/sudoers.d/deploy; rm -f /etc/sudoers.d/new")),
+    );
+    await driver("sudoers").apply(old, undefined);
+    await sh("! runuser -u deploy -- sudo -n true");
+    await made("sudoers", { ...rule, name: "new" });
+    expect(await sh("runuser -u deploy -- sudo -n id -un")).toBe("root");
   });
 
   test("a plan does not warn of what the run does not need", async () => {
