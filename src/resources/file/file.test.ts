@@ -75,8 +75,8 @@ describe("operate", () => {
 
   test.each([
     [{ mode: "0600" }, "chmod -- 00600 /etc/app/config"],
-    [{ owner: "app" }, "chown -- app /etc/app/config"],
-    [{ group: "domain users" }, "chgrp -- 'domain users' /etc/app/config"],
+    [{ owner: "app" }, "chown -- app:2015 /etc/app/config"],
+    [{ group: "domain users" }, "chown -- '0:domain users' /etc/app/config"],
     [
       { owner: "app", group: "app", mode: "0644" },
       "chown -- app:app /etc/app/config && chmod -- 00644 /etc/app/config",
@@ -94,13 +94,13 @@ describe("operate", () => {
         return operation.script.text.split("\n").filter((line) => /^ch(own|grp|mod)/.test(line));
       });
     expect(changes({ group: "app" }, 0o4755)).toEqual([
-      ["chgrp -- app /etc/app/config && chmod -- 04755 /etc/app/config"],
+      ["chown -- 0:app /etc/app/config && chmod -- 04755 /etc/app/config"],
     ]);
     expect(changes({ owner: "app" }, 0o2755)).toEqual([
-      ["chown -- app /etc/app/config && chmod -- 02755 /etc/app/config"],
+      ["chown -- app:2015 /etc/app/config && chmod -- 02755 /etc/app/config"],
     ]);
     expect(changes({ owner: "app", mode: "0755" }, 0o4755)).toEqual([
-      ["chown -- app /etc/app/config && chmod -- 00755 /etc/app/config"],
+      ["chown -- app:2015 /etc/app/config && chmod -- 00755 /etc/app/config"],
     ]);
   });
 

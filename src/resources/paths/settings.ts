@@ -187,9 +187,12 @@ export function metadataChange(
     isOwned && facts.kind === "file" && (facts.mode & setIdBits) !== 0 ? formatMode(facts.mode) : undefined;
   const nextMode = newMode ?? (isOwned ? mode : undefined) ?? takenMode;
   if (!isOwned && nextMode === undefined) return undefined;
+  // BusyBox takes an omitted owner or group from a link, such as /proc/self/fd/N, and sets it on the link's target.
+  // A directory is changed as ".", which is never a link.
+  const [uid, gid] = facts.kind === "directory" ? [] : [String(facts.uid), String(facts.gid)];
   const at = (path: string | Script) => {
     const steps = [
-      ...(isOwned ? [changeOwner(path, newOwner, newGroup).text] : []),
+      ...(isOwned ? [changeOwner(path, newOwner ?? uid, newGroup ?? gid).text] : []),
       ...(nextMode === undefined ? [] : [changeMode(path, nextMode).text]),
     ];
     const change = raw(steps.join(" && "));

@@ -102,6 +102,23 @@ done`);
     }
   });
 
+  test.for([
+    [kind, { path: "/home/plain/half", group: "adm" }, "755", "755 plain:adm"],
+    [kind, { path: "/home/plain/half", owner: "mail" }, "660", "660 mail:plain"],
+    ["file", { path: "/srv/to-half", follow: true, content: "", group: "adm" }, "4755", "4755 plain:adm"],
+    ["file", { path: "/srv/to-half", follow: true, content: "", owner: "mail" }, "2755", "2755 mail:plain"],
+  ] as const)(
+    "with BusyBox, %s %j does not give the file to root",
+    async ([step, settings, mode, expected], { onTestFinished }) => {
+      onTestFinished(async () => void (await sh("rm /usr/local/bin/ch*")));
+      await sh(`for tool in chown chgrp; do ln -s /bin/busybox /usr/local/bin/$tool; done
+for file in /home/plain/half /srv/half; do install -o plain -g plain -m ${mode} /dev/null $file; done
+ln -sf half /srv/to-half`);
+      await apply(step, settings);
+      expect(await stat(`-L ${settings.path}`)).toBe(expected);
+    },
+  );
+
   test.each([
     ["directory", 0o4755],
     ["file", 0o4777],
