@@ -23,8 +23,9 @@ find . -mindepth 1 -xdev -print0
 )`;
 
 /**
- * Files go first, then the directories that are empty without them. `-delete` goes by no name that leads through
- * directories; where there is none (busybox), rm and rmdir are called in the directory of each.
+ * Removes the files first, then the directories that have become empty. The `-delete` of GNU and BSD is relative to an open
+ * directory. BusyBox's, which Alpine enables, uses the whole path and so follows a link that replaces a directory meanwhile.
+ * With any other `find`, rm and rmdir therefore run inside each directory.
  */
 export const removeExtra = (want: PlainObject): Script =>
   inside(
@@ -33,7 +34,7 @@ export const removeExtra = (want: PlainObject): Script =>
     script`${notMovedHere}
 c3x_not_moved || exit
 ${noneMovedBelow}
-if find . -maxdepth 0 -name x -delete 2>/dev/null; then
+if ! [ -d /proc/1 ] || find --version 2>/dev/null | grep -q '(GNU findutils)'; then
   find . -mindepth 1 -xdev -depth "$@" ! -type d -delete || exit
   find . -mindepth 1 -xdev -depth "$@" -type d -empty -delete
 else

@@ -8,9 +8,9 @@ import { noneMovedBelow, notMovedHere } from "./not-moved.ts";
 import { toEach } from "./one-by-one.ts";
 
 /**
- * `c3x_remove_tree` removes `./$c3x_name`. What is mounted while it runs is left by `rm` itself, where it can: GNU by a long
- * option, which is also the sign that it goes by no name that leads through directories; BSD by `-x`, which is all there is
- * where there is no `/proc`. For any other (busybox) each name is removed in its directory.
+ * `c3x_remove_tree` removes `./$c3x_name`. The `rm` of GNU and BSD does not follow a link that replaces a directory while it runs,
+ * and skips file systems that are mounted meanwhile. BusyBox and uutils 0.0.30 delete by path, although uutils accepts GNU's
+ * options. With any other `rm`, each name is therefore removed from inside its directory.
  */
 const removeTree = (path: string): Script => script`c3x_remove_tree() {
   [ -d "./$c3x_name" ] && ! [ -L "./$c3x_name" ] || return 0
@@ -26,7 +26,7 @@ const removeTree = (path: string): Script => script`c3x_remove_tree() {
     set --
     ${noneMovedBelow}
   ) || return
-  if rm --one-file-system -f 2>/dev/null; then rm -rf --one-file-system -- "./$c3x_name"; return; fi
+  case $(rm --version 2>/dev/null) in *'(GNU coreutils)'*) rm -rf --one-file-system -- "./$c3x_name"; return ;; esac
   ( cd -P -- "./$c3x_name" && [ "$PWD" = "$c3x_reached/$c3x_name" ] || exit
     find . -mindepth 1 -xdev -depth ! -type d -print0 | ${toEach(raw('c3x_act() { rm -f -- "$@"; }'))} || exit
     find . -mindepth 1 -xdev -depth -type d -print0 | ${toEach(raw('c3x_act() { rmdir -- "$@"; }'))}
