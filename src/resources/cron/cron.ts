@@ -9,7 +9,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { script } from "../../script/script.ts";
+import { raw, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { needsNamed } from "../accounts/settings.ts";
 import type { StepKind } from "../kind.ts";
@@ -98,18 +98,29 @@ function remove(prior: PlainObject, { table, job }: CronFacts): readonly Operati
   return job === undefined ? [] : [installCrontab(prior, table, undefined)];
 }
 
+/** Matches a `#` that does not start a comment for the shell. */
+const literalHash = /(\S|\\\s)#/;
+
+/** BusyBox's cron ends a line at any `#` (PARSE_EOL_COMMENTS in crond.c), so `rm -r /srv/#old` would run as `rm -r /srv/`. */
+const refuseBusyBox = script`case $(crontab --help 2>&1 </dev/null) in *BusyBox*)
+  echo "BusyBox's cron ends a command at the first #, and would run the part before it. Put the command into a script." >&2
+  exit 1
+esac`;
+
 /** The table travels as input, which no log shows, with an end mark: a lost connection reads as the end of the input. */
 function installCrontab(
-  { name, crontab }: PlainObject,
+  { name, crontab, command, enabled }: PlainObject,
   table: TextFile,
   line: string | undefined,
 ): Operation {
   const content = withEntry(table, isLineOf(String(name)), line);
   const newline = content.length === 0 || content.at(-1) === 0x0a ? "" : "\n";
   const end = "(end of the crontab)";
+  const mayBeCut = line !== undefined && enabled !== false && literalHash.test(String(command));
   const { text } = script`${crontabFunction}
 LC_ALL=C
 table=$(cat)
+${mayBeCut ? refuseBusyBox : raw("")}
 case $table in
   *${end}) table=\${table%${end}}; printf %s "$table" | c3x_crontab ${String(crontab)} - ;;
   *) echo 'the crontab did not arrive completely' >&2; exit 1 ;;

@@ -49,7 +49,8 @@ export const cronSchema: ResourceSchema = {
       command: string({
         required: true,
         observed: true,
-        describe: "The command as in a crontab, where `%` begins its input and `\\%` is a percent sign.",
+        describe:
+          "The command as in a crontab, where `%` begins its input and `\\%` is a percent sign. BusyBox's cron ends a command at any `#`, so a `#` within a word is an error there.",
         check: checkCommand,
         equivalent: (a, b) => a.trim() === b.trim(),
       }),

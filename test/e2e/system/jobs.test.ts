@@ -65,6 +65,22 @@ describeLab("kinds that run programs", () => {
       await must("crontab -u plain -l | cmp - /run/theirs");
     });
 
+    test("a command that BusyBox's cron would cut at a # is not installed", async ({ onTestFinished }) => {
+      const ours = { ...job, crontab: "mail" };
+      await settled("cron", { ...ours, command: "ls /srv/#old" });
+      onTestFinished(async () => void (await must("rm /usr/local/bin/crontab")));
+      // Debian 12's BusyBox has no crontab.
+      await must(`install /dev/stdin /usr/local/bin/crontab <<'END'
+#!/bin/sh
+[ "$1" != --help ] || exec busybox ls --help
+exec /usr/bin/crontab "$@"
+END`);
+      await settled("cron", { ...ours, command: "true # comment" });
+      for (const command of ["ls /srv/#old", "ls /srv/a\\ #b"])
+        expect(problem(await apply("cron", { ...ours, command }))).toContain("at the first #");
+      expect(await must("crontab -u mail -l")).not.toContain("/srv/");
+    });
+
     test.each([
       [{ user: "plian" }, "no user plian"],
       [{ crontab: "plian" }, "no user plian"],
