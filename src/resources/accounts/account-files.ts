@@ -5,7 +5,8 @@
 import { cloneFile } from "../../script/preserve-attributes.ts";
 import { lines, type Script, script } from "../../script/script.ts";
 import { goToHolder, into } from "../directory/enter.ts";
-import { toEach } from "../directory/one-by-one.ts";
+import { beingWritten } from "../directory/inside.ts";
+import { toEachHeld } from "../directory/one-by-one.ts";
 import { removeWithContents } from "../directory/remove-tree.ts";
 import { type Database, groupWithId, type User, usersWithGroup } from "./database.ts";
 import type { AccountTools, NewUser, UserFields } from "./tools.ts";
@@ -121,15 +122,22 @@ const requireSameFileSystem = (
 [ "$(c3x_file_system .)" = "$(c3x_file_system ${home})" ] ||
   c3x_refuse ${`is on another file system than ${home}, and only usermod can copy a home safely. Install the package shadow in an earlier step, or move the home by hand while its user cannot log in`}`;
 
+/**
+ * Gives the user's files in the home to the new uid. The user can log in meanwhile and put another owner's file in the place of a
+ * listed one, so the owner is checked again once the file is held.
+ */
+function changeFileOwners({ home, uid }: User, newUid: number): Script {
+  const action = script`c3x_act() { find "$@" -prune -user ${uid} -exec chown -h ${newUid} {} +; }`;
+  return script`c3x_into
+find . -mindepth 1 -xdev -depth ! -path ${`*/${beingWritten}/*`} -user ${uid} -print0 | ${toEachHeld(home, action, "touch")} &&
+chown ${newUid} .`;
+}
+
 function changeUser(user: User, { uid, gid, comment, home, shell }: UserFields, movesHome: boolean): Script {
   const moved = { ...user, home: home ?? user.home };
   const move = script`[ ! -e "./$c3x_name" ] || c3x_refuse 'exists already'
 ${requireSameFileSystem(user.home)}
 mv ${user.home} "./$c3x_name"`;
-  const giveTo = (
-    id: number,
-  ) => script`c3x_into; find . -mindepth 1 -xdev -depth -user ${user.uid} -print0 | ${toEach(script`c3x_act() { chown -h ${id} "$@"; }`)} &&
-chown ${id} .`;
   return lines([
     ...(movesHome
       ? [
@@ -139,7 +147,9 @@ chown ${id} .`;
           ),
         ]
       : []),
-    ...(uid === undefined ? [] : [ifOwnHome(moved, besideHome(moved.home, false, giveTo(uid)))]),
+    ...(uid === undefined
+      ? []
+      : [ifOwnHome(moved, besideHome(moved.home, false, changeFileOwners(moved, uid)))]),
     ...[uid, gid, comment, home, shell].flatMap((value, i) =>
       value === undefined ? [] : [set("passwd", user.name, i + 3, value)],
     ),

@@ -127,6 +127,20 @@ mount --bind /srv/bound /mnt/bound; install -d -o plain /srv/let`);
         await made("user", { name: "nomad", state: "absent" });
       });
 
+    if (tools === "BusyBox")
+      test("a new uid does not get root's file that the user swaps in", async ({ onTestFinished }) => {
+        onTestFinished(async () => void (await sh("rm /usr/local/sbin/xargs")));
+        await made("user", { name: "swapper", uid: 4200 });
+        await sh(`install -m 600 /dev/null ~swapper/secret
+install /dev/stdin /usr/local/sbin/xargs <<'END'
+#!/bin/sh
+cat >/run/names; mv secret .profile; exec busybox xargs "$@" </run/names
+END`);
+        await made("user", { name: "swapper", uid: 4201 });
+        expect(await sh("cd ~swapper; stat -c %u .profile .bashrc .")).toBe("0\n4201\n4201");
+        await made("user", { name: "swapper", state: "absent", remove_home: true });
+      });
+
     test("a system user takes the group of its name, is not locked, and never gets an empty password", async () => {
       await made("group", { name: "svc", system: true });
       const created = await made("user", { name: "svc", system: true });
