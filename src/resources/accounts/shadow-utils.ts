@@ -3,6 +3,7 @@
  */
 import { lines, type Script, script } from "../../script/script.ts";
 import { walk } from "../../script/walk/go.ts";
+import { mounts } from "../directory/mounts.ts";
 import { requireTrustedLocation } from "../paths/trusted.ts";
 import type { AccountTools, UserFields } from "./tools.ts";
 
@@ -25,6 +26,17 @@ ${walk}
 ${requireTrustedLocation(home, "is in a directory that others than root can change")}
 ) || exit`;
 
+/** `userdel -r`, and `usermod -m` across file systems, also empty every file system that is mounted in the home. */
+const requireNoMounts = (
+  home: string,
+): Script => script`( cd -P -- ${home} 2>/dev/null && [ -r /proc/self/mountinfo ] || exit 0
+${mounts}
+found=$(c3x_mounts "$PWD")
+[ -n "$found" ] || exit 0
+printf '%s\n' ${`The home ${home} cannot be moved or deleted, because it contains these mount points:`} "$found" 'Unmount them first.' >&2
+exit 1
+) || exit`;
+
 export const shadowUtils: AccountTools = {
   prologue: script``,
   addUser({ name, isSystem, createsHome, ...fields }) {
@@ -37,13 +49,15 @@ export const shadowUtils: AccountTools = {
   changeUser({ name, home }, fields, movesHome) {
     const changesOwner = fields.uid !== undefined || fields.gid !== undefined;
     return lines([
-      ...(movesHome ? [checkHome(home)] : []),
+      ...(movesHome ? [checkHome(home), requireNoMounts(home)] : []),
       ...(movesHome || changesOwner ? [checkHome(fields.home ?? home)] : []),
       script`usermod ${[...options(fields), ...flag("-m", movesHome)]} -- ${name}`,
     ]);
   },
   deleteUser: ({ name, home }, removesHome) =>
-    removesHome ? lines([checkHome(home), script`userdel -r -- ${name}`]) : script`userdel -- ${name}`,
+    removesHome
+      ? lines([checkHome(home), requireNoMounts(home), script`userdel -r -- ${name}`])
+      : script`userdel -- ${name}`,
   // printf is built into dash, ash and bash.
   setPassword: (name, field) => script`printf '%s:%s\n' ${name} ${field} | chpasswd -e`,
   setLocked: (name, isLocked) => script`usermod ${isLocked ? "-L" : "-U"} -- ${name}`,

@@ -141,6 +141,22 @@ END`);
         await made("user", { name: "swapper", state: "absent", remove_home: true });
       });
 
+    test("a home is not deleted or copied while something is mounted in it", async ({ onTestFinished }) => {
+      onTestFinished(async () => void (await sh("umount /home/lodger/share /mnt/far; rm -r /srv/share")));
+      await made("user", { name: "lodger" });
+      await sh(`mkdir -p /srv/share /mnt/far ~lodger/share; touch /srv/share/data
+mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`);
+      const attempts: PlainObject[] = [
+        { home: "/mnt/far/lodger", move_home: true },
+        { state: "absent", remove_home: true },
+      ];
+      for (const settings of attempts) {
+        const text = problem(await apply("user", { name: "lodger", ...settings }));
+        expect(await sh("ls /srv/share; grep ^lodger: /etc/passwd | cut -d: -f6")).toBe("data\n/home/lodger");
+        expect(text).toMatch(/Unmount|another file system/);
+      }
+    });
+
     test("a system user takes the group of its name, is not locked, and never gets an empty password", async () => {
       await made("group", { name: "svc", system: true });
       const created = await made("user", { name: "svc", system: true });
