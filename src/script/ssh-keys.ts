@@ -15,6 +15,13 @@ export function keyType(key: Buffer): string {
   return length + 4 <= key.length ? key.toString("latin1", 4, 4 + length) : "";
 }
 
+/**
+ * Returns whether the type field of a line names the type of its key. OpenSSH also accepts the name of an RSA signature
+ * algorithm there (`sshkey_type_from_name` in sshkey.c).
+ */
+export const isTypeOfKey = (type: string, key: Buffer): boolean =>
+  type !== "" && keyType(key) === type.replace(/^rsa-sha2-(?:256|512)/, "ssh-rsa");
+
 /** A name as `HashKnownHosts` writes it: `|1|SALT|HASH`. @param salt 20 bytes */
 export const hashHostName = (name: string, salt: Buffer): string =>
   `|1|${salt.toString("base64")}|${createHmac("sha1", salt).update(name).digest("base64")}`;

@@ -71,6 +71,13 @@ describe("looking up a host", () => {
     expect(judge(`@cert-authority * ssh-ed25519 ${key1}\n`, "h", 22, key1)).toBe("unknown");
   });
 
+  it.each(["rsa-sha2-256", "rsa-sha2-512"])("reads an RSA key that is recorded as %s", (type) => {
+    const rsa = Buffer.from("\0\0\0\x07ssh-rsa\0\0\0\x01\x03\0\0\0\x01\x0f").toString("base64");
+    expect(judge(`web1 ${type} ${rsa}`, "web1", 22, key1)).toBe("changed, line 1");
+    expect(judge(`@revoked * ${type} ${rsa}`, "web1", 22, rsa)).toBe("revoked, line 1");
+    expect(knownTypes(parseKnownHosts(`web1 ${type} ${rsa}`, "kh"), "web1")).toEqual(["ssh-rsa"]);
+  });
+
   it("skips lines that cannot be read", () => {
     const text = `h\nh ssh-ed25519\nh ssh-ed25519 AAAA\n@other h ssh-ed25519 ${key1}\nh ssh-rsa ${key1}\n`;
     expect(parseKnownHosts(text, "kh")).toEqual([]);

@@ -3,7 +3,7 @@
  * as against them. Pure.
  */
 import { canonicalHostName } from "../../script/known-hosts-name.ts";
-import { isHashOf, keyType } from "../../script/ssh-keys.ts";
+import { isHashOf, isTypeOfKey, keyType } from "../../script/ssh-keys.ts";
 import { matchesPatterns } from "../config/patterns.ts";
 import { plainKey } from "./certificate.ts";
 
@@ -37,14 +37,14 @@ export function parseKnownHosts(text: string, file: string): readonly KnownKey[]
     const [hosts, type, encoded] = fields;
     if (!hosts || !type || !encoded) return [];
     const key = Buffer.from(encoded, "base64");
-    if (keyType(key) !== type) return [];
+    if (!isTypeOfKey(type, key)) return [];
     return [
       {
         file,
         line: index + 1,
         ...(marker && { marker }),
         hosts: hosts.startsWith("|1|") ? hosts : hosts.split(",").map(canonicalPattern),
-        type,
+        type: keyType(key),
         key: marker === "revoked" ? plainKey(key) : key,
       },
     ];

@@ -3,7 +3,7 @@
  * binary lists (KRL) besides; where the file is one, or cannot be read, no host is logged in to, as with OpenSSH.
  */
 
-import { keyType } from "../../script/ssh-keys.ts";
+import { isTypeOfKey } from "../../script/ssh-keys.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { readText } from "../read-text.ts";
@@ -31,9 +31,9 @@ export async function readRevokedKeys(
 /** Lines of public keys, as `*.pub` files have them; others say nothing. */
 function parseRevokedKeys(text: string, file: string): readonly RevokedKey[] {
   return text.split("\n").flatMap((raw, index) => {
-    const [type, encoded] = raw.trim().split(/[ \t]+/);
+    const [type = "", encoded] = raw.trim().split(/[ \t]+/);
     const key = Buffer.from(encoded ?? "", "base64");
-    return type !== "" && keyType(key) === type ? [{ file, line: index + 1, key: plainKey(key) }] : [];
+    return isTypeOfKey(type, key) ? [{ file, line: index + 1, key: plainKey(key) }] : [];
   });
 }
 
