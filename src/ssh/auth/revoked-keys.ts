@@ -25,15 +25,22 @@ export async function readRevokedKeys(
   files: readonly string[],
 ): Promise<readonly RevokedKey[]> {
   const texts = await Promise.all(files.map(async (file) => ({ file, text: await textOf(login, file) })));
-  return texts.flatMap(({ file, text }) => parseRevokedKeys(text, file));
+  return texts.flatMap(({ file, text }) => parseRevokedKeys(login, text, file));
 }
 
-/** Lines of public keys, as `*.pub` files have them; others say nothing. */
-function parseRevokedKeys(text: string, file: string): readonly RevokedKey[] {
+/** Parses lines in the format of `*.pub` files. Any other line is an error, because it may be meant to revoke a key. */
+function parseRevokedKeys(login: Login, text: string, file: string): readonly RevokedKey[] {
   return text.split("\n").flatMap((raw, index) => {
     const [type = "", encoded] = raw.trim().split(/[ \t]+/);
+    if (type === "" || type.startsWith("#")) return [];
     const key = Buffer.from(encoded ?? "", "base64");
-    return isTypeOfKey(type, key) ? [{ file, line: index + 1, key: plainKey(key) }] : [];
+    if (isTypeOfKey(type, key)) return [{ file, line: index + 1, key: plainKey(key) }];
+    throw new HostError(
+      "login_settings",
+      login.host,
+      `line ${index + 1} of the file of revoked host keys ${file} is not a public key`,
+      'Write each key as "ssh-ed25519 AAAA…", without a host name or marker. Until then, every host is refused, as in OpenSSH.',
+    );
   });
 }
 

@@ -21,6 +21,8 @@ afterEach(() => server?.close());
 const files: Readonly<Record<string, (key: string, file: string) => void>> = {
   "has the key": (key, file) => writeFileSync(file, `# gone\n${key}\n`),
   "has another key": (_key, file) => writeFileSync(file, `${generateKeyPair().public}\n`),
+  "has the key as ssh-keyscan prints it": (key, file) => writeFileSync(file, `web1 ${key}\n`),
+  "has the key as a @revoked line": (key, file) => writeFileSync(file, `@revoked * ${key}\n`),
   "is empty": (_key, file) => writeFileSync(file, ""),
   "is a binary list with the key": (key, file) => {
     writeFileSync(`${file}.pub`, `${key}\n`);
@@ -32,6 +34,8 @@ const files: Readonly<Record<string, (key: string, file: string) => void>> = {
 test.each([
   ["has the key", "host_key_changed"],
   ["has another key", undefined],
+  ["has the key as ssh-keyscan prints it", "login_settings"],
+  ["has the key as a @revoked line", "login_settings"],
   ["is empty", undefined],
   ["is a binary list with the key", "login_settings"],
   ["is not there", "login_settings"],
