@@ -78,7 +78,7 @@ export async function hostKeyPolicy(login: ReachedLogin): Promise<HostKeyPolicy>
 async function policyOf(login: ReachedLogin, revokedKeys: readonly RevokedKey[]): Promise<HostKeyPolicy> {
   if (login.hostKey !== undefined) return pinned(login, login.hostKey);
   if (login.hostKeyChecking === "off") return { preferred: [], judge: () => undefined, recorded };
-  const files = login.knownHostsFiles;
+  const files = [...login.knownHostsFiles, ...login.globalKnownHostsFiles];
   // OpenSSH does not parse an alias as an address, so an instance ID such as 12345678 keeps its spelling.
   const name = login.hostKeyAlias?.toLowerCase() ?? lookupName(login.address, login.port);
   const known = await Promise.all(files.map((path) => readKnownHosts(login, path)));

@@ -17,23 +17,20 @@ import {
 } from "./algorithms.ts";
 import type { ConfigFindings, ConfigValue } from "./config-lookup.ts";
 import { lookUp, systemConfig, UnusableFile, userConfig } from "./config-lookup.ts";
+import { defaultKnownHosts, type HostKeyFiles, hostKeyFiles } from "./host-key-files.ts";
 import { isKeyword } from "./keywords.ts";
 import { matchesPatterns } from "./patterns.ts";
 import { expandPath, expandTokens, type TokenValues } from "./tokens.ts";
 import { checkUntrustedLogin } from "./untrusted-login.ts";
 
 /** Settings that only an `ssh_config` file can make stand beside those of the login. */
-export interface ReachedLogin extends Login {
+export interface ReachedLogin extends Login, HostKeyFiles {
   /** The address as the user gave it; {@link Login.address} is what is connected to. */
   readonly alias: string;
   /** Private key files to try, when the login itself names no key; those that cannot be used are passed over. */
   readonly identityFiles: readonly string[];
   /** Whether a configuration file names these: they are then meant for the host, and not what everybody has. */
   readonly identitiesNamed: boolean;
-  /** Where host keys are looked up; new ones are recorded in the first. */
-  readonly knownHostsFiles: readonly string[];
-  /** Files of keys that no host may have. */
-  readonly revokedKeysFiles: readonly string[];
   /** The name that host keys are looked up by, whatever the address and port. */
   readonly hostKeyAlias?: string;
   /** Whether names of recorded keys are made unreadable. */
@@ -50,9 +47,6 @@ export interface ReachedLogin extends Login {
 
 /** What `ssh` tries when no key is named, in its order (ssh_config(5), IdentityFile), as far as we can use them. */
 const defaultIdentities = ["~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa"];
-
-const standardKnownHosts = ["~/.ssh/known_hosts", "~/.ssh/known_hosts2"];
-const globalKnownHosts = ["/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_hosts2"];
 
 /** Keywords that bear on how a host is reached, and that this transport cannot honour. */
 const withoutEffect: Readonly<Record<string, string>> = {
@@ -73,7 +67,7 @@ const withoutEffect: Readonly<Record<string, string>> = {
 export async function reachedLogin(login: Login): Promise<ReachedLogin> {
   checkLoginNames(login);
   const found = await findings(login);
-  checkUntrustedLogin(login, found, [...defaultIdentities, ...standardKnownHosts, ...globalKnownHosts]);
+  checkUntrustedLogin(login, found, [...defaultIdentities, ...defaultKnownHosts]);
   const read = reader(login, found);
   const isSet = (name: keyof Login): boolean => !login.defaulted?.includes(name);
   const address = found.hostName;
@@ -117,8 +111,7 @@ export async function reachedLogin(login: Login): Promise<ReachedLogin> {
     hostKeyChecking: isSet("hostKeyChecking")
       ? login.hostKeyChecking
       : checking(read.word("stricthostkeychecking")),
-    knownHostsFiles: knownHosts(login, read, paths),
-    revokedKeysFiles: paths(read.all("revokedhostkeys")[0]?.words ?? []),
+    ...hostKeyFiles(login, found, tokens),
     algorithms: algorithms(login, read),
     hashKnownHosts: read.word("hashknownhosts")?.toLowerCase() === "yes",
     connectTimeout: isSet("connectTimeout")
@@ -247,20 +240,6 @@ function checking(word: string | undefined): HostKeyChecking {
     default:
       return "strict";
   }
-}
-
-function knownHosts(
-  login: Login,
-  read: Reader,
-  paths: (words: readonly string[]) => string[],
-): readonly string[] {
-  const isDefault = login.defaulted?.includes("knownHostsFile") || login.knownHostsFile === undefined;
-  // The file that everybody has, named or not, does not hide the machine's own.
-  if (!isDefault && login.knownHostsFile !== standardKnownHosts[0]) return paths([login.knownHostsFile!]);
-  return [
-    ...paths((isDefault ? read.all("userknownhostsfile")[0]?.words : undefined) ?? standardKnownHosts),
-    ...paths(read.all("globalknownhostsfile")[0]?.words ?? globalKnownHosts),
-  ];
 }
 
 function agentOf(

@@ -81,7 +81,6 @@ async function ofOurs(file: string, host: string, user?: string): Promise<[Setti
   const login = await reachedLogin(resolveLogin({ address: host, user, sshConfigFile: file }));
   const unset = (name: "connectTimeout" | "keepalive", value: string): string =>
     resolveLogin({ address: host })[name] === login[name] ? value : String(login[name]);
-  const isGlobal = (path: string): boolean => path.startsWith("/etc/ssh/") || path.startsWith("/global");
   const checking = { strict: "true", "accept-new": "accept-new", off: "false" }[login.hostKeyChecking];
   return [
     {
@@ -89,8 +88,8 @@ async function ofOurs(file: string, host: string, user?: string): Promise<[Setti
       user: login.user,
       port: String(login.port),
       stricthostkeychecking: checking,
-      userknownhostsfile: short(login.knownHostsFiles.filter((path) => !isGlobal(path))),
-      globalknownhostsfile: login.knownHostsFiles.filter(isGlobal).join(" "),
+      userknownhostsfile: short(login.knownHostsFiles),
+      globalknownhostsfile: login.globalKnownHostsFiles.join(" "),
       hostkeyalias: login.hostKeyAlias ?? "",
       hashknownhosts: login.hashKnownHosts ? "yes" : "no",
       identitiesonly: login.identitiesOnly ? "yes" : "no",

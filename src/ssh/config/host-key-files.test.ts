@@ -1,0 +1,57 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { hostKeyPolicy } from "../auth/host-key.ts";
+import { resolveLogin } from "../login/resolve-login.ts";
+import { reachedLogin } from "./reached-login.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "conn3x-host-key-files-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const key = "AAAAC3NzaC1lZDI1NTE5AAAAIAFGa4SFt6L7bZwQPFBPQfkQRWLdoLLc+j4QuCJwLmBY";
+const otherKey = "AAAAC3NzaC1lZDI1NTE5AAAAIPmSgaUPzf9mkeD/IBw5AX5jlSjVDYq1CmWUYHCz/IBR";
+const userFile = join(directory, "user");
+const globalFile = join(directory, "global");
+
+/** Presents `key` to a login with `accept-new`, and returns the reason for a refusal. */
+async function presentKey(config: string, globalKeys: string, knownHostsFile?: string) {
+  const sshConfigFile = join(directory, "config");
+  writeFileSync(
+    sshConfigFile,
+    `${config}\nUserKnownHostsFile ${userFile}\nGlobalKnownHostsFile ${globalFile}\n`,
+  );
+  writeFileSync(userFile, "");
+  writeFileSync(globalFile, globalKeys);
+  const login = resolveLogin({
+    address: "web1",
+    hostKeyChecking: "accept-new",
+    sshConfigFile,
+    knownHostsFile,
+  });
+  const policy = await hostKeyPolicy(await reachedLogin(login));
+  const refusal = policy.judge(Buffer.from(key, "base64"));
+  await policy.recorded();
+  return refusal?.code;
+}
+
+test.each([
+  ["revokes the key", `@revoked * ssh-ed25519 ${key}\n`],
+  ["has another key", `web1 ssh-ed25519 ${otherKey}\n`],
+])("known_hosts_file does not hide a global file that %s", async (_, globalKeys) => {
+  expect(await presentKey("", globalKeys, userFile)).toBe("host_key_changed");
+});
+
+test("records no key in the global file", async () => {
+  expect(await presentKey("UserKnownHostsFile none", "")).toBeUndefined();
+  expect(readFileSync(globalFile, "utf8")).toBe("");
+});
+
+test.each(["UserKnownHostsFile", "GlobalKnownHostsFile", "RevokedHostKeys"])(
+  "an unset variable in %s is an error",
+  async (keyword) => {
+    await expect(presentKey(`${keyword} \${CONN3X_TEST_UNSET}/keys`, "")).rejects.toThrow(
+      /config line 1 uses an environment variable that is not set/,
+    );
+  },
+);
