@@ -7,6 +7,8 @@ import type { PlainObject } from "../values/plain.ts";
 export interface Besides {
   /** One line of the plan for each effect. */
   readonly text: readonly string[];
+  /** Replaces `text` with `-untrusted`. Set it if `text` quotes a file on the host. */
+  readonly textWithoutContents?: readonly string[];
   /** Names of the objects that the change removes, and is allowed to. */
   readonly removes: readonly string[];
 }

@@ -7,6 +7,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { generateKeyPair } from "../../src/demo/host/key-pair.ts";
 import { type Files, step, useCheckout } from "./checkout.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -208,6 +209,16 @@ describe("on a host", () => {
     ["a file step", () => main(step("file", shadow(), 'content = "x"'))],
     ["a replace step", () => main(step("replace", shadow(), 'regexp = "root"', 'replacement = "x"'))],
     ["a line step", () => main(step("line", shadow(), 'regexp = "^root"', 'line = "root"'))],
+    [
+      "an exclusive authorized_key step",
+      () => {
+        const { hostKey, user } = host();
+        writeFileSync(onHost("shadow"), `${generateKeyPair().public.split(" ", 2).join(" ")} ${secret}\n`);
+        return main(
+          step("authorized_key", shadow(), `user = "${user}"`, `key = "${hostKey}"`, "exclusive = true"),
+        );
+      },
+    ],
     [
       "a data source",
       () => ({

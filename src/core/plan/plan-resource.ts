@@ -21,6 +21,7 @@ import { plainObject } from "../objects.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { localFilesOf } from "../read/local-files.ts";
 import { localTreeOf } from "../read/local-tree.ts";
+import { visibleSideEffects } from "../read/untrusted-reads.ts";
 import { decodePrivate, encodePrivate, lastApplied, privateOfBegun } from "../stored/private-data.ts";
 import { planIntact, sameSecrets, writeOnlyEdits } from "../stored/write-only.ts";
 import { checkPlan, privateOfCreate } from "./plan-check.ts";
@@ -38,7 +39,7 @@ export async function planResource(context: Context, request: PlanRequest): Prom
       checkPlan(context, kind, { ...request, ...outcome, local }),
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, request, decision, planned),
     ]);
-    const besides = [...(ending?.besides?.text ?? []), ...(outlook.besides?.text ?? [])];
+    const besides = [ending?.besides, outlook.besides].flatMap(visibleSideEffects);
     // An untrusted checkout could name any file, such as /etc/shadow, to see its diff.
     const { existing, contents } = isCheckoutUntrusted() ? nothingSeen : outlook;
     return {

@@ -6,6 +6,7 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../files/boundary.ts";
+import type { Besides } from "../../resources/kind.ts";
 import type { Found } from "../../resources/reading.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { Failure } from "../context.ts";
@@ -55,6 +56,10 @@ export function withholdContents<F, S extends Plain>(
   const detail = "Details are not shown with -untrusted, because they can quote a file on the host.";
   return diagnostics.map(({ withoutValues: _, ...diagnostic }) => ({ ...diagnostic, detail }));
 }
+
+/** Returns the plan's lines for the side effects of a change. With `-untrusted`, they quote no file on the host. */
+export const visibleSideEffects = (besides: Besides | undefined): readonly string[] =>
+  (isCheckoutUntrusted() ? besides?.textWithoutContents : undefined) ?? besides?.text ?? [];
 
 const notRun: Found<never> = {
   state: "unreadable",

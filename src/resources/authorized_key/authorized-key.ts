@@ -196,5 +196,7 @@ function otherKeysRemoved(facts: KeyFiles, object: PlainObject): Besides | undef
       .filter(({ key }) => !own.has(key))
       .map((entry) => `removes the key ${fingerprintOf(entry)} ${quoted(entry.comment.slice(0, 80))}${from}`),
   );
-  return text.length === 0 ? undefined : { text, removes: [] };
+  if (text.length === 0) return undefined;
+  const count = text.length === 1 ? "1 other key" : `${text.length} other keys`;
+  return { text, textWithoutContents: [`removes ${count}`], removes: [] };
 }
