@@ -65,6 +65,23 @@ test("an error stops apply, a saved plan and destroy before anything is touched"
   expect(existsSync(site.path("srv/site/page"))).toBe(true);
 });
 
+test("lint warns about blocks that an enforced analyzer cannot check", slow, async () => {
+  const file = (name: string, more: string): string =>
+    `resource "conn3x_file" "${name}" {\npath = "/${name}"\ncontent = ""\nssh {\naddress = "a"\n}\n${more}\n}`;
+  const blocks = {
+    'Module "remote"': 'module "remote" {\nsource = "git::https://example.com/a"\n}',
+    'Module "computed"': 'locals {\npath = "./a"\n}\nmodule "computed" {\nsource = local.path\n}',
+    'Resource "conn3x_file.a"': file("a", "provider = conn3x.other"),
+    'Resource "conn3x_file.b"': file("b", 'provisioner "local-exec" {\ncommand = "true"\n}'),
+  };
+  write("main.tf", 'module "local" {\nsource = "./local"\n}\n');
+  write("local/main.tf", Object.values(blocks).join("\n"));
+  expect((await conn3x("lint")).text).not.toContain("not analyzed");
+  const { status, text } = await conn3x("lint -analyzer=security");
+  expect(status).toBe(0);
+  for (const subject of Object.keys(blocks)) expect(text).toContain(`Warning: ${subject} was not analyzed`);
+});
+
 test("the documentation's analyzers run; code only where it is trusted", slow, async () => {
   const page = readFileSync(join(import.meta.dirname, "../../docs/analyzers.md"), "utf8");
   const block = (language: string): string => page.split(`\`\`\`${language}\n`)[1]!.split("```")[0]!;

@@ -5,8 +5,10 @@ import { openAnalyzers } from "../../analyzers/analyze.ts";
 import type { AnalyzerSelection } from "../../analyzers/choose.ts";
 import { type Analysis, notAnalyzed } from "../../analyzers/finding.ts";
 import { shippedAnalyzers } from "../../analyzers/forms/shipped.ts";
+import type { Configuration } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
-import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { SourceRange } from "../../diagnostics/source.ts";
 import { configuredPlan } from "../../engine/index.ts";
 import { createSessionPool } from "../../ssh/index.ts";
 import type { ReadConfiguration } from "../configuration/configuration.ts";
@@ -26,10 +28,37 @@ export async function lint(source: ReadConfiguration, selection: AnalyzerSelecti
   );
   try {
     const analysis = await analyzers.analyze(plan);
-    return { ...analysis, problems: [...analyzers.problems, ...analysis.problems] };
+    const isEnforced = selection.names.length > 0 && selection.allowsOverrides !== true;
+    const skipped = isEnforced ? skippedBlocks(source.configuration) : [];
+    return { ...analysis, problems: [...analyzers.problems, ...analysis.problems, ...skipped] };
   } finally {
     await analyzers.close();
   }
+}
+
+/** Warns about the modules and Conn3x resources that only another engine can evaluate, because they escape the analyzers. */
+function skippedBlocks(root: Configuration): readonly Diagnostic[] {
+  const warn = (subject: string, range: SourceRange): Diagnostic =>
+    warningDiagnostic(
+      `${subject} was not analyzed`,
+      "The embedded engine does not support this block, so lint cannot check it. Run conn3x plan -engine=tofu with the same -analyzer.",
+      { range },
+    );
+  // The loop also visits the modules that it adds.
+  const configurations = new Set([root]);
+  const warnings: Diagnostic[] = [];
+  for (const { foreign, modules } of configurations) {
+    for (const { block } of foreign) {
+      const [type, name] = block.labels.map(({ value }) => value);
+      if (block.type === "resource" && type?.startsWith("conn3x_"))
+        warnings.push(warn(`Resource "${type}.${name}"`, block.header));
+    }
+    for (const { name, configuration, range } of modules.values()) {
+      if (configuration === undefined) warnings.push(warn(`Module "${name}"`, range));
+      else configurations.add(configuration);
+    }
+  }
+  return warnings;
 }
 
 /** Warnings about the configuration are `validate`'s. */
