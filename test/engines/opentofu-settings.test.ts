@@ -111,3 +111,14 @@ describe.each(titled(findEngines().filter(({ name }) => name === "tofu")))("%s",
     expect(readdirSync(temporary)).toEqual([]);
   });
 });
+
+test("TF_ENCRYPTION stops Terraform before it writes a clear-text state", async () => {
+  const site = await openSite();
+  onTestFinished(site.remove);
+  const engine = join(site.directory, "terraform");
+  writeFileSync(engine, '#!/bin/sh\necho "$1" >>"$0.calls"\necho Terraform v1.11.0\n', { mode: 0o755 });
+  const env = { CONN3X_ENGINE: engine, TF_ENCRYPTION: encryption };
+  const { status, stderr } = await program.run(["apply", "-auto-approve"], { cwd: site.directory, env });
+  expect([status, stderr]).toEqual([1, expect.stringContaining("Unsupported state encryption")]);
+  expect(readFileSync(`${engine}.calls`, "utf8")).toBe("version\n");
+});

@@ -58,6 +58,7 @@ export function findProgram(
   if (itsMajor < major || (itsMajor === major && itsMinor < minor)) {
     return { problem: tooOld(engine, product, version) };
   }
+  if (product === "Terraform" && process.env.TF_ENCRYPTION?.trim()) return { problem: cannotEncrypt };
   return { program: { path: engine, product, version } };
 }
 
@@ -73,6 +74,11 @@ function cannotStart(engine: string, error: NodeJS.ErrnoException): Diagnostic {
     `${why} Install OpenTofu or Terraform, name its path with -engine=PATH, or leave -engine out for the engine that Conn3x has built in.`,
   );
 }
+
+const cannotEncrypt: Diagnostic = errorDiagnostic(
+  "Unsupported state encryption",
+  "The environment variable TF_ENCRYPTION configures encryption, but Terraform ignores it and stores states and plans in clear text. Nothing was changed. Use -engine=tofu, or unset the variable if this state does not need encryption.",
+);
 
 const unknownProgram = (engine: string, output: string): Diagnostic =>
   errorDiagnostic(
