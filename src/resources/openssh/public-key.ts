@@ -1,12 +1,12 @@
 /**
  * @module Public keys on lines of text, as `authorized_keys`, `known_hosts` and `.pub` files have them (sshd(8)).
  */
-import { fingerprint, keyType } from "../../script/ssh-keys.ts";
+import { fingerprint, isTypeOfKey, keyType } from "../../script/ssh-keys.ts";
 
 export interface KeyLine {
   /** The fields before the key: options; or a marker and host names. */
   readonly before: readonly string[];
-  /** `TYPE BASE64` */
+  /** `TYPE BASE64`, with the key's own type even if the line names a signature algorithm such as `rsa-sha2-512`. */
   readonly key: string;
   readonly comment: string;
 }
@@ -23,7 +23,7 @@ export function parseKeyLine(line: string): KeyLine | undefined {
     if (type !== undefined && isKey(type, text))
       return {
         before: before.slice(0, -1),
-        key: `${type} ${text}`,
+        key: `${keyType(Buffer.from(text, "base64"))} ${text}`,
         comment: line.slice(index + text.length).trim(),
       };
     if (before.push(text) > 3) break;
@@ -36,7 +36,7 @@ export const isBlank = (line: string): boolean => /^\s*(#|$)/.test(line);
 /** A key is a sequence of strings with lengths (RFC 4253, 6.6): one that was cut off in copying does not add up. */
 function isKey(type: string, base64: string): boolean {
   const wire = Buffer.from(base64, "base64");
-  if (keyType(wire) !== type || wire.toString("base64") !== base64) return false;
+  if (!isTypeOfKey(type, wire) || wire.toString("base64") !== base64) return false;
   let [end, parts] = [0, 0];
   for (; end + 4 <= wire.length; parts++) end += 4 + wire.readUInt32BE(end);
   return end === wire.length && parts > 1;

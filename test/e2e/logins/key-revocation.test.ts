@@ -56,6 +56,14 @@ done | xargs`);
     expect(await logins()).toBe("c");
   });
 
+  test("absent revokes an RSA key whose line names a signature algorithm", async () => {
+    const key = await sh("ssh-keygen -qt rsa -b 2048 -N '' -f /root/rsa; cat /root/rsa.pub");
+    await addByHand(first, key.replace("ssh-rsa", "rsa-sha2-512"));
+    expect(await logins("rsa")).toBe("rsa");
+    await settled("authorized_key", { user, key, state: "absent" });
+    expect(await logins("rsa")).toBe("");
+  });
+
   test("without root, both default files are edited", async () => {
     await addByHand(second, keys.a);
     await sh(`cat ~deploy/.ssh/authorized_keys >${first}; chown kim: ${first}`);
