@@ -101,7 +101,8 @@ async function policyOf(login: ReachedLogin, revokedKeys: readonly RevokedKey[])
       if (verdict.kind === "known") return undefined;
       if (verdict.kind === "changed") return changed(login, key, verdict.known);
       if (verdict.kind === "revoked") return revoked(login, key, verdict.by);
-      if (login.hostKeyChecking === "strict") return unknown(login, name, key, keys);
+      if (login.hostKeyChecking === "strict" || login.knownHostsCommandAt)
+        return unknown(login, name, key, keys);
       accepted = key;
       recording = record(login, name, key);
       // Whoever waits for it gets the error.
@@ -218,7 +219,9 @@ function unknown(login: ReachedLogin, name: string, key: Buffer, keys: readonly 
       : [
           `Compare the fingerprint with "ssh-keygen -lf" on the host, then add this line to ${file}:`,
           `    ${name} ${keyType(key)} ${key.toString("base64")}`,
-          'Or set host_key, or host_key_checking = "accept-new".',
+          login.knownHostsCommandAt === undefined
+            ? 'Or set host_key, or host_key_checking = "accept-new".'
+            : `Or set transport = "openssh", which runs the KnownHostsCommand in ${login.knownHostsCommandAt}. That command may list another key, so accept-new does not apply.`,
         ].join("\n");
   return new HostError(
     "host_key_unknown",

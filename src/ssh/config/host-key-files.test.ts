@@ -42,6 +42,13 @@ test.each([
   expect(await presentKey("", globalKeys, userFile)).toBe("host_key_changed");
 });
 
+test.each([
+  ["/usr/bin/sss_ssh_knownhosts %H", "host_key_unknown"],
+  ["none", undefined],
+])("with KnownHostsCommand %s, accept-new results in %s", async (command, code) => {
+  expect(await presentKey(`KnownHostsCommand ${command}`, "")).toBe(code);
+});
+
 test("records no key in the global file", async () => {
   expect(await presentKey("UserKnownHostsFile none", "")).toBeUndefined();
   expect(readFileSync(globalFile, "utf8")).toBe("");

@@ -13,6 +13,8 @@ export interface HostKeyFiles {
   readonly globalKnownHostsFiles: readonly string[];
   /** Files of keys that no host may have. */
   readonly revokedKeysFiles: readonly string[];
+  /** Where `KnownHostsCommand` is set. This transport does not run it, so it cannot tell whether a host is new. */
+  readonly knownHostsCommandAt?: string;
 }
 
 const userDefaults = ["~/.ssh/known_hosts", "~/.ssh/known_hosts2"];
@@ -40,7 +42,9 @@ export function hostKeyFiles(login: Login, { values }: ConfigFindings, tokens: T
     return expand(value?.words ?? defaults, `${keyword} in ${value?.at}`);
   };
   const named = login.defaulted?.includes("knownHostsFile") ? undefined : login.knownHostsFile;
+  const command = values.get("knownhostscommand")?.[0];
   return {
+    ...(command && command.words[0]?.toLowerCase() !== "none" && { knownHostsCommandAt: command.at }),
     knownHostsFiles:
       named === undefined
         ? configured("UserKnownHostsFile", userDefaults)
