@@ -40,16 +40,26 @@ END { exit !complete }`;
  * - It sets `overwrite` to FORCE only if there are edits to discard. `--force` also replaces untracked and ignored files, so those
  *   are checked here. The files of the commit INTERRUPTED are exempt: a checkout that was killed has left them.
  * - Each directory that git will write to must be trusted, or its owner could redirect the write with a symbolic link.
+ * - Git deletes a directory recursively if the commit has a file in its place, so everything in that directory must be trusted.
  */
 export const prepareSwitch: Script = script`c3x_is_clean() { [ -z "$(git status --porcelain --untracked-files=no --ignore-submodules=all)" ]; }
+c3x_require_trusted_replaced() (
+  set -f
+  IFS='
+'
+  for path in $2; do
+    [ -d "./$path" ] && ! [ -L "./$path" ] && [ "$(git cat-file -t "$1:$path" 2>/dev/null)" = blob ] || continue
+    c3x_require_trusted_tree "./$path" || exit
+  done
+)
 c3x_prepare_switch() {
   overwrite=$2
   if [ -n "$2" ] && [ -z "\${3-}" ] && c3x_is_clean && ! git ls-files -v | grep -q '^[^H]'; then overwrite=; fi
-  written=$({
+  changed=$({
     if [ -z "$overwrite" ] && git rev-parse -q --verify HEAD >/dev/null; then git diff-tree -r -z --name-only HEAD "$1" --
     else git ls-files -z && git ls-tree -rz --name-only "$1"; fi && printf '/end\0'
-  } | ${namesToLines} | awk ${parentDirectories}) || exit
-  printf '%s\n' "$written" | c3x_require_trusted_list c3x_require_trusted ||
+  } | ${namesToLines}) && written=$(printf '%s\n' "$changed" | awk ${parentDirectories}) || exit
+  printf '%s\n' "$written" | c3x_require_trusted_list c3x_require_trusted && c3x_require_trusted_replaced "$1" "$changed" ||
     c3x_fail 'Git has to write there to update tracked files or to discard edits. If that user must keep write access, stop tracking files in that directory and give it to the owner of the checkout for one apply.'
   blocking=$({
     printf '/target\0' && git ls-tree -rz "$1" &&

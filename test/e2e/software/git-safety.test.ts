@@ -104,6 +104,14 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await run("cat storage/keep")).toBe("2");
   });
 
+  test("an update does not replace a user's directory with a file", async () => {
+    const { code, stored, run } = await checkOut({ url: "/srv/deep" });
+    await run("install -d -o plain cache cache/empty");
+    expect(await fails("git", { ...code, ref: "next" }, stored)).toContain(`/cache ${refusal}`);
+    await run("chown -R root cache");
+    await converge("git", { ...code, ref: "next" }, stored);
+  });
+
   test.for([
     ["a path", "/home/plain/app.git"],
     ["an encoded URL", "file:///home/%70lain/app.git"],
