@@ -38,13 +38,13 @@ const noGroup = 2 ** 31 - 1;
  * need getfacl(1). Without that program, ls(1) marks files that have an ACL with `+`.
  */
 const scan = script`c3x_scan() {
-  role=$1 levels=0 sticky=- skipped='^$'
+  role=$1 levels=0 sticky=- exempt= skipped='^$'
   shift
   [ $# -gt 0 ] || return 0
-  case $role in ancestor) sticky='*' ;; tree) levels=4096 skipped='^find: .*: (Permission denied|No such file)' ;; esac
+  case $role in ancestor) sticky='*' ;; tree) levels=4096 exempt=$c3x_exempt_files skipped='^find: .*: (Permission denied|No such file)' ;; esac
   found=$(exec find "$@" -maxdepth $levels \( ! -user 0 ! -user "$c3x_tool_uid" -o ! -type l ! -path /dev/null \
     \( -perm -002 -o -perm -020 ! -group "$c3x_tool_gid" ! -group "$c3x_root_gid" \) ! \( -type d -perm -1000 -path "$sticky" \) \) \
-    ! \( -type f -name "$c3x_exempt_files" \) -print 2>&1) || found=\${found:-find failed}
+    ! \( -type f -name "$exempt" \) -print 2>&1) || found=\${found:-find failed}
   [ -z "$found" ] || found=$(printf '%s\n' "$found" | awk -v skipped="$skipped" '$0 !~ skipped && !done++') || exit
   case $found in '') ;; /*) c3x_untrusted "$found" ;; *) c3x_unverifiable "$1" "$found" ;; esac
   if command -v getfacl >/dev/null 2>&1; then
@@ -99,7 +99,7 @@ export const namesToLines: Script = raw(String.raw`tr '\n\000' '\001\n'`);
  * - `c3x_require_trusted_tree PATH…` also checks everything below them, and the targets of all symbolic links there.
  * - `c3x_require_trusted_list CHECK` calls one of the two with the lines of standard input.
  *
- * A caller may set `c3x_exempt_files` to a pattern for the names of regular files whose owner and mode do not matter.
+ * A caller may set `c3x_exempt_files` to a pattern for the names of regular files inside a tree whose owner and mode do not matter.
  *
  * A path that has passed cannot be changed by another user afterwards, so there is no race between the check and the tool.
  */

@@ -112,6 +112,12 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     await converge("git", { ...code, ref: "next" }, stored);
   });
 
+  test("refuses a user's bundle that is named like an object file", async () => {
+    const url = `/srv/app-${"0".repeat(40)}.bundle`;
+    await sh(`git -C /srv/deep bundle create -q ${url} main; chown plain ${url}`);
+    expect(await fails("git", { url, ref: "main", path: "/opt/bundled" })).toContain(refusal);
+  });
+
   test.for([
     ["a path", "/home/plain/app.git"],
     ["an encoded URL", "file:///home/%70lain/app.git"],
