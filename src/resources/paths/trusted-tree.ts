@@ -60,6 +60,9 @@ const scan = script`c3x_scan() {
 /**
  * `c3x_trace PATH` resolves a path as the kernel does, and adds each directory and link on the way to `ancestors`. The result is
  * `at`. For a missing path that is the directory in which the path could be created, and the status is 1.
+ *
+ * A user can replace their own entry in a sticky directory with a link of root's from their home. An optional second argument names a
+ * function that checks each such entry before it is resolved.
  */
 const trace = script`c3x_trace() {
   case $1 in /*) rest=$1/ ;; *) rest=$PWD/$1/ ;; esac
@@ -76,6 +79,7 @@ const trace = script`c3x_trace() {
       at=\${at:-/}
       return 1
     fi
+    [ -z "\${2-}" ] || [ ! -k "$at/" ] || "$2" "$at/$part"
     case $ancestors$IFS in *"$IFS$at/$part$IFS"*) ;; *) ancestors=$ancestors$IFS$at/$part ;; esac
     if [ -L "$at/$part" ]; then
       hops=$((hops + 1))
@@ -114,6 +118,7 @@ c3x_untrusted() {
 }
 c3x_unverifiable() { printf '%s\n' "Failed to check who can modify $1: $2" >&2; exit 1; }
 ${scan}
+c3x_scan_ancestor() { c3x_scan ancestor "$1"; }
 ${trace}
 c3x_check_paths() (
   export LC_ALL=C
@@ -125,7 +130,7 @@ c3x_check_paths() (
   while [ $# -gt 0 ]; do
     ancestors=$IFS/ entries= trees=
     for path do
-      c3x_trace "$path" && [ "$extent" = tree ] && [ -d "$at" ] || { entries=$entries$IFS$at; continue; }
+      c3x_trace "$path" c3x_scan_ancestor && [ "$extent" = tree ] && [ -d "$at" ] || { entries=$entries$IFS$at; continue; }
       for tree in $scanned; do case $at/ in "$tree"/*) continue 2 ;; esac; done
       trees=$trees$IFS$at scanned=$scanned$IFS$at
     done

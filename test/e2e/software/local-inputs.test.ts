@@ -1,5 +1,6 @@
 /** The shared check of who can modify a tree, and the kinds that use it for an input on the host. */
 import { beforeAll, describe, expect, test } from "vitest";
+import { checkOwnedPath } from "../../../src/resources/paths/owned-inputs.ts";
 import { requireTrustedTrees } from "../../../src/resources/paths/trusted-tree.ts";
 import { script } from "../../../src/script/script.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
@@ -18,7 +19,10 @@ mkdir -p /srv/apt; touch /srv/apt/Packages; install -o plain /bin/true /srv/thei
 install -d -o plain /srv/parts /srv/empty; install -d /srv/mixed; echo part | tee /srv/parts/a >/srv/mixed/a; chown plain /srv/mixed/a
 install -o plain -m 600 /dev/null /var/tmp/theirs; runuser -u plain -- ln -s /run/systemd/private /home/plain/socket
 cd /srv; openssl req -x509 -newkey ed25519 -nodes -subj /CN=ca -keyout ca.key -out ca.crt 2>/dev/null
-install -o plain -m 600 ca.key ca.crt /home/plain; install -d -g mail -m 2770 service; install -g mail -m 664 ca.key ca.crt service`),
+install -o plain -m 600 ca.key ca.crt /home/plain; install -d -g mail -m 2770 service; install -g mail -m 664 ca.key ca.crt service
+install -g mail -m 640 ca.crt acl.crt; setfacl -m u:plain:rw acl.crt; install -d -g staff -m 2775 staff; cp ca.crt staff
+install -d -g plain -m 775 single; install -d -g audio -m 775 team; mkdir acl; setfacl -m u:plain:rwx acl
+usermod -aG staff,audio plain; usermod -aG audio deploy; ln -s /srv/theirs /var/tmp/moved`),
     120_000,
   );
 
@@ -88,6 +92,11 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
     ["http_request", { ...request, unix_socket: "/var/tmp/theirs" }, "/opt/none"],
     ["http_request", { ...request, unix_socket: "/var/tmp/missing" }, "/opt/none"],
     ["http_request", { ...request, unix_socket: "/home/plain/socket" }, "/opt/none"],
+    ["http_request", { ...request, ca_file: "/srv/acl.crt" }, "/opt/none"],
+    ["http_request", { ...request, ca_file: "/srv/staff/ca.crt" }, "/opt/none"],
+    ["http_request", { ...request, unix_socket: "/srv/team/socket" }, "/opt/none"],
+    ["http_request", { ...request, unix_socket: "/srv/acl/socket" }, "/opt/none"],
+    ["http_request", { ...request, unix_socket: "/var/tmp/moved" }, "/opt/none"],
     ["git", { ...checkout, ssh_key_file: "/var/tmp/theirs" }, "/opt/c"],
     ["fragments", { path: "/opt/d", directory: "/srv/parts" }, "/opt/d"],
     ["fragments", { path: "/opt/d", directory: "/srv/empty" }, "/opt/d"],
@@ -124,8 +133,25 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
   });
 
   test.for([
+    ["find", requireTrustedTrees(["/var/tmp/input"])],
+    ["stat", checkOwnedPath("/var/tmp/input")],
+  ] as const)(
+    "refuses a link of root's that a user moves into /var/tmp before %s runs",
+    async ([tool, check]) => {
+      // The stand-in fixes the moment of the swap, which the user would have to hit.
+      const swap = "mv /home/plain/link /var/tmp/input";
+      const outcome = await sh(`mkdir /opt/$$; rm -f /var/tmp/input; install -o plain /dev/null /var/tmp/input
+ln -s /srv/theirs /home/plain/link
+printf '#!/bin/sh\nrunuser -u plain -- ${swap} 2>/dev/null\nexec /usr/bin/${tool} "$@"\n' >/opt/$$/${tool}; chmod +x /opt/$$/${tool}
+PATH=/opt/$$:$PATH sh -c ${script`${check.text}`.text} && echo accepted || echo refused; readlink /var/tmp/input`);
+      expect(outcome).toBe("refused\n/srv/theirs");
+    },
+  );
+
+  test.for([
     ["http_request", { ...request, ca_file: "/srv/service/ca.crt" }, "curl: (7)"],
     ["http_request", { ...request, unix_socket: "/srv/parts/a" }, "curl: (7)"],
+    ["http_request", { ...request, unix_socket: "/srv/single/socket" }, "curl: (7)"],
     ["http_request", { ...request, unix_socket: "/var/run/systemd/notify" }, "curl: (7)"],
     ["git", { ...checkout, ssh_key_file: "/home/plain/ca.key" }, "Connection refused"],
   ] as const)(
