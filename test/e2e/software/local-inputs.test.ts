@@ -177,10 +177,12 @@ PATH=/opt/$$:$PATH sh -c ${script`${check.text}`.text} && echo accepted || echo 
   test.for([
     ["postgresql_role", "psql", "/var/tmp", "/var/tmp/.s.PGSQL.5432"],
     ["mysql_database", "mariadb", "/var/tmp/mysql.sock", "/var/tmp/mysql.sock"],
+    ["postgresql_role", "psql", "/var/tmp/pg", "/var/tmp/pg"],
+    ["mysql_database", "mariadb", "/run/mysql.sock", "/var/tmp/mysql.sock"],
   ] as const)("%s sends no password to a user's socket in /var/tmp", async ([kind, client, host, socket]) => {
     // The stand-in only records whether the client is started.
     await sh(`printf '#!/bin/sh\ntouch /run/connected; exit 1\n' >/usr/local/bin/${client}; chmod +x /usr/local/bin/${client}
-rm -f /run/connected; install -o plain /dev/null ${socket}`);
+rm -f /run/connected; ln -sf /var/tmp/mysql.sock /run; install -o plain ${socket === "/var/tmp/pg" ? "-d" : "/dev/null"} ${socket}`);
     const settings = { name: "shop", login_host: host, login_user: "admin", login_password: "admin-word" };
     expect(await refusal(kind, settings)).toContain("any user could have created it");
     await sh(`[ ! -e /run/connected ]; chown mail ${socket}`);
