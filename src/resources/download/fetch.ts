@@ -87,7 +87,7 @@ export const fetchSettings = {
   ca_file: string({
     ...transfer,
     describe:
-      "Path on the host of the certificates of the authorities to trust. Without `checksum`, a file that another user can modify is refused. Default: those of the system.",
+      "Path on the host of the certificates of the authorities to trust. Without `checksum`, or with `authorization`, a file that another user can modify is refused. Default: those of the system.",
     check: hostPath,
   }),
   proxy: string({
@@ -124,9 +124,10 @@ export function fetchTo(settings: PlainObject, file: Script): Script {
   const url = String(settings.url);
   const list = setting(settings, "checksum_url");
   const authorities = setting(settings, "ca_file");
-  const isPinned = digestOf(settings.checksum) !== undefined;
+  // A checksum protects the content, but not the credentials of the request.
+  const needsTrust = digestOf(settings.checksum) === undefined || typeof settings.authorization === "string";
   return lines([
-    requireTrustedTrees(authorities === undefined || isPinned ? [] : [authorities]),
+    requireTrustedTrees(authorities !== undefined && needsTrust ? [authorities] : []),
     functions(settings),
     ...(list === undefined
       ? [get(settings, url, file), verifyChecksum(settings, file)]

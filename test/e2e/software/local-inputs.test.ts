@@ -132,6 +132,15 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
     await sh(`[ ! -e ${result} ]`);
   });
 
+  test("download sends no authorization to a server that a user's ca_file vouches for", async () => {
+    await sh(
+      `printf '#!/bin/sh\ntouch /run/fetched; exit 1\n' >/usr/local/bin/curl; chmod +x /usr/local/bin/curl`,
+    );
+    const pinned = { url: request.url, path: "/opt/a", checksum: "0".repeat(64), attempts: 1 };
+    await fails("download", { ...pinned, ca_file: "/srv/theirs", authorization: "Bearer token" });
+    expect(await sh("rm /usr/local/bin/curl; find /run/ -maxdepth 1 -name fetched")).toBe("");
+  });
+
   test.for([
     ["find", requireTrustedTrees(["/var/tmp/input"])],
     ["stat", checkOwnedPath("/var/tmp/input")],
