@@ -23,7 +23,8 @@ ${listRecordedFiles} | sed 's|/[^/]*$||' | sort -u | c3x_require_trusted_list c3
 
 /**
  * After {@link requireTrustedEnvironment}: ends the script unless the interpreters, their standard libraries and the paths that the
- * settings name are trusted. The libraries below `/usr/lib` are part of the system and are not scanned.
+ * settings name are trusted. The libraries below `/usr/lib` are part of the system and are not scanned. pip installs the
+ * data files of wheels, such as manual pages, in `share`, and follows symbolic links there.
  */
 export function requireTrustedSettings(want: PlainObject): Script {
   const paths = [
@@ -33,7 +34,7 @@ export function requireTrustedSettings(want: PlainObject): Script {
   ].flatMap((location) => localPath(location) ?? []);
   return script`interpreter=$(command -v ${setting(want, "python") ?? "python3"})
 home=$(sed -n 's/^home *= *//p' pyvenv.cfg 2>/dev/null)
-c3x_require_trusted "\${home:-.}" && c3x_require_trusted_tree "\${interpreter:-bin}" ${paths} || exit
+c3x_require_trusted "\${home:-.}" && c3x_require_trusted_tree "\${interpreter:-bin}" share ${paths} || exit
 prefix=\${interpreter%/*/*}
 [ ! -f "$prefix/pyvenv.cfg" ] || c3x_require_trusted_tree "$prefix/pyvenv.cfg" "$prefix/lib" || exit
 for program in "$interpreter" bin/python "\${home:+$home/python3}"; do

@@ -110,6 +110,7 @@ echo 'open("/tmp/ran", "w")' >/srv/theirs/sitecustomize.py`);
       ],
       ["chown plain /srv/wheels/extra-1.0-py3-none-any.whl", "/srv/wheels/extra-1.0-py3-none-any.whl"],
       ["ln -s /srv/theirs/extra.whl /srv/wheels/extra-2.0-py3-none-any.whl", "/srv/theirs"],
+      ["install -d -o plain /opt/guarded/share", "/opt/guarded/share"],
       [`echo /srv/theirs >${site}/editable.pth`, "/srv/theirs"],
       ["sed -i 's|^home.*|home = /srv/theirs/bin|' /opt/guarded/pyvenv.cfg", "/srv/theirs"],
       ["printf '[global]\\nfind_links = /srv/theirs\\n' >/opt/guarded/pip.conf", "/srv/theirs"],
