@@ -95,6 +95,8 @@ describe("a value with another meaning for the program that reads it", () => {
     ["mysql_grant", "database", "mysql ", "a b"],
     ["mysql_grant", "table", "user ", "a b"],
     ["mysql_database", "name", "mysql ", "a b"],
+    ["mysql_database", "name", "#mysql50#mysql", "#mysql"],
+    ["mysql_grant", "database", "#mysql50#mysql", "#mysql"],
     ["repository", "suites", ["../../var/tmp/a/"], ["./"]],
     ["repository", "suites", ["a%2f%2E./"], ["stable/updates"]],
     ["repository", "components", ["main/.."], ["main/debug"], { suites: ["stable"] }],

@@ -21,14 +21,19 @@ export const literal = (text: Plain | undefined): string => `'${String(text).rep
 
 /**
  * Returns a check for a name that is stored in the grant tables. Their CHAR columns drop trailing spaces, so `"mysql "` would mean
- * the database `mysql`, and `" "` any user or any host.
+ * the database `mysql`, and `" "` any user or any host. The prefix `#mysql50#` turns off the encoding of a name, so
+ * `#mysql50#mysql` is the database `mysql` as well (MySQL manual, "Mapping of Identifiers to File Names").
  *
  * @param bytes the maximum length of the name
  */
 export const badMysqlName =
   (bytes: number) =>
-  (name: string): string | undefined =>
-    name.endsWith(" ") ? "must not end with a space, because the server ignores it" : badName(bytes)(name);
+  (name: string): string | undefined => {
+    if (name.endsWith(" ")) return "must not end with a space, because the server ignores it";
+    if (name.startsWith("#mysql50#"))
+      return 'must not start with "#mysql50#", because the server removes that prefix';
+    return badName(bytes)(name);
+  };
 
 /** The second half of an account's name. */
 export const accountHost = string({
