@@ -2,6 +2,7 @@
  * @module Mounts and unmounts. Where another user could swap a directory for a link meanwhile, mount(8) gets the open directory
  * and not its name.
  */
+import { posix } from "node:path";
 import { lines, raw, type Script, script } from "../../script/script.ts";
 import { goTo, walk } from "../../script/walk/go.ts";
 import { requireTrustedLocation } from "../paths/trusted.ts";
@@ -29,8 +30,16 @@ fi`;
 const hasLocalSource = ({ source, type, options }: FstabEntry): boolean =>
   isBind(options) || (/^\/(?!\/|dev\/(?!shm\/))/.test(source) && !type.startsWith("fuse."));
 
+/** Respells a source such as `//srv/a.img` or `/dev/../srv/a.img`, which would otherwise pass for a share or a device. */
+function withPlainSource(entry: FstabEntry): FstabEntry {
+  const { source, type } = entry;
+  const isDisguised = !hasLocalSource(entry) && source.startsWith("/") && !/^(?:cifs|smb)/.test(type);
+  return isDisguised ? { ...entry, source: posix.normalize(source) } : entry;
+}
+
 /** Fails if a user can replace a path of the entry by a link: at boot nothing pins them. */
-export function refuseReplaceablePaths(entry: FstabEntry): Script {
+export function refuseReplaceablePaths(configured: FstabEntry): Script {
+  const entry = withPlainSource(configured);
   const paths = [
     entry.path,
     ...(hasLocalSource(entry) ? [entry.source] : []),

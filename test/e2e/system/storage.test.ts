@@ -144,6 +144,8 @@ describeLab("kinds of storage", () => {
       const image = { path: "/mnt/image", source: "/srv/theirs.img", type: "ext4" };
       for (const options of [["noauto"], ["noauto", "nosuid"], ["noauto", "user", "suid"]])
         expect(await applyText("mount", { ...image, options })).toMatch(/modified by another user.*nosuid/s);
+      for (const source of ["//srv/theirs.img", "/dev/../srv/theirs.img"])
+        expect(await applyText("mount", { ...image, source, options: ["noauto"] })).toContain("another user");
       expect(
         await applyText("mount", { ...image, source: "/dev/shm/any.img", options: ["noauto"] }),
       ).toContain("other users can change");
