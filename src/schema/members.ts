@@ -18,4 +18,10 @@ export interface Members<F> {
   readonly existing: (facts: F, object: PlainObject) => readonly string[];
   /** Returns the object with only the members whose names `keeps` accepts. */
   readonly filter: (object: PlainObject, keeps: (member: string) => boolean) => PlainObject;
+  /**
+   * For a kind that also deletes members in locations that only the facts name. Returns the facts that `operate` and `remove` get.
+   *
+   * @param isDeclared returns whether another instance declares a member
+   */
+  readonly withDeclared?: (facts: F, isDeclared: (member: string) => boolean) => F;
 }

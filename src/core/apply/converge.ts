@@ -14,7 +14,7 @@ import type { Session } from "../../ssh/index.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull } from "../../values/value.ts";
 import type { Context } from "../context.ts";
-import { withoutSharedMembers } from "../members/track-members.ts";
+import { withDeclaredMembers, withoutSharedMembers } from "../members/track-members.ts";
 import { expectAdoptable } from "../objects/adoption.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest } from "../provider.ts";
@@ -84,7 +84,13 @@ export async function decideOperations(work: Work, found: Found<unknown>) {
   const going = goingOf(context, hostOf(session), kind, decodePrivate(kind.schema, request.plannedPrivate));
   const changing = prior && (await changingOf(context.hashes, kind, request));
   const want = found.state === "present" ? withoutOthers(work, found.facts) : work.want;
-  const operations = kind.operate(want, found, prior, changing, going);
+  const operations = kind.operate(
+    want,
+    prior ? withDeclaredMembers(work, prior, found) : found,
+    prior,
+    changing,
+    going,
+  );
   // Without operations nothing is created: the object is meant to be absent.
   if (request.adopts && isMaking(request) && operations.length > 0 && !isPartOfChangedFile(work))
     expectAdoptable(kind, want, found);

@@ -9,7 +9,7 @@ import { wasSkipped } from "../../revision/skip.ts";
 import type { Session } from "../../ssh/index.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type Context, sessionFor } from "../context.ts";
-import { recordRemovedMembers, withRemovableMembers } from "../members/track-members.ts";
+import { recordRemovedMembers, withDeclaredMembers, withRemovableMembers } from "../members/track-members.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { AnyStep } from "../read/ours.ts";
@@ -84,7 +84,7 @@ async function remove(
         : applied;
     return kind.remove(
       withRemovableMembers({ context, session, kind }, withClaims(kind, now, data), data),
-      found,
+      withDeclaredMembers({ context, session, kind }, prior, found),
       data.holderMade,
       goingOf(context, hostOf(session), kind, data),
     );

@@ -88,6 +88,19 @@ export function withoutSharedMembers(scope: MemberScope, prior: PlainObject): Pl
   return scope.kind.members?.filter(prior, isUnshared) ?? prior;
 }
 
+/** Returns the facts with the members that other instances declare: see `Members.withDeclared`. */
+export function withDeclaredMembers(
+  scope: MemberScope,
+  prior: PlainObject,
+  found: Found<unknown>,
+): Found<unknown> {
+  const withDeclared = scope.kind.members?.withDeclared;
+  if (withDeclared === undefined || found.state !== "present") return found;
+  const isDeclared = (member: string) =>
+    registryFor(scope).otherLists(String(prior.revision), member).length > 0;
+  return { ...found, facts: withDeclared(found.facts, isDeclared) };
+}
+
 /** Returns the stored object with the members that its removal deletes. `on_remove = "delete"` includes adopted members. */
 export function withRemovableMembers(scope: MemberScope, prior: PlainObject, data: PrivateData): PlainObject {
   const { members } = scope.kind;

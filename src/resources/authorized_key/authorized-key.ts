@@ -24,11 +24,12 @@ import { setting } from "../paths/settings.ts";
 import { areKnown } from "../plain-settings.ts";
 import type { Found } from "../reading.ts";
 import { sameSet } from "../string-sets.ts";
-import { isMissing } from "../text/write.ts";
+import type { TextLine } from "../text/lines.ts";
+import { cannotEdit, isMissing } from "../text/write.ts";
 import { editKeys, entriesFor, keysIn, keysOf, optionsOf, revokeKeys } from "./edit.ts";
 import { existingKeyProblem } from "./existing-keys.ts";
-import { type KeyFiles, keyFileFacts, locate } from "./facts.ts";
-import { keyMembers } from "./members.ts";
+import { type KeyFiles, keyFileFacts, keyFileName, locate } from "./facts.ts";
+import { keyMembers, withoutKeysDeclaredIn } from "./members.ts";
 import {
   hasRevokedLine,
   ignoredFileProblem,
@@ -51,7 +52,7 @@ export const authorizedKeyKind: StepKind<KeyFiles> = {
   }
 }`,
   schema: authorizedKeySchema,
-  id: { from: ["user", "path", "key"], of: (object) => `${locate(object)}:${digestOf(keysOf(object))}` },
+  id: { from: ["user", "path", "key"], of: (object) => `${keyFileName(object)}:${digestOf(keysOf(object))}` },
   title: ({ user }) => `of ${user}`,
   importForm: "USER/KEY, such as alice/ssh-ed25519 AAAA…",
   // A user alone would stand for all its keys, and the first apply would remove those that the step lacks.
@@ -154,7 +155,7 @@ function removeKeys(prior: PlainObject, found: Found<KeyFiles>, fileMade?: boole
     found.state === "present"
       ? { ...found, facts: { ...found.facts, others: userFiles(found.facts) } }
       : found;
-  return writeKeys(asAbsent(prior), editable, undefined, fileMade);
+  return writeKeys({ ...prior, key: "", exclusive: false, state: "absent" }, editable, prior, fileMade);
 }
 
 function writeKeys(
@@ -163,21 +164,23 @@ function writeKeys(
   prior?: PlainObject,
   fileMade?: boolean,
 ): readonly Operation[] {
-  const edits = editSshFile(locate(want), found, (lines) => editKeys(lines, want, prior), fileMade);
-  if (found.state !== "present") return edits;
+  if (found.state !== "present") return [cannotEdit(locate(want), found)];
   const { facts } = found;
-  const revoking = userFiles(facts).filter((file) => hasRevokedLine(file, want, prior));
+  const priorIn = (path?: string) => prior && withoutKeysDeclaredIn(path, facts, prior);
+  const editOwn = (lines: readonly TextLine[]) => editKeys(lines, want, priorIn(facts.path));
+  const edits = editSshFile(locate(want), found, editOwn, fileMade);
+  const revoking = userFiles(facts).filter((file) => hasRevokedLine(file, want, priorIn(file.path)));
   // Revoking keys in the files that sshd reads, while the new keys are in a file that it ignores, would lock the user out.
   const ignored = ignoredFileProblem(facts, want);
   if (ignored !== undefined && revoking.length > 0) return [asRefusal(ignored)];
   // One more key changes no login, and a host may limit how often it takes one (`ufw limit`).
-  const after = new Set(editKeys(facts.lines, want, prior).map(({ text }) => text));
+  const after = new Set(editOwn(facts.lines).map(({ text }) => text));
   const removesLines = revoking.length > 0 || facts.lines.some(({ text }) => !after.has(text));
   const problem = revocationProblem(facts, want, prior);
   return [
     ...edits,
     ...revoking.flatMap((file) =>
-      editSshFile(file.path, file.found, (lines) => revokeKeys(lines, want, prior)),
+      editSshFile(file.path, file.found, (lines) => revokeKeys(lines, want, priorIn(file.path))),
     ),
     ...(removesLines ? [{ do: "renew_logins", user: String(want.user) } as const] : []),
     ...(problem === undefined ? [] : [asRefusal(problem)]),

@@ -2,6 +2,7 @@
  * @module Reads the file that an `authorized_key` step writes, and the other files that sshd reads for the same user.
  */
 import { lines, script } from "../../script/script.ts";
+import type { PlainObject } from "../../values/plain.ts";
 import {
   askSshFile,
   inHome,
@@ -17,6 +18,12 @@ import { askRecords, parseRecords, type Sections } from "../sections.ts";
 
 export const locate = locator("authorized_keys");
 
+/** Like {@link locate}, but a `path` in the user's conventional home has the same name as the default file. */
+export function keyFileName(object: PlainObject): string {
+  const home = object.user === "root" ? "/root" : `/home/${String(object.user)}`;
+  return locate(object.path === `${home}/.ssh/authorized_keys` ? { ...object, path: null } : object);
+}
+
 /** Another file of sshd's `AuthorizedKeysFile`. */
 export interface OtherKeyFile {
   readonly path: string;
@@ -31,6 +38,8 @@ export interface KeyFiles extends SshFile {
   readonly others: readonly OtherKeyFile[];
   /** Whether sshd is known not to read the step's own file. */
   readonly isIgnored: boolean;
+  /** Returns whether another step declares a member. It is only set when a stored step is changed or removed. */
+  readonly isDeclared?: (member: string) => boolean;
 }
 
 /**

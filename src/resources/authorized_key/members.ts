@@ -7,10 +7,11 @@ import type { PlainObject } from "../../values/plain.ts";
 import { wantsAbsent } from "../accounts/settings.ts";
 import { fingerprintOf, formatKeyLine, type KeyLine } from "../openssh/public-key.ts";
 import { keysIn, keysOf, optionsOf } from "./edit.ts";
-import { type KeyFiles, locate } from "./facts.ts";
+import { type KeyFiles, keyFileName } from "./facts.ts";
 import { linesIn, userFiles } from "./other-files.ts";
 
-const memberName = (object: PlainObject, key: KeyLine): string => `${locate(object)} ${fingerprintOf(key)}`;
+const memberName = (object: PlainObject, key: KeyLine): string =>
+  `${keyFileName(object)} ${fingerprintOf(key)}`;
 
 export const keyMembers: Members<KeyFiles> = {
   declared: (object) => (wantsAbsent(object) ? [] : keysOf(object).map((key) => memberName(object, key))),
@@ -25,4 +26,16 @@ export const keyMembers: Members<KeyFiles> = {
     const kept = keysOf(object).filter((key) => keeps(memberName(object, key)));
     return { ...object, key: kept.map(formatKeyLine).join("\n") };
   },
+  withDeclared: (facts, isDeclared) => ({ ...facts, isDeclared }),
 };
+
+/** Returns the stored object without the keys that another step declares for a file by its `path`. They must stay in that file. */
+export function withoutKeysDeclaredIn(
+  path: string | undefined,
+  { isDeclared }: KeyFiles,
+  prior: PlainObject,
+): PlainObject {
+  if (path === undefined || isDeclared === undefined || prior.path !== null) return prior;
+  const revoked = keysOf(prior).filter((key) => !isDeclared(`${path} ${fingerprintOf(key)}`));
+  return { ...prior, key: revoked.map(formatKeyLine).join("\n") };
+}

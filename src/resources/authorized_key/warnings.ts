@@ -9,7 +9,7 @@ import type { Around } from "../kind.ts";
 import { warningAt } from "../obstacles.ts";
 import { fingerprintOf, type KeyLine } from "../openssh/public-key.ts";
 import { editKeys, keysIn, revokeKeys } from "./edit.ts";
-import { type KeyFiles, locate } from "./facts.ts";
+import { type KeyFiles, keyFileName, locate } from "./facts.ts";
 import { keyMembers } from "./members.ts";
 import { linesIn, userFiles } from "./other-files.ts";
 
@@ -45,7 +45,7 @@ export function otherStepsWarning(object: PlainObject, { provided }: Around): re
   const own = new Set(keyMembers.declared(object));
   if (
     ![...(provided?.("conn3x_authorized_key") ?? [])].some(
-      (one) => one.startsWith(`${locate(object)} `) && !own.has(one),
+      (one) => one.startsWith(`${keyFileName(object)} `) && !own.has(one),
     )
   )
     return [];

@@ -152,13 +152,14 @@ done | xargs`);
 
   const external = findEngines()[0]!;
   /** A circuit with two steps for the user's keys. A step without keys is left out. */
-  function twoSteps() {
+  function twoSteps(earlyPath?: string) {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-keys-"));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-    const step = (name: string, key: string) =>
-      key && `step "${name}" {\n authorized_key {\n user = "kim"\n key = ${JSON.stringify(key)}\n}\n}\n`;
+    const step = (name: string, key: string, path?: string) =>
+      key &&
+      `step "${name}" {\n authorized_key {\n user = "kim"\n key = ${JSON.stringify(key)}\n path = ${JSON.stringify(path ?? null)}\n}\n}\n`;
     async function runWith(args: string[], early: string, late: string): Promise<void> {
-      const steps = step("early", early) + step("late", late);
+      const steps = step("early", early, earlyPath) + step("late", late);
       writeFileSync(
         join(directory, "main.circuit.hcl"),
         `circuit "c" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps}}\n`,
@@ -191,6 +192,20 @@ done | xargs`);
     await runWith(["apply", "-auto-approve"], `${a}\n${b}`, `${b}\n${c}`);
     await runWith([command, "-auto-approve", "-step=early"], a, `${b}\n${c}`);
     expect(await logins()).toBe(expected);
+  });
+
+  test.each([
+    ["another file", "/etc/ssh/keys/kim", "is removed", () => ""],
+    ["another file", "/etc/ssh/keys/kim", "drops it", () => keys.b],
+    ["the same file", "/home/kim/.ssh/authorized_keys", "drops it", () => keys.b],
+  ])("a key stays in %s, %s, if a step without path %s", async (_, path, __, late) => {
+    await configureFiles(".ssh/authorized_keys /etc/ssh/keys/%u");
+    const { runWith } = twoSteps(path);
+    await runWith(["apply", "-auto-approve"], "", `${keys.a}\n${keys.b}`);
+    await runWith(["apply", "-auto-approve"], keys.a, `${keys.a}\n${keys.b}`);
+    await runWith(["apply", "-auto-approve"], keys.a, late());
+    expect(await logins("a b")).toBe(late() === "" ? "a" : "a b");
+    expect(await sh(`grep -l '${keys.a}' ${first} /etc/ssh/keys/* 2>/dev/null || :`)).toBe(path);
   });
 
   test(`plain ${external.name} warns before it deletes a key that an unchanged step declares`, async () => {
