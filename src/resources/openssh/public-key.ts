@@ -1,46 +1,37 @@
 /**
  * @module Public keys on lines of text, as `authorized_keys`, `known_hosts` and `.pub` files have them (sshd(8)).
  */
-import { fingerprint, isTypeOfKey, keyType } from "../../script/ssh-keys.ts";
+import { fingerprint } from "../../script/ssh-keys.ts";
+import { canonicalKey } from "./canonical-key.ts";
 
 export interface KeyLine {
   /** The fields before the key: options; or a marker and host names. */
   readonly before: readonly string[];
-  /** `TYPE BASE64`, with the key's own type even if the line names a signature algorithm such as `rsa-sha2-512`. */
+  /** `TYPE BASE64`, in the spelling of ssh-keygen(1). */
   readonly key: string;
   readonly comment: string;
 }
 
-/** Fields end at white space outside of double quotes; in those `\"` is a quote. */
-const field = /(?:"(?:\\"|[^"])*"?|[^\s"])+/g;
+/** Fields end at white space outside of double quotes; in those `\"` is a quote. sshd accepts `\f` and `\v` inside a key. */
+const field = /(?:"(?:\\"|[^"])*"?|[^\s"]|[\f\v])+/g;
 
 /** @returns undefined for comments, and for lines without a whole key in their first fields */
-export function parseKeyLine(line: string): KeyLine | undefined {
+export function parseKeyLine(wholeLine: string): KeyLine | undefined {
+  // sshd reads a line up to its first NUL.
+  const line = wholeLine.split("\0", 1)[0]!;
   if (isBlank(line)) return undefined;
   const before: string[] = [];
   for (const { 0: text, index } of line.matchAll(field)) {
     const type = before.at(-1);
-    if (type !== undefined && isKey(type, text))
-      return {
-        before: before.slice(0, -1),
-        key: `${keyType(Buffer.from(text, "base64"))} ${text}`,
-        comment: line.slice(index + text.length).trim(),
-      };
+    const key = type === undefined ? undefined : canonicalKey(type, text);
+    if (key !== undefined)
+      return { before: before.slice(0, -1), key, comment: line.slice(index + text.length).trim() };
     if (before.push(text) > 3) break;
   }
   return undefined;
 }
 
 export const isBlank = (line: string): boolean => /^\s*(#|$)/.test(line);
-
-/** A key is a sequence of strings with lengths (RFC 4253, 6.6): one that was cut off in copying does not add up. */
-function isKey(type: string, base64: string): boolean {
-  const wire = Buffer.from(base64, "base64");
-  if (!isTypeOfKey(type, wire) || wire.toString("base64") !== base64) return false;
-  let [end, parts] = [0, 0];
-  for (; end + 4 <= wire.length; parts++) end += 4 + wire.readUInt32BE(end);
-  return end === wire.length && parts > 1;
-}
 
 export const parseKeyLines = (text: string | undefined): readonly KeyLine[] =>
   (text ?? "").split("\n").flatMap((line) => parseKeyLine(line) ?? []);

@@ -1,0 +1,65 @@
+/**
+ * @module Normalises a public key. OpenSSH accepts several spellings of one key, and a revocation must find all of them.
+ */
+
+/** Signature algorithms that OpenSSH accepts in place of a key type: `sshkey_read` in sshkey.c. */
+const algorithmTypes = new Map([
+  ["rsa-sha2-256", "ssh-rsa"],
+  ["rsa-sha2-512", "ssh-rsa"],
+  ["webauthn-sk-ecdsa-sha2-nistp256@openssh.com", "sk-ecdsa-sha2-nistp256@openssh.com"],
+]);
+
+/** Names that OpenSSH also accepts inside the encoded key, in either case: `sshkey_type_from_name`. */
+const shortNames = new Map([
+  ["RSA", "ssh-rsa"],
+  ["DSA", "ssh-dss"],
+  ["ED25519", "ssh-ed25519"],
+  ["ED25519-SK", "sk-ssh-ed25519@openssh.com"],
+]);
+
+const normaliseType = (name: string): string => algorithmTypes.get(name) ?? name;
+
+/** Returns `TYPE BASE64` as ssh-keygen(1) writes it, or undefined unless the text is a whole key of that type. */
+export function canonicalKey(writtenType: string, text: string): string | undefined {
+  const base64 = text.replace(/[\f\v]/g, "");
+  const wire = Buffer.from(base64, "base64");
+  const [name, ...fields] = (wire.toString("base64") === base64 && splitFields(wire)) || [];
+  if (name === undefined || fields.length === 0) return undefined;
+  const type = normaliseType(writtenType);
+  const innerType = withoutTerminator(name);
+  if ((shortNames.get(innerType.toUpperCase()) ?? normaliseType(innerType)) !== type) return undefined;
+  const normalised = fields.map((field, i) => {
+    if (type === "ssh-rsa" || type === "ssh-dss") return withoutLeadingZeros(field);
+    const isCurve = /^(?:sk-)?ecdsa-/.test(type) && !type.includes("-cert-") && i === 0;
+    const isApplication = type.startsWith("sk-") && !type.includes("-cert-") && i === fields.length - 1;
+    return isCurve || isApplication ? withoutTerminator(field) : field;
+  });
+  return `${type} ${Buffer.concat([type, ...normalised].map(encodeField)).toString("base64")}`;
+}
+
+/** A key is a sequence of strings with lengths (RFC 4253, 6.6). Returns undefined for one that was cut off in copying. */
+function splitFields(wire: Buffer): readonly string[] | undefined {
+  const fields: string[] = [];
+  let end = 0;
+  while (end + 4 <= wire.length) {
+    const start = end + 4;
+    end = start + wire.readUInt32BE(end);
+    fields.push(wire.toString("latin1", start, Math.min(end, wire.length)));
+  }
+  return end === wire.length ? fields : undefined;
+}
+
+function encodeField(field: string): Buffer {
+  const encoded = Buffer.from(`\0\0\0\0${field}`, "latin1");
+  encoded.writeUInt32BE(field.length);
+  return encoded;
+}
+
+const withoutTerminator = (name: string): string => (name.endsWith("\0") ? name.slice(0, -1) : name);
+
+/** An `mpint` keeps one zero before a byte with the high bit set (RFC 4251, 5). */
+function withoutLeadingZeros(integer: string): string {
+  let start = 0;
+  while (integer[start] === "\0" && integer.charCodeAt(start + 1) < 0x80) start++;
+  return integer.slice(start);
+}
