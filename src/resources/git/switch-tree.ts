@@ -5,8 +5,10 @@ import { type Script, script } from "../../script/script.ts";
 import { namesToLines } from "../paths/trusted-tree.ts";
 
 /**
- * awk over four lists, each after a line `/NAME`: the target's tree, the files of an interrupted checkout, the index, and the
+ * awk over lists that each follow a line `/NAME`: the target's tree, the files of an interrupted checkout, the index, and the
  * untracked files. Prints the untracked paths that the target needs. A submodule that the target drops counts as untracked.
+ * The list `/unused` has the submodules that are not checked out and contain files. Git does not list those files, and deletes them if
+ * the target has a file in place of the submodule or a directory above it.
  */
 const collisions = String.raw`function check(path, isRepository,  above) {
   if (path in interrupted) return
@@ -16,6 +18,7 @@ const collisions = String.raw`function check(path, isRepository,  above) {
 function exists(path,  line, result) { result = (getline line <("./" path)); close("./" path); return result >= 0 }
 /^\// { list = $0; next }
 list == "/interrupted" { interrupted[$0] = 1; next }
+list == "/unused" { if (!($0 in submodule)) check($0, 1); next }
 list == "/untracked" { path = $0; isRepository = sub(/\/$/, "", path); check(path, isRepository); next }
 { path = substr($0, index($0, "\t") + 1) }
 list == "/index" {
@@ -52,6 +55,11 @@ c3x_require_trusted_replaced() (
     c3x_require_trusted_tree "./$path" || exit
   done
 )
+c3x_unused_submodules() {
+  git ls-files -z --stage | ${namesToLines} | sed -n 's/^160000 [0-9a-f]* [0-3].//p' | while IFS= read -r path; do
+    [ -e "./$path/.git" ] || [ -z "$(ls -A "./$path/" 2>/dev/null)" ] || printf '%s\0' "$path"
+  done
+}
 c3x_prepare_switch() {
   overwrite=$2
   if [ -n "$2" ] && [ -z "\${3-}" ] && c3x_is_clean && ! git ls-files -v | grep -q '^[^H]'; then overwrite=; fi
@@ -65,6 +73,7 @@ c3x_prepare_switch() {
     printf '/target\0' && git ls-tree -rz "$1" &&
       printf '/interrupted\0' && { [ -z "\${3-}" ] || git ls-tree -rz --name-only "$3"; } &&
       printf '/index\0' && git ls-files -z --stage &&
+      printf '/unused\0' && c3x_unused_submodules &&
       printf '/untracked\0' && { [ -z "$overwrite" ] || git ls-files -z --others; } && printf '/end\0'
   } | ${namesToLines} | awk ${collisions}) || exit
   [ -z "$blocking" ] || c3x_fail "$blocking" "These untracked or ignored files in $PWD would be overwritten. Move or delete them, then apply again."

@@ -179,6 +179,17 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await run("cat deep/.env")).toBe("mine");
   });
 
+  test("keeps the files in an uninitialised submodule that becomes a file", async () => {
+    await sh(
+      "cp -a /srv/lib /srv/unused; cd /srv/unused; git rm -q deep; touch deep; git add deep; git commit -qm flat",
+    );
+    const { code, stored, run } = await checkOut({ url: "/srv/unused", submodules: false });
+    await run("echo mine >deep/data");
+    expect(await fails("git", { ...code, ref: "main" }, stored)).toContain("would be overwritten");
+    expect(await run("cat deep/data; rm deep/data")).toBe("mine");
+    await made("git", { ...code, ref: "main" }, await driver("git").read(stored));
+  });
+
   const branch = "git checkout -qb mine; git commit -q --allow-empty -m mine; git checkout -q -";
   const keepsCheckout = async ([, prepare]: readonly [string, string]) => {
     const { stored, run } = await checkOut();
