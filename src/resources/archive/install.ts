@@ -14,6 +14,7 @@ import { fetchTo, verifyChecksum } from "../download/fetch.ts";
 import { printHeld } from "../paths/held.ts";
 import { setting } from "../paths/settings.ts";
 import { requireTrustedContent } from "../paths/trusted.ts";
+import { stringsOf } from "../plain-settings.ts";
 import { failures } from "../programs.ts";
 import { enterOrCreate } from "../software/as-owner.ts";
 import { extract, refuseExternalLinks } from "./extract.ts";
@@ -124,6 +125,23 @@ const ownDirectories = script`awk ${`${awkEntry} part[1] == "new" && part[2] ~ /
     fi
   done`;
 
+/**
+ * Takes excluded files off the list of obsolete entries if their size or time has changed. Another step or an application has
+ * written them, which is the usual reason for a new `exclude` pattern.
+ */
+const keepChangedExclusions = (patterns: readonly string[]): Script =>
+  patterns.length === 0
+    ? raw("")
+    : script`while IFS= read -r line; do
+    file=\${line#* }
+    for pattern in ${patterns}; do
+      case $file in "$c3x_root"/$pattern | "$c3x_root"/$pattern/*) ;; *) continue ;; esac
+      [ -f "$file" ] && now=$(stat -c %s:%Y -- "$file") || break
+      case \${line%% *} in *:"$now") break ;; *) continue 2 ;; esac
+    done
+    printf '%s\n' "$line"
+  done <obsolete >removable && mv -f removable obsolete || exit`;
+
 export function installArchive(want: PlainObject, manifest: string, fingerprint: string): Script {
   const [owner, group] = [setting(want, "owner"), setting(want, "group")];
   return script`${failures}
@@ -156,6 +174,7 @@ ${extract(want)}
   [ ! -f "$manifest" ] || cat "$manifest" >previous || exit
   c3x_stat_listed entries | awk ${reconcile} made="$c3x_made" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||
     c3x_fail 'Nothing was changed: remove it, or leave it out with exclude.'
+  ${keepChangedExclusions(stringsOf(want.exclude))}
   cd -P /proc/self/fd/7 && [ "$PWD" = "$c3x_root" ] || c3x_refuse 'was changed by somebody else meanwhile'
   mkdir -p -- "\${manifest%/*}" && umask 077 && cat "$staged/next" >"$manifest.new" && rm -f -- "$manifest.done" || exit
   [ ! -s "$staged/obsolete" ] || c3x_remove_listed <"$staged/obsolete" || exit

@@ -85,7 +85,8 @@ export const archiveSchema = hostResource(
     }),
     exclude: stringList({
       ...content,
-      describe: "Patterns of paths to leave out, such as files that other steps write.",
+      describe:
+        "Patterns of paths to leave out, such as files that other steps write. A new pattern removes the unpacked files that it matches, unless their size or time has changed on the host.",
       check: patterns,
     }),
     owner: string({

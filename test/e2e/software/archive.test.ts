@@ -141,6 +141,14 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
     expect(await sh("find /opt/some ! -user plain")).toBe("");
   });
 
+  test("a new exclude pattern removes only the files that are unchanged on the host", async () => {
+    const archive = { path: "/opt/excluded", ...from("app-1.tar"), strip: 1 };
+    const stored = await made("archive", archive);
+    await sh("echo 'data of the host' >/opt/excluded/bin/run");
+    await remove("archive", await converge("archive", { ...archive, exclude: ["b*", "old"] }, stored));
+    expect(await list("/opt/excluded")).toBe("./bin ./bin/run");
+  });
+
   test("what a killed apply has left is cleaned up and finished", async () => {
     const archive = { path: "/opt/killed", strip: 1, ...from("app-2.tar") };
     const stored = await made("archive", { ...archive, ...from("app-1.tar") });
