@@ -19,6 +19,8 @@ export interface Identifier {
    * prevents a deletion, but is not reported as a conflict. Undefined if the object has none.
    */
   readonly alias?: (facts: unknown) => string | undefined;
+  /** Approximates {@link canonical} for an object that was not read. An equal result prevents the deletion of data. */
+  readonly presumed?: (object: PlainObject) => string;
 }
 
 export const nameId: Identifier = { from: ["name"], of: ({ name }) => String(name) };

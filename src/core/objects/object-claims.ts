@@ -6,13 +6,15 @@
  * overlap if they have a key in common.
  */
 import { jumpPathOf } from "../../login/index.ts";
+import { kinds } from "../../resources/index.ts";
 import type { KeptBecause } from "../../revision/decision.ts";
 import { fieldsOf, sameOnHost } from "../../revision/proposal.ts";
 import { attributesOf } from "../../schema/schema.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
-import { isNull, type Value } from "../../values/value.ts";
-import { getPath, isWhollyKnown } from "../../values/walk.ts";
+import { isNull, stringValue, type Value } from "../../values/value.ts";
+import { getPath, isWhollyKnown, setPath } from "../../values/walk.ts";
+import { plainObject } from "../objects.ts";
 import { removalDeletesData } from "./data-loss.ts";
 import { isSkipped } from "./holder.ts";
 import { type HeldObject, possibleIdentities } from "./same-object.ts";
@@ -74,8 +76,42 @@ export function findRetentions(
     const other = same.find(({ address }) => address !== object.address);
     if (other !== undefined) return { holder: other.address, keeps: "shared" };
     if (same.length > 0) return { holder: object.address, keeps: "same_object" };
-    return holders[0] && { holder: holders[0].address, keeps: "managed_contents" };
+    if (holders[0] !== undefined) return { holder: holders[0].address, keeps: "managed_contents" };
+    const presumed = findPresumedHolder(object, declared);
+    return (
+      presumed && {
+        holder: presumed.address,
+        keeps: presumed.address === object.address ? "same_object" : "shared",
+      }
+    );
   });
+}
+
+/**
+ * Returns an instance that probably declares a removed object with data under another id. It only applies if the host was not read for
+ * one of the two, as with `-refresh=false`, `-step`, or a database login that an earlier step creates.
+ */
+function findPresumedHolder(
+  removed: ManagedObject,
+  declared: readonly ManagedObject[],
+): ManagedObject | undefined {
+  const { name } = removed.type;
+  const presumed = kinds.get(name)?.id?.presumed;
+  if (presumed === undefined || !removalDeletesData(name, removed.planned)) return undefined;
+  const presumedKeys = (object: ManagedObject) => {
+    const id = stringValue(presumed(plainObject(object.planned)));
+    return identityKeys({ ...object, planned: setPath(object.planned, at("id"), () => id) });
+  };
+  const keys = new Set(presumedKeys(removed));
+  return declared.find(
+    (one) =>
+      one.type.name === name &&
+      (one.realNames === undefined || removed.realNames === undefined) &&
+      !isSkipped(one.planned) &&
+      isWhollyKnown(field(one, "id")) &&
+      isRespelled(removed, one) &&
+      presumedKeys(one).some((key) => keys.has(key)),
+  );
 }
 
 /**

@@ -51,6 +51,9 @@ export const lockOut = lastingObstacle(
 
 const serverNames = ["login_host", "login_port"];
 
+/** The default ports of PostgreSQL and MySQL. */
+const defaultPorts = [5432, 3306];
+
 export const loginNames = [...serverNames, "login_user", "login_password"];
 
 /** The part of the facts of every database kind that identifies the server. */
@@ -67,6 +70,12 @@ export const idOnServer = (from: readonly string[], of: (object: PlainObject) =>
     return `${of(object)}${host || port ? ` at ${host ?? "localhost"}${port ? `:${port}` : ""}` : ""}`;
   },
   canonical: (object, facts) => `${of(object)} on server ${(facts as ServerIdentity).serverId}`,
+  presumed(object) {
+    const host = String(object.login_host ?? "localhost").toLowerCase();
+    const isLocal = /^(?:\/.*|localhost|127\.0\.0\.1|::1)$/.test(host);
+    const port = defaultPorts.includes(Number(object.login_port)) ? null : (object.login_port ?? null);
+    return JSON.stringify([of(object), isLocal ? null : host, port]);
+  },
 });
 
 /** Plan logic: what was only found on one server is not wanted on the next. */
