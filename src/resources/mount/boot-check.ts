@@ -42,7 +42,7 @@ const typeAliases = [
   /^zfs/,
 ];
 
-const canMount = (type: string, actual: string): boolean =>
+export const canMount = (type: string, actual: string): boolean =>
   type === "auto" ||
   type === actual ||
   (type === "ext4" && /^ext[23]$/.test(actual)) ||
@@ -63,6 +63,8 @@ function findConflictingType({ type, options }: FstabEntry, facts: MountFacts): 
 const isDescribedBy = ({ source, type }: FstabEntry, facts: MountFacts): boolean =>
   source === facts.source && type === facts.type;
 
+const namesDevice = (source: string): boolean => /^(?:\/dev\/|[A-Z]+=)/.test(source);
+
 /** Returns an error if the entry's source does not exist, or has another type of file system. */
 export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic | undefined {
   if (!isDescribedBy(entry, facts)) return undefined;
@@ -70,8 +72,8 @@ export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic
   const { live } = facts;
   const isRequired = isRequiredAtBoot(entry);
   const consequence = isRequired ? " With this entry in /etc/fstab, the next boot would fail." : "";
-  // The source of a mounted file system without a device may be any name.
-  if (facts.sourceMissing && (live === undefined || live.source.startsWith("/dev/"))) {
+  // The source of a mounted file system without a device may be any name, but systemd waits for one that names a device.
+  if (facts.sourceMissing && (live === undefined || [source, live.source].some(namesDevice))) {
     const advice = isRequired ? ' If it may be absent, set mounted = false and add the option "nofail".' : "";
     const detail = `The host has no ${source}.${consequence} \`lsblk -fp\` lists its devices with their labels and UUIDs.${advice}`;
     return obstacle("source", "No such source", detail);
@@ -94,6 +96,9 @@ export function findBootError(entry: FstabEntry, facts: MountFacts): string | un
   return facts.mountPointMissing ? "Mount point does not exist" : undefined;
 }
 
+const advice =
+  '/etc/fstab was not changed. Correct source, type or options, or add the option "nofail" if the host may boot without this mount.';
+
 /**
  * Returns an operation that mounts the entry in a private mount namespace, read-only if possible. The kernel then validates the
  * source, type and options without changing the host's mounts. A missing mount point is created and stays.
@@ -113,11 +118,26 @@ export function testMount(entry: FstabEntry, live?: LiveMount): Operation {
 ${attempt([...tested.options, "ro"])} >/dev/null 2>&1 && exit
 output=$(${attempt(tested.options)} 2>&1) || { printf '%s\n' "$output" >&2; exit 1; }`,
     {
-      advice:
-        '/etc/fstab was not changed. Correct source, type or options, or add the option "nofail" if the host may boot without this mount.',
+      advice,
       warns: "Entry in /etc/fstab was not verified",
       work: `mount ${entry.path}`,
     },
+  );
+}
+
+/**
+ * Returns an operation that checks the layers of an overlay that stays mounted. A remount ignores them, and a second mount of the same
+ * upper directory could corrupt it.
+ */
+export function testOverlay({ path, options }: FstabEntry): Operation {
+  const layers = options
+    .flatMap((option) => /^(?:lower|upper|work)dir=(.*)/.exec(option)?.[1] ?? [])
+    .flatMap((list) => list.replaceAll('"', "").match(/(?:\\.|[^:\\])+/g) ?? [])
+    .map((layer) => layer.replace(/\\(.)/g, "$1"));
+  return slowScript(
+    `verify that ${path} can be mounted at boot`,
+    script`for layer in ${layers}; do [ -d "$layer" ] || { printf '%s is not a directory\n' "$layer" >&2; exit 1; }; done`,
+    { advice },
   );
 }
 

@@ -10,7 +10,7 @@ import { simplePath } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { slowScript } from "../system/converge.ts";
 import { isTheirs, wantedOf } from "../system/observe.ts";
-import { findBootError, isRequiredAtBoot, testMount } from "./boot-check.ts";
+import { findBootError, isRequiredAtBoot, testMount, testOverlay } from "./boot-check.ts";
 import type { MountFacts } from "./facts.ts";
 import { type FstabEntry, writeFstab } from "./fstab.ts";
 import { effectiveOptions, optionsOfLive, ownOptions, remountOptions, sameOptions } from "./options.ts";
@@ -85,6 +85,7 @@ function bootTest(want: PlainObject, entry: FstabEntry, facts: MountFacts): read
   if (!isRequiredAtBoot(entry)) return [];
   if (!endsMounted(want, entry, facts)) return [testMount(entry)];
   const { live, device } = facts;
+  if (live?.type === "overlay" && entry.type === "overlay") return [testOverlay(entry)];
   const isMountedDevice = device?.state === "used" && live?.source.startsWith("/dev/") === true;
   if (!isMountedDevice || live.source === "/dev/root" || live.type.startsWith("fuse")) return [];
   return needsFreshMount(want, facts) ? [] : [testMount(entry, live)];

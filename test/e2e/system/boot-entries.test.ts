@@ -136,6 +136,18 @@ step "entry" {\nmount {\npath = "/mnt/data"\nsource = "LABEL=new"\ntype = "ext4"
     await expectBootable();
   });
 
+  test.each<[string, PlainObject, string]>([
+    ["tmpfs", { source: "LABEL=nosuch" }, "no LABEL=nosuch"],
+    ["overlay", { options: ["lowerdir=/etc:/nosuch"] }, "/nosuch is not a directory"],
+  ])("writes no entry for a mounted %s with %j", async (type, settings, error) => {
+    const options = type === "overlay" ? ["lowerdir=/etc:/srv"] : [];
+    await must(`mkdir /mnt/data && mount -t ${type} -o defaults,${options.join()} ${type} /mnt/data`);
+    const valid = { ...data, source: type, type, options };
+    expect(await forcedApplyErrors("mount", { ...valid, ...settings })).toContain(error);
+    expect(await cat("/etc/fstab")).toBe("# original\n");
+    await settled("mount", valid);
+  });
+
   test("replaces the label in the entry of a swap file that is created again", async () => {
     await must(
       "umask 077; head -c 1M /dev/zero >/var/swap; mkswap -L old /var/swap; echo 'LABEL=old none swap sw 0 0' >/etc/fstab",
