@@ -3,6 +3,7 @@
  */
 
 import { lines, type Script, script } from "../../script/script.ts";
+import { type FstabEntry, fstabPath, parseFstab } from "../mount/fstab.ts";
 import type { Facts } from "../reading.ts";
 import { askSections, parseSections, type Sections } from "../sections.ts";
 import { type Device, parseDevice, probeFunction } from "../system/block-devices.ts";
@@ -16,6 +17,8 @@ export interface FilesystemFacts extends DeviceFacts {
   readonly available: readonly string[];
   /** Whether the device is larger than its file system; only measured for `grow`. */
   readonly hasRoom: boolean;
+  /** All entries of the host's fstab. */
+  readonly fstab: readonly FstabEntry[];
 }
 
 /** The device, and the type of its file system where that is to be measured. */
@@ -32,18 +35,20 @@ export const filesystemFacts: Facts<FilesystemFacts, FilesystemSubject> = {
   ask: (subjects) =>
     askSections(script`${probeFunction}
 c3x_probe ${subjects.map(([device]) => device)}
+c3x_show ${fstabPath}
 c3x_programs ${Object.keys(formats).map((type) => `mkfs.${type}`)}
 ${lines(subjects.flatMap(measure))}`),
   parse(stdout, subjects) {
     const sections = parseSections(stdout);
     const available = Object.keys(formats).filter((type) => sections.hasProgram(`mkfs.${type}`));
+    const fstab = parseFstab(sections.get(fstabPath) ?? "");
     return subjects.map(([path, measured]) => {
       const device = parseDevice(sections, path);
       if (device.state === "unknown") return { state: "unreadable", why: device.why };
       const room = device.state === "used" && device.type === measured ? roomOn(sections, path, measured) : 0;
       if (Number.isNaN(room))
         return { state: "unreadable", why: `cannot be measured: is ${formats[measured]!.package} installed` };
-      return { state: "present", facts: { device, available, hasRoom: room > remainder } };
+      return { state: "present", facts: { device, available, hasRoom: room > remainder, fstab } };
     });
   },
 };

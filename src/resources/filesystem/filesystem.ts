@@ -23,6 +23,7 @@ import { type Device, requireBlank, requireTrustedPath } from "../system/block-d
 import { converging, quickScript, slowScript } from "../system/converge.ts";
 import { describeUuidMismatch, requireSameUuid, searchForUuid } from "../system/device-uuid.ts";
 import { withIdentityCheck } from "../system/identity-check.ts";
+import { brokenEntryWarnings } from "./broken-entry-warnings.ts";
 import { type FilesystemFacts, type FilesystemSubject, filesystemFacts } from "./facts.ts";
 import { formats } from "./formats.ts";
 import { filesystemSchema } from "./schema.ts";
@@ -43,8 +44,9 @@ const uncheckedKind: StepKind<FilesystemFacts, FilesystemSubject> = {
   imported: (device) => ({ device }),
   dataLoss: {
     location: "the file system",
+    // An earlier step may attach a missing device.
     onApply: ({ type, overwrite }, facts) =>
-      facts === undefined
+      facts === undefined || facts.device.state === "missing"
         ? overwrite !== null
         : facts.device.state === "used" && facts.device.type === overwrite && overwrite !== type,
   },
@@ -75,6 +77,7 @@ const uncheckedKind: StepKind<FilesystemFacts, FilesystemSubject> = {
     noun: "device",
     schema: filesystemSchema,
     obstacle: findObstacle,
+    warnings: brokenEntryWarnings,
     effects,
     operate,
     remove,

@@ -46,11 +46,10 @@ function parseEntry(line: string): FstabEntry | undefined {
   };
 }
 
-export const fstabEntries = parsedOnce((fstab: TextFile): readonly FstabEntry[] =>
-  textOf(fstab)
-    .split("\n")
-    .flatMap((line) => parseEntry(line) ?? []),
-);
+export const parseFstab = (text: string): readonly FstabEntry[] =>
+  text.split("\n").flatMap((line) => parseEntry(line) ?? []);
+
+export const fstabEntries = parsedOnce((fstab: TextFile) => parseFstab(textOf(fstab)));
 
 const formatEntry = ({ source, path, type, options, dump, pass }: FstabEntry): string =>
   [...[source, path, type, options.join(",") || "defaults"].map(escapeField), dump, pass].join(" ");

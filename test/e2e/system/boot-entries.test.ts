@@ -148,6 +148,23 @@ step "entry" {\nmount {\npath = "/mnt/data"\nsource = "LABEL=new"\ntype = "ext4"
     await settled("mount", valid);
   });
 
+  const reformat = { type: "ext2", overwrite: "ext4" };
+  test.each<[string, PlainObject, boolean]>([
+    ["LABEL=data /mnt/data ext4 defaults", { label: "new" }, true],
+    ["/dev/disk/by-label/data /mnt/data ext4 defaults", { label: "" }, true],
+    ["UUID=$uuid /mnt/data auto defaults", reformat, true],
+    ["LABEL=data /mnt/data auto defaults", reformat, true],
+    [`${a} /mnt/data ext4 defaults`, { ...reformat, type: "vfat" }, true],
+    ["LABEL=data /mnt/data auto defaults", { ...reformat, label: "data" }, false],
+    ["LABEL=data /mnt/data ext4 nofail", { label: "new" }, false],
+    ["UUID=$uuid /mnt/data ext4 defaults", { label: "new" }, false],
+  ])("with the entry %s, a plan for the file system %j warns: %s", async (entry, settings, warns) => {
+    await must(`uuid=$(blkid -p -s UUID -o value ${a}); echo "${entry}" >/etc/fstab
+command -v mkfs.vfat || ln -s /bin/false /usr/local/sbin/mkfs.vfat`);
+    const text = await planText("filesystem", { device: a, type: "ext4", ...settings });
+    expect(text.includes("next boot fails"), text).toBe(warns);
+  });
+
   test("replaces the label in the entry of a swap file that is created again", async () => {
     await must(
       "umask 077; head -c 1M /dev/zero >/var/swap; mkswap -L old /var/swap; echo 'LABEL=old none swap sw 0 0' >/etc/fstab",
