@@ -35,6 +35,29 @@ type MaybeLasting = Diagnostic & { readonly lasting?: true };
 /** Marks an error that no earlier step is likely to resolve: see {@link lastingAsWarnings}. */
 export const lasting = (error: Diagnostic): MaybeLasting => ({ ...error, lasting: true });
 
+type MaybeBlocking = Diagnostic & { readonly blocking?: true };
+
+/** Marks an error that fails the plan even if other steps change the host, because an apply that stops at this step does harm. */
+export const blocking = (error: Diagnostic): MaybeBlocking => ({ ...error, blocking: true });
+
+/**
+ * Returns the diagnostics of a plan check that the plan reports.
+ *
+ * @param othersChange whether the run changes more on the host. An earlier step may then resolve an error, so only warnings, and
+ *   errors that are {@link lasting} or {@link blocking}, remain.
+ */
+export const reportedInPlan = (
+  found: readonly MaybeBlocking[],
+  othersChange: boolean,
+): readonly Diagnostic[] =>
+  found.flatMap(({ blocking: isBlocking, ...one }) =>
+    isBlocking
+      ? [one]
+      : lastingAsWarnings([one], othersChange).filter(
+          ({ severity }) => !othersChange || severity === "warning",
+        ),
+  );
+
 export const lastingObstacle = (setting: string, summary: string, detail: string): Diagnostic =>
   lasting(obstacle(setting, summary, detail));
 

@@ -7,12 +7,12 @@
  */
 
 import { createHash } from "node:crypto";
-import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../login/index.ts";
 import type { HostLook, Kind, LocalFiles, Need } from "../../resources/kind.ts";
 import { type NeedFacts, needFacts } from "../../resources/needs/facts.ts";
 import { unmet } from "../../resources/needs/need.ts";
-import { lastingAsWarnings, showingUnsafePath } from "../../resources/obstacles.ts";
+import { reportedInPlan, showingUnsafePath } from "../../resources/obstacles.ts";
 import type { Found } from "../../resources/reading.ts";
 import type { Outcome } from "../../revision/decide.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -100,7 +100,7 @@ export async function checkPlan(
       ...needs.flatMap((need, i) => unmet(need, needed[i]!, found, others, run.provided)),
     ];
     return {
-      diagnostics: counting(showingUnsafePath(checked, String(object.id), found), others),
+      diagnostics: reportedInPlan(showingUnsafePath(checked, String(object.id), found), others),
       ...besidesIn(kind, found, object, going),
       ...(found.state === "present" && { facts: found.facts }),
       contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,
@@ -127,10 +127,6 @@ const isNewObject = (action: Outcome["decision"]["action"], prior: Value, { id }
   wasSkipped(fieldsOf(prior)) ||
   (action === "replace" && plainObject(prior).id !== id);
 
-/** Errors count where nothing else may change what they are about. */
-const counting = (found: readonly Diagnostic[], others: boolean): readonly Diagnostic[] =>
-  lastingAsWarnings(found, others).filter(({ severity }) => !others || severity === "warning");
-
 async function checkAction(
   context: Context,
   session: Session,
@@ -139,7 +135,7 @@ async function checkAction(
 ): Promise<PlanOutlook> {
   context.entered.add(session);
   try {
-    return { diagnostics: counting(await lookAt(context, session, look), others) };
+    return { diagnostics: reportedInPlan(await lookAt(context, session, look), others) };
   } catch (error) {
     return unseen(context, session, error);
   }

@@ -5,7 +5,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { wantsAbsent } from "../accounts/settings.ts";
-import { lastingObstacle } from "../obstacles.ts";
+import { blocking, obstacle } from "../obstacles.ts";
 import { fingerprintOf } from "../openssh/public-key.ts";
 import { entriesFor, keysOf, optionsOf } from "./edit.ts";
 import type { KeyFiles } from "./facts.ts";
@@ -29,5 +29,6 @@ export function existingKeyProblem(
   );
   if (existing === undefined) return undefined;
   const detail = `The key ${fingerprintOf(existing)} is already authorized for ${want.user} with other options, and this step did not add it. Replacing its options could lock its owner out. Check where the value of "key" comes from. If the step should manage that key, set replace_existing_options = true.`;
-  return lastingObstacle("key", "Key is already authorized with other options", detail);
+  // If the key moves here from an earlier step, a failure between the two steps would leave it authorized and unmanaged.
+  return blocking(obstacle("key", "Key is already authorized with other options", detail));
 }

@@ -150,6 +150,18 @@ done | xargs`);
     },
   );
 
+  test("such a key fails the plan even if another step changes the host", async () => {
+    await addByHand(first, keys.b);
+    const { directory } = twoSteps();
+    const steps = `step "note" {\n file {\n path = "/srv/note"\n content = "a"\n}\n}
+step "key" {\n authorized_key {\n user = "kim"\n key = "${keys.b}"\n options = "restrict"\n}\n}\n`;
+    writeFileSync(
+      join(directory, "main.circuit.hcl"),
+      `circuit "c" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps}}\n`,
+    );
+    expect((await program.run(directory, ["plan"])).output).toContain("Error: Key is already authorized");
+  });
+
   const external = findEngines()[0]!;
   /** A circuit with two steps for the user's keys. A step without keys is left out. */
   function twoSteps(earlyPath?: string) {
