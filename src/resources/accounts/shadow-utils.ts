@@ -1,6 +1,7 @@
 /**
  * @module Users and groups with useradd(8) and its relatives.
  */
+import { posix } from "node:path";
 import { lines, type Script, script } from "../../script/script.ts";
 import { walk } from "../../script/walk/go.ts";
 import { mounts } from "../directory/mounts.ts";
@@ -23,7 +24,7 @@ const options = ({ uid, gid, comment, home, shell }: UserFields): readonly strin
 /** The tools create, move, give away and delete a home by its name, and follow links above it. */
 const checkHome = (home: string): Script => script`( set +e
 ${walk}
-${requireTrustedLocation(home, "is in a directory that others than root can change")}
+${requireTrustedLocation(home, "is in a directory that other users can change, so usermod, useradd and userdel could be redirected. Create, move or delete this home by hand, and turn off create_home, move_home or remove_home")}
 ) || exit`;
 
 /** `userdel -r`, and `usermod -m` across file systems, also empty every file system that is mounted in the home. */
@@ -37,6 +38,21 @@ printf '%s\n' ${`The home ${home} cannot be moved or deleted, because it contain
 exit 1
 ) || exit`;
 
+/** The exit status of usermod(8) if it cannot move the home. It has changed passwd by then. */
+const cannotMoveHome = 12;
+
+/**
+ * Creates the parent of the new home, as `useradd -m` does, and runs `usermod -m`. If the move fails, the old home is restored in
+ * passwd. Otherwise the next apply would find nothing to change, and the data would stay behind.
+ */
+const moveHome = (name: string, from: string, to: string, usermod: Script): Script =>
+  script`[ ! -d ${from} ] || (umask 022 && mkdir -p -- ${posix.dirname(to)}) || exit
+${usermod} || {
+  status=$?
+  [ $status != ${cannotMoveHome} ] || usermod -d ${from} -- ${name}
+  exit $status
+}`;
+
 export const shadowUtils: AccountTools = {
   prologue: script``,
   addUser({ name, isSystem, createsHome, ...fields }) {
@@ -48,10 +64,11 @@ export const shadowUtils: AccountTools = {
   },
   changeUser({ name, home }, fields, movesHome) {
     const changesOwner = fields.uid !== undefined || fields.gid !== undefined;
+    const usermod = script`usermod ${[...options(fields), ...flag("-m", movesHome)]} -- ${name}`;
     return lines([
       ...(movesHome ? [checkHome(home), requireNoMounts(home)] : []),
       ...(movesHome || changesOwner ? [checkHome(fields.home ?? home)] : []),
-      script`usermod ${[...options(fields), ...flag("-m", movesHome)]} -- ${name}`,
+      movesHome ? moveHome(name, home, fields.home ?? home, usermod) : usermod,
     ]);
   },
   deleteUser: ({ name, home }, removesHome) =>

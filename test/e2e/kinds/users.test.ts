@@ -157,6 +157,17 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
       }
     });
 
+    test("a home moves below a missing parent, and a failed move leaves passwd unchanged", async () => {
+      await made("user", { name: "mover" });
+      await sh("touch ~mover/data; rm -rf /srv/homes; install -d -o mover /srv/taken");
+      const move = (home: string) => ({ name: "mover", home, move_home: true });
+      expect(problem(await apply("user", move("/srv/taken")))).toContain("exists");
+      await sh("[ -f ~mover/data ]");
+      await made("user", move("/srv/homes/mover"));
+      expect(await sh("ls ~mover/data")).toBe("/srv/homes/mover/data");
+      await made("user", { name: "mover", state: "absent", remove_home: true });
+    });
+
     test("a system user takes the group of its name, is not locked, and never gets an empty password", async () => {
       await made("group", { name: "svc", system: true });
       const created = await made("user", { name: "svc", system: true });
