@@ -69,7 +69,7 @@ export function findUntrustedResult({ squatter }: GuardFacts, object: PlainObjec
     squatter === "link" ? `the link ${path}` : findSquatted(path, squatter, setting(object, "user"));
   return (
     squatted &&
-    `On the host, ${squatted} is in a directory that every user can write to, and its owner may have created it to skip the command. Remove it, or use a path that other users cannot create. If the command itself gives it to that user, as tar does without --no-same-owner, use unless instead of creates.`
+    `On the host, ${squatted} is in a directory that every user can write to, and its owner may have created it to skip the command. Remove it, or use a path that other users cannot create. If tar gave it to that user, remove it and add --no-same-owner. If you trust that user, use unless instead of creates.`
   );
 }
 
@@ -97,7 +97,7 @@ export const guardCommands: Closer<GuardFacts> = {
       ...timeout,
     };
   },
-  parse({ stdout }, facts) {
+  parse({ stdout, stderr }, facts) {
     const reported = new Map(
       [...stdout.toString("utf8").matchAll(/^conn3x-(unless|only_if) (\d+)$/gm)].map(([, name, status]) => [
         name,
@@ -105,7 +105,9 @@ export const guardCommands: Closer<GuardFacts> = {
       ]),
     );
     if (!stdout.toString("utf8").endsWith(`${end}\n`)) {
-      throw new AnswerError("could not be looked at: unless or only_if did not come to an end");
+      // The output of the guards is discarded, so this is the reason why they could not start, such as a refused cwd.
+      const reason = stderr.toString("utf8").trim().replace(/\.$/, "");
+      throw new AnswerError(`could not be checked: ${reason || "unless or only_if did not come to an end"}`);
     }
     const unless = reported.get("unless");
     const onlyIf = reported.get("only_if");

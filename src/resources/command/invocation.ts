@@ -44,7 +44,7 @@ while [ -n "$rest" ]; do
 done) || exit 126`;
 
 const squattedCwd =
-  "is in a directory that every user can write to, and its owner may have created it in advance. Remove it, choose another cwd, or run the command as its owner.";
+  "is in a directory that every user can write to, and its owner may have created it in advance. Remove it, choose another cwd, or run the command as its owner. If tar gave it to that owner, remove it and add --no-same-owner.";
 
 /** The same, as a log may show it. */
 export function writtenInvocation(settings: PlainObject, text: string): string {

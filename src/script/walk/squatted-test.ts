@@ -19,7 +19,7 @@ export const squattedTest: Script = raw(`c3x_is_squatted() {
  * @param ownerSetting the setting with which the step can name that object's owner
  */
 export const squattedReason = (ownerSetting: string): string =>
-  `is in a directory that every user can write to, and its owner may have created it in advance. Remove it, choose another path, or set ${ownerSetting} to its current owner if you trust that user`;
+  `is in a directory that every user can write to, and its owner may have created it in advance. Remove it or choose another path. If you trust that user, name them in ${ownerSetting}, where the step has that setting, or in become_user of its ssh block`;
 
 /**
  * Calls `c3x_refuse` if the working directory or one of its parents is squatted, after `c3x_chain` or a function that calls it.

@@ -179,7 +179,10 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
       await asPlain(prepare);
       const settings = { run: "touch ran", cwd: `${path}/src` };
       expect(await fails("command", settings)).toContain("may have created it in advance");
-      await asPlain(`${prepare}; [ ! -e ${path}/src/ran ]`);
+      expect(await fails("command", { ...settings, unless: "touch ran" })).toContain(
+        "may have created it in advance",
+      );
+      await sh(`[ ! -e ${path}/src/ran ]`);
       await made("command", { ...settings, user: "plain" });
     });
 
