@@ -22,6 +22,7 @@ export interface Members<F> {
    * For a kind that also deletes members in locations that only the facts name. Returns the facts that `operate` and `remove` get.
    *
    * @param isDeclared returns whether another instance declares a member
+   * @param stored the stored object, including the members that other instances declare
    */
-  readonly withDeclared?: (facts: F, isDeclared: (member: string) => boolean) => F;
+  readonly withDeclared?: (facts: F, isDeclared: (member: string) => boolean, stored: PlainObject) => F;
 }

@@ -86,7 +86,7 @@ export async function decideOperations(work: Work, found: Found<unknown>) {
   const want = found.state === "present" ? withoutOthers(work, found.facts) : work.want;
   const operations = kind.operate(
     want,
-    prior ? withDeclaredMembers(work, prior, found) : found,
+    stored ? withDeclaredMembers(work, stored, found) : found,
     prior,
     changing,
     going,

@@ -98,7 +98,7 @@ export function withDeclaredMembers(
   if (withDeclared === undefined || found.state !== "present") return found;
   const isDeclared = (member: string) =>
     registryFor(scope).otherLists(String(prior.revision), member).length > 0;
-  return { ...found, facts: withDeclared(found.facts, isDeclared) };
+  return { ...found, facts: withDeclared(found.facts, isDeclared, prior) };
 }
 
 /** Returns the stored object with the members that its removal deletes. `on_remove = "delete"` includes adopted members. */

@@ -139,7 +139,8 @@ function observeKeys(facts: KeyFiles, object: PlainObject): PlainObject {
 const placeholderHomes = ["/nonexistent", "/dev/null"];
 
 function operateKeys(want: PlainObject, found: Found<KeyFiles>, prior?: PlainObject): readonly Operation[] {
-  const existing = found.state === "present" ? existingKeyProblem(found.facts, want, prior) : undefined;
+  const existing =
+    found.state === "present" ? existingKeyProblem(found.facts, want, found.facts.stored) : undefined;
   if (existing !== undefined) return [asRefusal(existing)];
   const home = found.state === "present" ? found.facts.missingHome : undefined;
   if (!wantsAbsent(want) || home === undefined || placeholderHomes.includes(home))

@@ -40,6 +40,8 @@ export interface KeyFiles extends SshFile {
   readonly isIgnored: boolean;
   /** Returns whether another step declares a member. It is only set when a stored step is changed or removed. */
   readonly isDeclared?: (member: string) => boolean;
+  /** The stored object, including the keys that it shares with other steps. It is set together with `isDeclared`. */
+  readonly stored?: PlainObject;
 }
 
 /**

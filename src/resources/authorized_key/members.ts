@@ -26,7 +26,7 @@ export const keyMembers: Members<KeyFiles> = {
     const kept = keysOf(object).filter((key) => keeps(memberName(object, key)));
     return { ...object, key: kept.map(formatKeyLine).join("\n") };
   },
-  withDeclared: (facts, isDeclared) => ({ ...facts, isDeclared }),
+  withDeclared: (facts, isDeclared, stored) => ({ ...facts, isDeclared, stored }),
 };
 
 /** Returns the stored object without the keys that another step declares for a file by its `path`. They must stay in that file. */

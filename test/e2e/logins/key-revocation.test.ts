@@ -167,11 +167,11 @@ step "key" {\n authorized_key {\n user = "kim"\n key = "${keys.b}"\n options = "
   function twoSteps(earlyPath?: string) {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-keys-"));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-    const step = (name: string, key: string, path?: string) =>
+    const step = (name: string, key: string, options?: string, path?: string) =>
       key &&
-      `step "${name}" {\n authorized_key {\n user = "kim"\n key = ${JSON.stringify(key)}\n path = ${JSON.stringify(path ?? null)}\n}\n}\n`;
-    async function runWith(args: string[], early: string, late: string): Promise<void> {
-      const steps = step("early", early, earlyPath) + step("late", late);
+      `step "${name}" {\n authorized_key {\n user = "kim"\n key = ${JSON.stringify(key)}\n options = ${JSON.stringify(options ?? null)}\n path = ${JSON.stringify(path ?? null)}\n}\n}\n`;
+    async function runWith(args: string[], early: string, late: string, options?: string): Promise<void> {
+      const steps = step("early", early, options, earlyPath) + step("late", late, options);
       writeFileSync(
         join(directory, "main.circuit.hcl"),
         `circuit "c" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps}}\n`,
@@ -193,6 +193,13 @@ step "key" {\n authorized_key {\n user = "kim"\n key = "${keys.b}"\n options = "
     await runWith(["plan", "-out=saved"], `${b}\n${c}`, late());
     await runWith(["apply", "saved"], `${b}\n${c}`, late());
     expect(await logins()).toBe(late() === "" ? "b c" : "a b c");
+  });
+
+  test("two steps that share a key can change its options", async () => {
+    const { runWith } = twoSteps();
+    for (const options of ["no-pty", 'command="echo forced"'])
+      await runWith(["apply", "-auto-approve"], keys.a, `${keys.a}\n${keys.b}`, options);
+    expect(await logins()).toBe("forced forced");
   });
 
   test.each([
