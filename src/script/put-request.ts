@@ -11,6 +11,8 @@ export interface PutRequest {
   /** User name or number; unset keeps it (a new file belongs to the acting user). */
   readonly owner?: string;
   readonly group?: string;
+  /** Name or uid of the user who may own a parent directory in a place such as `/tmp`. Default: `owner`. */
+  readonly directoryOwner?: string;
   /** Whether a symbolic link at `path` is followed (its target is written) or replaced. */
   readonly follow: boolean;
   /**

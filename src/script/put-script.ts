@@ -83,7 +83,7 @@ ${inPlace ? capabilities : raw("")}
 trap '[ -z "$temp" ] || rm -f -- "$temp"; c3x_unmake' EXIT
 trap 'exit 1' HUP INT TERM PIPE
 ${goTo(path, follow, parents)}
-${requireNoSquattedParent(owner)}
+${requireNoSquattedParent(request.directoryOwner ?? owner)}
 name=./$c3x_name
 ${lookAtOld}
 ${inPlace ? refuseInPlace : raw("")}

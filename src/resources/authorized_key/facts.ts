@@ -103,16 +103,16 @@ export const keyFileFacts: Facts<KeyFiles> = {
       if (own.state !== "present") return own;
       return {
         ...own,
-        facts: { ...own.facts, others: parseOthers(record), isIgnored: record.has("ignored") },
+        facts: { ...own.facts, others: parseOthers(record, own.facts), isIgnored: record.has("ignored") },
       };
     }),
 };
 
-const parseOthers = (record: Sections): readonly OtherKeyFile[] =>
+const parseOthers = (record: Sections, { account }: SshFile): readonly OtherKeyFile[] =>
   record.all("other").map((text, i) => {
     const path = text.slice(text.indexOf(" ") + 1);
     const found: Found<SshFile> = record.has(`other ${i}`)
-      ? parseFile(record, path, { section: `other ${i}` })
+      ? parseFile(record, path, { section: `other ${i}`, ...(account && { account }) })
       : { state: "absent" };
     return { path, isShared: text.startsWith("shared "), found };
   });

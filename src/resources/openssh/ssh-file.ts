@@ -151,7 +151,8 @@ export function editSshFile(
     const detail = `${location} cannot be written: the host has no such user, or its home does not exist. Let an earlier step create both.`;
     return [asRefusal({ summary: "No home directory", detail })];
   }
-  if (facts.content !== undefined) return writeRemainder(facts, content, { path, follow: true }, fileMade);
+  if (facts.content !== undefined)
+    return writeRemainder(facts, content, { path, follow: true, directoryOwner: account?.owner }, fileMade);
   if (account === undefined) return writeText(facts, content, { path, follow: true, parents: true });
   return [
     createDirectory(path, account.owner),

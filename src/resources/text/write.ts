@@ -20,6 +20,8 @@ export interface WriteOptions {
   readonly mode?: string | undefined;
   readonly owner?: string | undefined;
   readonly group?: string | undefined;
+  /** See {@link PutRequest.directoryOwner}. */
+  readonly directoryOwner?: string | undefined;
   /** A command that must accept the new file, `%s`, before it replaces the old one. */
   readonly validate?: string | undefined;
   readonly isValidationBuiltIn?: boolean;
@@ -36,6 +38,7 @@ export const writeOptionsOf = (object: PlainObject): WriteOptions => ({
   mode: setting(object, "mode"),
   owner: setting(object, "owner"),
   group: setting(object, "group"),
+  directoryOwner: setting(object, "create_owner"),
   validate: setting(object, "validate"),
   backup: object.backup === true,
   inPlace: object.unsafe_write === true,
@@ -50,13 +53,14 @@ export const putContent = (content: PutOperation["content"], options: WriteOptio
 
 /** The options as the script that writes a file takes them. */
 export function putRequest(options: WriteOptions): PutRequest {
-  const { path, follow, mode, owner, group, validate, parents, backup, inPlace } = options;
+  const { path, follow, mode, owner, group, directoryOwner, validate, parents, backup, inPlace } = options;
   return {
     path,
     follow,
     ...(mode !== undefined && { mode: parseMode(mode) }),
     ...(owner !== undefined && { owner }),
     ...(group !== undefined && { group }),
+    ...(directoryOwner !== undefined && { directoryOwner }),
     ...(validate !== undefined && { validate }),
     ...(options.isValidationBuiltIn && { isValidationBuiltIn: true }),
     ...(parents && { parents }),

@@ -156,6 +156,23 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
         expect(await fails(kind, { ...more, path: `${path}/new`, owner })).toContain("created it in advance");
     });
 
+    test("ini edits a file in a user's directory only with that user as create_owner", async () => {
+      await prepareDirectory();
+      const settings = { path: `${path}/conf`, section: "main", value: "1", create: true };
+      for (const key of ["a", "b"]) await made("ini", { ...settings, key, create_owner: "plain" });
+      expect(await fails("ini", { ...settings, key: "c" })).toContain("created it in advance");
+    });
+
+    test("authorized_key revokes keys in the user's own home", async () => {
+      await sh(`rm -rf ${path}; useradd -m -d ${path} lodger`);
+      onTestFinished(async () => void (await sh("userdel lodger")));
+      const settings = { user: "lodger", key: publicKey(1) };
+      await made("authorized_key", settings);
+      await sh(`cd ${path}/.ssh; cp -p authorized_keys authorized_keys2`);
+      await made("authorized_key", { ...settings, state: "absent" });
+      expect(await sh(`cat ${path}/.ssh/*`)).toBe("");
+    });
+
     test.each([
       ["file", `touch ${path}`, path],
       ["link", `ln -s /srv ${path}`, path],
