@@ -15,8 +15,8 @@ import { invocation, writtenInvocation } from "./invocation.ts";
 export interface GuardFacts {
   /** Whether what `creates` names exists. */
   readonly created?: boolean;
-  /** Set if another user may have created that path in advance. `"link"` stands for a link, whose owner is not read. */
-  readonly squatter?: Squatter | "link";
+  /** Set if another user may have created that path in advance. */
+  readonly squatter?: Squatter;
   /** Exit status. */
   readonly unless?: number;
   /** Exit status. */
@@ -58,15 +58,13 @@ export const guardFacts: Facts<GuardFacts, string | null> = {
 };
 
 function squatterIn(facts: PathFacts | DanglingLink): GuardFacts["squatter"] {
-  if (facts.kind === "dangling") return facts.squatted && "link";
+  if (facts.kind === "dangling") return facts.squatter;
   return facts.squatted || facts.parentSquatter ? facts : undefined;
 }
 
 /** Returns the reason why `creates` is no evidence that the command has run, or undefined if it is. */
 export function findUntrustedResult({ squatter }: GuardFacts, object: PlainObject): string | undefined {
-  const path = String(object.creates);
-  const squatted =
-    squatter === "link" ? `the link ${path}` : findSquatted(path, squatter, setting(object, "user"));
+  const squatted = findSquatted(String(object.creates), squatter, setting(object, "user"));
   return (
     squatted &&
     `On the host, ${squatted} is in a directory that every user can write to, and its owner may have created it to skip the command. Remove it, or use a path that other users cannot create. If tar gave it to that user, remove it and add --no-same-owner. If you trust that user, use unless instead of creates.`

@@ -55,8 +55,8 @@ export interface DanglingLink {
   readonly link: true;
   /** Whether it was followed, and led nowhere. */
   readonly followed?: true;
-  /** Whether the link or one of its parent directories is {@link PathFacts.squatted squatted}. */
-  readonly squatted?: true;
+  /** Set if the link or one of its parent directories is {@link PathFacts.squatted squatted}. */
+  readonly squatter?: Pick<PathFacts, "squatted" | "parentSquatter" | "owner" | "uid">;
 }
 
 /** What is at paths, with the hashes of files: one question for all kinds that need no more. */
@@ -212,7 +212,12 @@ function parseKind(
   if (!word.startsWith("!")) return word;
   if (word === "!u") return { state: "unreadable", why: next() };
   if (word === "!x") return { state: "present", facts: { kind: "dangling", link: true, followed: true } };
-  if (word === "!q") return { state: "present", facts: { kind: "dangling", link: true, squatted: true } };
+  const [, place, uid, owner] = /^!([pq])(\d+):(.*)$/.exec(word) ?? [];
+  if (owner !== undefined) {
+    const user = { uid: Number(uid), owner };
+    const squatter = place === "p" ? { ...user, parentSquatter: user } : { ...user, squatted: true as const };
+    return { state: "present", facts: { kind: "dangling", link: true, squatter } };
+  }
   const parts =
     /^!(?<kind>[dfno])(?<link>l?)(?<shared>s?)(?<hidden>h?)(?<squatted>q?)(?:p(?<uid>\d+):(?<owner>.*))?$/.exec(
       word,

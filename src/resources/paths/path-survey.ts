@@ -93,7 +93,8 @@ c3x_is_special() {
  * and what belongs to it. `!u` is followed by the reason; any other by what `stat` says of it, and a readable file by its
  * hash where there are to be some. Letters after the kind: `l`, behind a link; `s`, others can change what is there; `h`,
  * the content must not leave the host; `q`, it is squatted (`squatted.ts`); `pUID:NAME`, that user has squatted a parent.
- * `!q` is a squatted link. `!x` is a link that was followed, and leads nowhere. Before all of it stands `@` and the
+ * `!qUID:NAME` is a squatted link, and `!pUID:NAME` a link below a squatted parent.
+ * `!x` is a link that was followed, and leads nowhere. Before all of it stands `@` and the
  * path as it is without links, where that is another and has no line end. With `c3x_print_up_to`, an empty line and the
  * content follow, for a file of at most so many bytes that may leave the host.
  */
@@ -112,8 +113,9 @@ c3x_look_at() (
   esac
   p=./$c3x_name c3x_squatted=
   if c3x_is_squatted . "$p" 2>/dev/null; then c3x_squatted=q; fi
-  [ -z "$c3x_squatted_dir" ] || c3x_squatted=\${c3x_squatted}p$(c3x_stat "%u:\${c3x_names%%"$c3x_nl"*}" "$c3x_squatted_dir")
-  if [ -L "$p" ]; then if [ -n "$c3x_squatted" ]; then echo '!q'; else echo x; fi
+  [ -z "$c3x_squatted_dir" ] || c3x_squatted=\${c3x_squatted}p$(c3x_print_owner "$c3x_squatted_dir")
+  if [ -L "$p" ]; then
+    case $c3x_squatted in '') echo x ;; q) printf '%s\n' "!q$(c3x_print_owner "$p")" ;; *) printf '%s\n' "!\${c3x_squatted#q}" ;; esac
   elif [ -d "$p" ]; then c3x_describe d
   elif [ -f "$p" ] && [ -r "$p" ]; then
     c3x_why='was changed while it was looked at'
@@ -124,6 +126,7 @@ c3x_look_at() (
   elif ! [ -x . ]; then c3x_why='is below a directory that the user may not search'; c3x_unreadable
   else echo a; fi
 )
+c3x_print_owner() { c3x_stat "%u:\${c3x_names%%"$c3x_nl"*}" "$1"; }
 c3x_real() {
   case $2 in
     0) [ "$c3x_name" = . ] && c3x_p=$c3x_reached || c3x_p=$c3x_reached/$c3x_name ;;

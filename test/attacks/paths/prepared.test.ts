@@ -185,6 +185,7 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
     test("creates accepts the result of the command's own user, and explains another owner", async () => {
       await asPlain("true");
       await settled("command", { run: `touch ${path}`, creates: path, user: "plain" });
+      await settled("command", { run: `ln -s /srv ${path}-link`, creates: `${path}-link`, user: "plain" });
       const settings = { run: `install -o plain /dev/null ${path}2`, creates: `${path}2` };
       expect(await fails("command", settings)).toContain("use unless instead of creates");
     });
