@@ -137,8 +137,13 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
       `printf '#!/bin/sh\ntouch /run/fetched; exit 1\n' >/usr/local/bin/curl; chmod +x /usr/local/bin/curl`,
     );
     const pinned = { url: request.url, path: "/opt/a", checksum: "0".repeat(64), attempts: 1 };
-    await fails("download", { ...pinned, ca_file: "/srv/theirs", authorization: "Bearer token" });
+    const text = await fails("download", {
+      ...pinned,
+      ca_file: "/srv/theirs",
+      authorization: "Bearer token",
+    });
     expect(await sh("rm /usr/local/bin/curl; find /run/ -maxdepth 1 -name fetched")).toBe("");
+    expect(text).toContain("/srv/theirs can be modified by another user");
   });
 
   test.for([
