@@ -4,7 +4,7 @@
 
 import { script } from "../../script/script.ts";
 import { isRequiredAtBoot } from "../mount/boot-check.ts";
-import { type FstabEntry, fstabEntries, fstabPath } from "../mount/fstab.ts";
+import { type FstabEntry, fstabPath, parseFstab } from "../mount/fstab.ts";
 import type { View } from "../observed-settings.ts";
 import type { Closer } from "../reading.ts";
 import type { Sections } from "../sections.ts";
@@ -34,7 +34,7 @@ const moduleNames = (paths: string): ReadonlySet<string> =>
 const builtInModules = parsedOnce((sections: Sections) => moduleNames(sections.get("modules.builtin") ?? ""));
 
 const requiredMounts = parsedOnce((sections: Sections) =>
-  fstabEntries({ content: sections.bytes(fstabPath) }).filter(isRequiredAtBoot),
+  parseFstab(sections.get(fstabPath) ?? "").filter(isRequiredAtBoot),
 );
 
 /** The modules of file systems that need more than the module of their own name. */

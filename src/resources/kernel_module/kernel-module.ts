@@ -12,6 +12,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
+import { quoted } from "../../diagnostics/quoted.ts";
 import { lines, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
@@ -70,7 +71,7 @@ function liveChange(want: PlainObject, { loaded, builtIn }: ModuleFacts): "load"
 
 function findObstacle(want: PlainObject, facts: ModuleFacts): Diagnostic | undefined {
   if (want.state === "blocked" && facts.bootMount !== undefined && !facts.builtIn) {
-    const detail = `/etc/fstab needs this module to mount ${facts.bootMount.path}. If the module is blocked, the next boot can end in emergency mode, without sshd. Leave the module out on this host, or first remove the entry or add the option "nofail" to it.`;
+    const detail = `/etc/fstab needs this module to mount ${quoted(facts.bootMount.path)}. If the module is blocked, the next boot can end in emergency mode, without sshd. Leave the module out on this host, or first remove the entry or add the option "nofail" to it.`;
     return lastingObstacle("state", "Module is required at boot", detail);
   }
   const change = liveChange(want, facts);
