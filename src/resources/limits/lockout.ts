@@ -1,5 +1,5 @@
 /**
- * @module Warns of limits that lock out the run's own login: limits.conf(5).
+ * @module Warns about limits that lock out the run's own login: limits.conf(5).
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../values/plain.ts";

@@ -1,5 +1,5 @@
 /**
- * @module Warns of a step that stops or disables the SSH server.
+ * @module Warns about a step that stops or disables the SSH server.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../values/plain.ts";

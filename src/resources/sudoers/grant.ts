@@ -1,6 +1,6 @@
 /**
- * @module Whether a sudoers(5) file lets a run start its shell. The result only serves a warning, so host lists, and aliases other
- * than the file's own command aliases, are not resolved.
+ * @module Checks whether a sudoers(5) file lets a run start its shell. The result is only used for a warning, so host lists are
+ * ignored, and only the file's own command aliases are resolved.
  */
 
 /** `none` if no rule applies, so that other files decide. `denied` overrides the rules of earlier files. */

@@ -24,6 +24,7 @@ export interface WriteOptions {
   readonly directoryOwner?: string | undefined;
   /** A command that must accept the new file, `%s`, before it replaces the old one. */
   readonly validate?: string | undefined;
+  /** See {@link PutRequest.isValidationBuiltIn}. */
   readonly isValidationBuiltIn?: boolean;
   /** Whether missing directories are created. */
   readonly parents?: boolean;

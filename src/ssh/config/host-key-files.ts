@@ -13,7 +13,7 @@ export interface HostKeyFiles {
   readonly globalKnownHostsFiles: readonly string[];
   /** Files of keys that no host may have. */
   readonly revokedKeysFiles: readonly string[];
-  /** Where `KnownHostsCommand` is set. This transport does not run it, so it cannot tell whether a host is new. */
+  /** The file and line that set `KnownHostsCommand`. This transport does not run it, so a host that seems new may have a key. */
   readonly knownHostsCommandAt?: string;
 }
 
