@@ -13,7 +13,7 @@ import { wordsOf } from "../tool-output.ts";
 import type { MountFacts } from "./facts.ts";
 import type { FstabEntry } from "./fstab.ts";
 import type { LiveMount } from "./mountinfo.ts";
-import { isBind } from "./options.ts";
+import { isBind, overlayLayers } from "./options.ts";
 import { mountScript } from "./scripts.ts";
 
 /** Types that the kernel lists only once their module is loaded, or never. */
@@ -130,13 +130,9 @@ output=$(${attempt(tested.options)} 2>&1) || { printf '%s\n' "$output" >&2; exit
  * upper directory could corrupt it.
  */
 export function testOverlay({ path, options }: FstabEntry): Operation {
-  const layers = options
-    .flatMap((option) => /^(?:lower|upper|work)dir=(.*)/.exec(option)?.[1] ?? [])
-    .flatMap((list) => list.replaceAll('"', "").match(/(?:\\.|[^:\\])+/g) ?? [])
-    .map((layer) => layer.replace(/\\(.)/g, "$1"));
   return slowScript(
     `verify that ${path} can be mounted at boot`,
-    script`for layer in ${layers}; do [ -d "$layer" ] || { printf '%s is not a directory\n' "$layer" >&2; exit 1; }; done`,
+    script`for layer in ${overlayLayers(options)}; do [ -d "$layer" ] || { printf '%s is not a directory\n' "$layer" >&2; exit 1; }; done`,
     { advice },
   );
 }

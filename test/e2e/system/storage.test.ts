@@ -124,7 +124,7 @@ describeLab("kinds of storage", () => {
           path: "/mnt/view",
           source: "overlay",
           type: "overlay",
-          options: ["lowerdir=/usr:/srv/theirs/data"],
+          options: ['lowerdir="/srv/theirs/data:/usr"'],
         },
         {
           path: "/mnt/view",
