@@ -39,6 +39,7 @@ import {
   userFiles,
 } from "./other-files.ts";
 import { authorizedKeySchema } from "./schema.ts";
+import { rootKeyFiles, sharedPathWarning } from "./shared-path.ts";
 import { otherStepsWarning, ownKeyWarning } from "./warnings.ts";
 
 export const authorizedKeyKind: StepKind<KeyFiles> = {
@@ -62,6 +63,7 @@ export const authorizedKeyKind: StepKind<KeyFiles> = {
   },
   check: checkSettings,
   facts: keyFileFacts,
+  closer: rootKeyFiles,
   isOurs: ({ lines }, object) => wantsAbsent(object) || entriesFor(lines, object).length > 0,
   observe: observeKeys,
   needs: (object) => needsNamed(object, "user", "user"),
@@ -103,13 +105,15 @@ function checkSettings(object: PlainObject): readonly Diagnostic[] {
 }
 
 function checkPlan(object: PlainObject, found: Found<KeyFiles>, around?: Around): readonly Diagnostic[] {
-  if (found.state !== "present" || around === undefined || !isDecided(object)) return [];
+  if (found.state !== "present" || around === undefined) return [];
   const { facts } = found;
+  if (!isDecided(object)) return sharedPathWarning(facts, object);
   const existing = existingKeyProblem(facts, object, around.prior);
   if (existing !== undefined) return [existing];
   return [
     ...ownKeyWarning(object, facts, around),
     ...otherStepsWarning(object, around),
+    ...sharedPathWarning(facts, object),
     ...sharedFileWarnings(facts, object),
     ...[ignoredFileProblem(facts, object) ?? [], revocationProblem(facts, object, around.prior) ?? []].flat(),
   ];

@@ -38,6 +38,8 @@ export interface KeyFiles extends SshFile {
   readonly others: readonly OtherKeyFile[];
   /** Whether sshd is known not to read the step's own file. */
   readonly isIgnored: boolean;
+  /** Whether sshd reads the step's `path` for root too. It is only set in a plan that adds a key. */
+  readonly isReadForRoot?: boolean;
   /** Returns whether another step declares a member. It is only set when a stored step is changed or removed. */
   readonly isDeclared?: (member: string) => boolean;
   /** The stored object, including the keys that it shares with other steps. It is set together with `isDeclared`. */

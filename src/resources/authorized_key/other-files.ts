@@ -26,7 +26,8 @@ const setPath = ({ path }: OtherKeyFile): string => `path = ${quoted(path)}`;
 /** Returns a warning if the step adds keys to a file that sshd does not read. */
 export function ignoredFileProblem(facts: KeyFiles, want: PlainObject): Diagnostic | undefined {
   if (!facts.isIgnored || wantsAbsent(want)) return undefined;
-  const [file] = [...userFiles(facts), ...facts.others];
+  // A key in a shared file would log in as other users too.
+  const [file] = userFiles(facts);
   const advice = file === undefined ? "Change AuthorizedKeysFile" : `Set ${setPath(file)}`;
   const detail = `AuthorizedKeysFile in the configuration of sshd does not include ${locate(want)}, so keys in that file cannot log in. ${advice}.`;
   return warningAt("path", "Key file is not used by sshd", detail);

@@ -86,6 +86,21 @@ done | xargs`);
     expect(await logins("a")).toBe("");
   });
 
+  test("a plan warns before a user's key is added to a file that sshd also reads for root", async () => {
+    const dropIn = "/etc/ssh/sshd_config.d/all.conf";
+    await sh(`echo AuthorizedKeysFile .ssh/authorized_keys /etc/ssh/keys/all /etc/ssh/keys/%u >${dropIn}`);
+    onTestFinished(async () => void (await sh(`rm ${dropIn}`)));
+    const shared = { user, key: keys.a, path: "/etc/ssh/keys/all" };
+    expect(await planned("authorized_key", shared)).toContain("log in as root");
+    for (const other of [{ user: "root" }, { path: "/etc/ssh/keys/kim" }, { state: "absent" }])
+      expect(await planned("authorized_key", { ...shared, ...other })).toBe("");
+  });
+
+  test("a plan does not recommend a shared file for a user's key", async () => {
+    await configureFiles("/etc/ssh/keys/all");
+    expect(await planned("authorized_key", { user, key: keys.a })).toContain("Change AuthorizedKeysFile");
+  });
+
   test("exclusive does not empty the only file that sshd reads", async () => {
     await configureFiles("/etc/ssh/keys/%u");
     await addByHand("/etc/ssh/keys/kim", keys.a);
