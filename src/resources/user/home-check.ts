@@ -1,9 +1,10 @@
 /**
  * @module Refuses a home directory that another user may have prepared. Files such as `.profile` and `.ssh/authorized_keys` in
- * it decide who can act as the account.
+ * it decide who can act as the account. Also refuses to move or delete a home that another account uses.
  */
 import { type Script, script } from "../../script/script.ts";
 import { walk } from "../../script/walk/go.ts";
+import type { User } from "../accounts/database.ts";
 import { simplePath } from "../paths/settings.ts";
 
 const reason =
@@ -26,3 +27,21 @@ case $? in
   *) c3x_refuse "$c3x_why" ;;
 esac || c3x_refuse ${reason}
 ) || exit`;
+
+/**
+ * Returns a script that fails if the home of another local account is the user's home, or is inside it. Moving or deleting it would
+ * take that account's files and SSH keys too (deric/puppet-accounts#84). The script reads passwd(5) itself, because an earlier
+ * step of the same batch may have changed it.
+ *
+ * @param onlyIfOwned whether the host's tools leave the home alone unless it belongs to the user
+ */
+export const requireUnsharedHome = ({ name, home, uid }: User, onlyIfOwned: boolean): Script =>
+  script`if [ -d ${home} ]${onlyIfOwned ? script` && [ "$(stat -c %u ${home})" = ${uid} ]` : script``}; then
+  while IFS=: read -r c3x_other x x x x c3x_home x || [ -n "$c3x_other" ]; do
+    [ "$c3x_other" != ${name} ] && [ -d "$c3x_home" ] || continue
+    case $c3x_home in ${simplePath(home).replace(/\/$/, "")}/*) ;; *) [ "$c3x_home" -ef ${home} ] || continue ;; esac
+    printf '%s %s. %s\n' ${`The home ${home} cannot be moved or deleted, because it is or contains the home of`} "$c3x_other" \
+      'Change that account first, or unset move_home and remove_home.' >&2
+    exit 1
+  done </etc/passwd
+fi`;

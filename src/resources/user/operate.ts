@@ -15,7 +15,7 @@ import { missingGroup, userProblem } from "./check.ts";
 import { changedFields, changedGroups, hasAny } from "./differences.ts";
 import { expiryDay } from "./expiry.ts";
 import type { Shadow, UserFacts } from "./facts.ts";
-import { requirePrivateHome } from "./home-check.ts";
+import { requirePrivateHome, requireUnsharedHome } from "./home-check.ts";
 
 export function operateUser(
   want: PlainObject,
@@ -34,7 +34,12 @@ export function operateUser(
     return accountOperations(
       tools,
       `delete the user ${name}`,
-      user ? [tools.deleteUser(user, removesHome, database)] : [],
+      user
+        ? [
+            ...(removesHome ? [requireUnsharedHome(user, true)] : []),
+            tools.deleteUser(user, removesHome, database),
+          ]
+        : [],
       removesHome,
     );
   }
@@ -73,7 +78,11 @@ function passwdOperations(tools: AccountTools, want: PlainObject, facts: UserFac
   return accountOperations(
     tools,
     `change the user ${name}`,
-    [...checks, tools.changeUser(facts.user, fields, movesHome)],
+    [
+      ...checks,
+      ...(movesHome ? [requireUnsharedHome(facts.user, !facts.database.hasShadowUtils)] : []),
+      tools.changeUser(facts.user, fields, movesHome),
+    ],
     walksHome,
   );
 }

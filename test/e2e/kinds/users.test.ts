@@ -168,6 +168,23 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
       await made("user", { name: "mover", state: "absent", remove_home: true });
     });
 
+    test.each([
+      ["the same", "/home/landlord"],
+      ["a nested", "/home/landlord/flat"],
+    ])("a home is not deleted or moved while another account has %s home", async (_, home) => {
+      await made("user", { name: "landlord" });
+      await sh(
+        `mkdir -p ${home}; touch ${home}/data; echo tenant:x:4711:4711::${home}:/bin/sh >>/etc/passwd`,
+      );
+      const absent = { state: "absent", remove_home: true };
+      for (const settings of [{ home: "/home/moved", move_home: true }, absent]) {
+        expect(problem(await apply("user", { name: "landlord", ...settings }))).toContain("home of tenant");
+        await sh(`[ -e ${home}/data ]`);
+      }
+      await sh("sed -i /^tenant:/d /etc/passwd; chown -R landlord /home/landlord");
+      await made("user", { name: "landlord", ...absent });
+    });
+
     test("a system user takes the group of its name, is not locked, and never gets an empty password", async () => {
       await made("group", { name: "svc", system: true });
       const created = await made("user", { name: "svc", system: true });
