@@ -7,7 +7,7 @@ import { quoted } from "../diagnostics/quoted.ts";
 import { isUnsafePath } from "../script/walk/go.ts";
 import { at } from "../values/path.ts";
 import type { PlainObject } from "../values/plain.ts";
-import type { StepKind } from "./kind.ts";
+import type { Around, StepKind } from "./kind.ts";
 import type { Operation, Refusal } from "./operation.ts";
 import type { Found } from "./reading.ts";
 
@@ -129,7 +129,7 @@ interface Guarded<F> {
   /** The object may hold `Unknown`s. */
   readonly obstacles?: (want: PlainObject, facts: F, prior?: PlainObject) => readonly Diagnostic[];
   /** What a plan reports besides, where there is no obstacle. */
-  readonly planCheck?: (want: PlainObject, facts: F) => readonly Diagnostic[];
+  readonly planCheck?: (want: PlainObject, facts: F, around?: Around) => readonly Diagnostic[];
   /** Called only where there is no obstacle. */
   readonly operate: (
     want: PlainObject,
@@ -153,7 +153,8 @@ export function guarded<F>(
   return {
     planCheck(want, found, around) {
       const problems = found === notKnownYet ? [] : obstacles(want, found, around?.prior);
-      const more = found.state === "present" && problems.length === 0 && kind.planCheck?.(want, found.facts);
+      const more =
+        found.state === "present" && problems.length === 0 && kind.planCheck?.(want, found.facts, around);
       return more || problems;
     },
     operate(want, found, prior, changing) {

@@ -10,7 +10,8 @@ import { lines, raw, type Script } from "../../script/script.ts";
 import { sweepIn } from "../../script/temporary-files.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import type { StepKind } from "../kind.ts";
+import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
+import type { Around, StepKind } from "../kind.ts";
 import { keptAnswer, type Operation, reportKept } from "../operation.ts";
 import { inTheWay, refusedFor } from "../paths/in-the-way.ts";
 import { askPaths, type DanglingLink, type PathFacts, parsePaths, pathsQuery } from "../paths/path-facts.ts";
@@ -139,13 +140,18 @@ function checkDirectory(object: PlainObject): readonly Diagnostic[] {
   ];
 }
 
-function checkDirectoryPlan(object: PlainObject, found: Found<DirectoryFacts>): readonly Diagnostic[] {
+function checkDirectoryPlan(
+  object: PlainObject,
+  found: Found<DirectoryFacts>,
+  around?: Around,
+): readonly Diagnostic[] {
   if (found.state !== "present") return [];
   const { facts } = found;
   // Of a removal: what has replaced it stays.
   if (object.goes !== undefined) return [];
   if (facts.kind !== "directory") return [inTheWay(`${String(object.path)} is ${otherThan(facts)}`)];
   return [
+    ...findKeyPathLockout(object, facts, around),
     ...willBeRemoved(object, facts.extra ?? []),
     ...(facts.differing === undefined ? [] : willBeSet(object, facts.differing)),
   ];

@@ -5,6 +5,8 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { Unknown } from "../../values/value.ts";
+import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
+import type { Around } from "../kind.ts";
 import { type Operation, reportKept } from "../operation.ts";
 import { inTheWay, refusedFor } from "../paths/in-the-way.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
@@ -57,14 +59,20 @@ export function otherThing(path: string, want: PlainObject, facts: FileFacts): s
   return `${path} is ${facts.kind === "directory" ? "a directory" : "no regular file"}`;
 }
 
-export function checkFilePlan(object: PlainObject, found: Found<FileFacts>): readonly Diagnostic[] {
+export function checkFilePlan(
+  object: PlainObject,
+  found: Found<FileFacts>,
+  around?: Around,
+): readonly Diagnostic[] {
   if (found.state !== "present" || object.follow instanceof Unknown) return [];
   const problem = otherThing(String(object.path), object, found.facts);
   if (problem !== undefined) return [inTheWay(problem)];
   const { facts } = found;
-  return facts.kind === "file" && isFile(facts, object) && facts.sha256 !== hashWanted(object)
-    ? [...otherNames(object, facts.names), ...noWritingInPlace(object, facts)]
-    : [];
+  if (facts.kind !== "file" || !isFile(facts, object)) return [];
+  const lockout = findKeyPathLockout(object, facts, around);
+  return facts.sha256 === hashWanted(object)
+    ? lockout
+    : [...lockout, ...otherNames(object, facts.names), ...noWritingInPlace(object, facts)];
 }
 
 const refuse = (problem: string): Operation => ({

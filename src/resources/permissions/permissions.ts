@@ -6,6 +6,7 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
 import type { StepKind } from "../kind.ts";
 import { guarded, obstacle } from "../obstacles.ts";
 import { askPaths, type DanglingLink, type PathFacts, parsePaths } from "../paths/path-facts.ts";
@@ -55,6 +56,8 @@ export const permissionsKind: StepKind<PermissionFacts, PathSubject> = {
   ...guarded<PermissionFacts>({
     noun: "path",
     obstacles: (want, { target }) => (target || want.ignore_missing ? [] : [missing(want)]),
+    planCheck: (want, { target }, around) =>
+      target ? findKeyPathLockout(want, target, around, wantedBits(want, target)) : [],
     operate: (want, { target }) => (target ? setPermissions(want, target) : []),
     remove: () => [],
   }),

@@ -47,10 +47,23 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     ["sshd", { name: "a", settings: { AllowGroups: "wheel" } }],
     ["sshd", { name: "a", settings: { PubkeyAuthentication: "false" } }],
     ["limits", { name: "a", domain: "@staff", hard: { nonewprivs: "1" } }],
+    ["directory", { path: "/home/deploy/", mode: "0777" }],
+    ["directory", { path: "/home/deploy", owner: "plain" }],
+    ["permissions", { path: "/home/deploy/.ssh", owner: "root" }],
+    ["permissions", { path: "/home/deploy/.ssh/authorized_keys", mode: "o+w" }],
+    ["file", { path: "/home/deploy/.ssh/authorized_keys", content: "", owner: "root", mode: "0600" }],
     ["service", { name: "sshd", enabled: false }],
     ["systemd_unit", { name: "ssh.service", drop_in: "a", content: "[Unit]\n", running: false }],
   ])("a plan warns of %s %j", async (kind, settings) => {
     expect(await planProblems(kind, settings)).toMatchObject([lockout]);
+  });
+
+  test.each([
+    ["directory", { path: "/home/deploy", mode: "0700", owner: "deploy" }],
+    ["directory", { path: "/home/plain", mode: "0777" }],
+    ["permissions", { path: "/home/deploy/.ssh", owner: "root", mode: "0755" }],
+  ])("a plan accepts %s %j", async (kind, settings) => {
+    expect(await planProblems(kind, settings)).toEqual([]);
   });
 
   test("the only sudo rule of the run's user can move to another file", async () => {
