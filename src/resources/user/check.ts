@@ -93,6 +93,11 @@ function ownLoginWarnings(
     ["expires", hasPassed(expiryDay(setting(object, "expires") ?? "never")), "whose account expires"],
     ["locked", usesPassword && object.locked === true, "and uses the password that is locked"],
     [
+      "locked",
+      !usesPassword && facts.sshdLacksPam === true,
+      "and sshd does not use PAM, so it also refuses the keys of a locked account",
+    ],
+    [
       "password_hash",
       usesPassword && hash !== undefined && hash !== facts.shadow?.hash,
       "and uses the password that is replaced",

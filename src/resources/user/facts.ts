@@ -7,7 +7,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import { askDatabase, type Database, parseDatabase, type User } from "../accounts/database.ts";
 import { setting } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";
-import type { Closer, Facts } from "../reading.ts";
+import { type Closer, type Facts, isOfPlan } from "../reading.ts";
 import { askSections, parseSections } from "../sections.ts";
 import { needsNoProcesses } from "./differences.ts";
 
@@ -30,6 +30,8 @@ export interface UserFacts {
   readonly shells: readonly string[];
   /** One of the user's processes, `812 (nginx)`, where it would stop the change. */
   readonly process?: string;
+  /** Whether sshd runs without PAM, and so refuses the keys of a locked account. It is only set in a plan that locks it. */
+  readonly sshdLacksPam?: boolean;
 }
 
 export type UserSubject = {
@@ -121,7 +123,7 @@ function parseShadow(line: string): readonly [string, Shadow] {
 }
 
 /** Like usermod(8), it passes over processes with another root: a container's user 1000 is not the host's. */
-export const userProcesses: Closer<UserFacts> = {
+const userProcesses: Closer<UserFacts> = {
   ask(facts, object, look) {
     // Before an operation it is not known whether that is the removal.
     const mayBeRemoved = look === "act" && object.on_remove === "delete";
@@ -137,4 +139,24 @@ done`,
   },
   parse: ({ stdout }, facts) =>
     stdout.length === 0 ? facts : { ...facts, process: stdout.toString("utf8").replace(/\p{Cc}/gu, "?") },
+};
+
+const noPam = "no PAM\n";
+
+/** An sshd that was built without PAM does not list `UsePAM`. */
+const askPam = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
+  case $settings in *'usepam yes'*) ;; *) printf %s ${noPam} ;; esac
+fi`;
+
+/** Queries the user's processes, and before the password is locked also whether sshd uses PAM. */
+export const userDetails: Closer<UserFacts> = {
+  ask(facts, object, look) {
+    const locks = isOfPlan(look) && object.locked === true && facts.shadow?.isLocked === false;
+    // A change that needs the processes fails anyway for the run's user, which always has some.
+    return userProcesses.ask(facts, object, look) ?? (locks ? { ask: "script", script: askPam } : undefined);
+  },
+  parse: (answer, facts) =>
+    answer.stdout.toString("utf8") === noPam
+      ? { ...facts, sshdLacksPam: true }
+      : userProcesses.parse(answer, facts),
 };

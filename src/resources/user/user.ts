@@ -28,7 +28,7 @@ import { without } from "../string-sets.ts";
 import { besidesUser, checkUserPlan } from "./check.ts";
 import { changedGroups } from "./differences.ts";
 import { expiryText } from "./expiry.ts";
-import { type UserFacts, type UserSubject, userFacts, userProcesses } from "./facts.ts";
+import { type UserFacts, type UserSubject, userDetails, userFacts } from "./facts.ts";
 import { operateUser } from "./operate.ts";
 import { userSchema } from "./schema.ts";
 
@@ -48,7 +48,7 @@ export const userKind: StepKind<UserFacts, UserSubject> = {
   imported: importName,
   plan: planPicked("uid", "home"),
   facts: userFacts,
-  closer: userProcesses,
+  closer: userDetails,
   isOurs: ({ user }, object) => user !== undefined || wantsAbsent(object),
   observe: observeUser,
   fingerprint: ({ shadow }) => shadow && createHash("sha256").update(shadow.hash).digest("hex"),

@@ -66,6 +66,13 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     expect(await planProblems(kind, settings)).toEqual([]);
   });
 
+  test("a plan warns of a locked password only if sshd then refuses keys", async () => {
+    const locked = { name: "deploy", locked: true };
+    expect(await planProblems("user", locked)).toEqual([]);
+    await sh("echo UsePAM no >/etc/ssh/sshd_config.d/pam.conf");
+    expect(await planProblems("user", locked)).toMatchObject([lockout]);
+  });
+
   test("the only sudo rule of the run's user can move to another file", async () => {
     const rule = { users: ["deploy"], commands: ["ALL"], nopasswd: true };
     const old = await made("sudoers", { ...rule, name: "old" });
