@@ -20,7 +20,7 @@ const conventionalHome = (user: string): string => (user === "root" ? "/root" : 
  */
 export function findKeyPathLockout(
   want: PlainObject,
-  facts: PathFacts,
+  facts: Omit<PathFacts, "size" | "names">,
   around?: Around,
   bits?: number,
 ): readonly Diagnostic[] {

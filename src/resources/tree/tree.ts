@@ -10,7 +10,9 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
 import { planNames, willBeRemoved } from "../directory/contents.ts";
 import { purgedNames } from "../directory/purged-names.ts";
 import type { Around, StepKind } from "../kind.ts";
@@ -85,6 +87,23 @@ function checkPlan(object: PlainObject, found: Found<TreeFacts>, around?: Around
   const extra = found.state === "present" ? extraOf(found.facts, object).map(String) : [];
   return [
     ...(first?.do === "refuse" ? [lastingObstacle("path", first.summary, first.detail)] : []),
+    ...(found.state === "present" ? findLockouts(object, found.facts, around) : []),
     ...willBeRemoved(object, extra.filter((name) => !copied.has(name)).sort(), "exclude"),
   ];
 }
+
+/** `owner` and the modes also apply to existing entries, such as `.ssh` in a tree of dotfiles. */
+const findLockouts = (object: PlainObject, { entries }: TreeFacts, around?: Around): readonly Diagnostic[] =>
+  [...manifestOf(object)].flatMap(([name, entry]) => {
+    const existing = entries.get(name);
+    if (existing === undefined || (entry.type !== "file" && entry.type !== "directory")) return [];
+    const want = {
+      path: `${String(object.path)}/${name}`,
+      owner: object.owner ?? null,
+      mode: entry.mode ?? null,
+    };
+    return findKeyPathLockout(want, existing, around).map((warning) => ({
+      ...warning,
+      attribute: at("path"),
+    }));
+  });

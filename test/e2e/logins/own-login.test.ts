@@ -1,4 +1,7 @@
 /** Steps that change the login of the run itself: later steps follow, plans warn, and sshd never locks the run out. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { script } from "../../../src/script/script.ts";
 import { beginTrial, confirmTrial } from "../../../src/script/trial.ts";
@@ -64,6 +67,16 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     ["permissions", { path: "/home/deploy/.ssh", owner: "root", mode: "0755" }],
   ])("a plan accepts %s %j", async (kind, settings) => {
     expect(await planProblems(kind, settings)).toEqual([]);
+  });
+
+  test("a plan warns of a tree that gives .ssh to root", async () => {
+    const source = mkdtempSync(join(tmpdir(), "dotfiles-"));
+    onTestFinished(() => rmSync(source, { recursive: true }));
+    mkdirSync(join(source, ".ssh"));
+    writeFileSync(join(source, ".ssh/config"), "");
+    const tree = { path: "/home/deploy", source };
+    expect(await planProblems("tree", { ...tree, owner: "deploy" })).toEqual([]);
+    expect(await planProblems("tree", { ...tree, owner: "root" })).toMatchObject([lockout]);
   });
 
   test("a plan warns of a locked password only if sshd then refuses keys", async () => {
