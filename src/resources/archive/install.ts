@@ -8,6 +8,7 @@ import { posix } from "node:path";
 import { renameOver } from "../../script/rename-over.ts";
 import { raw, type Script, script } from "../../script/script.ts";
 import { held } from "../../script/walk/held.ts";
+import { squattedReason, squattedTest } from "../../script/walk/squatted-test.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { enter } from "../directory/enter.ts";
 import { fetchTo, verifyChecksum } from "../download/fetch.ts";
@@ -77,9 +78,11 @@ END {
 /**
  * `c3x_merge DIRECTORY` moves its entries into the working directory. It descends only into real directories, checked from
  * inside, and rename(2) replaces a link instead of following it. uutils cannot move a dangling link into a directory, so after a
- * failure the remaining entries are renamed one by one.
+ * failure the remaining entries are renamed one by one. In a directory such as `/tmp`, an existing directory must belong to a
+ * trusted user or to the owner in `$wanted`.
  */
 const merge = script`${renameOver}
+${squattedTest}
 c3x_move_here() {
   mv -f -- "$@" . 2>/dev/null || for moved do
     if [ -e "$moved" ] || [ -L "$moved" ]; then c3x_rename "$moved" "./\${moved##*/}" || return; fi
@@ -92,6 +95,8 @@ c3x_merge() (
     name=\${entry##*/}
     if [ -d "$entry" ] && ! [ -L "$entry" ] && [ -d "./$name" ]; then
       ( cd -P -- "./$name" && [ "$PWD" = "$here/$name" ] || c3x_fail "$here/$name was changed by somebody else meanwhile"
+        ! c3x_is_squatted .. . || [ "$(c3x_stat %u .)" = "\${wanted%:*}" ] ||
+          c3x_fail "$PWD (owner $(c3x_stat %U .)) "${squattedReason("owner")}
         c3x_merge "$entry" ) || exit
     elif [ -L "./$name" ] && { [ -e "$entry" ] || [ -L "$entry" ]; }; then c3x_rename "$entry" "./$name" || exit
     elif [ -e "$entry" ] || [ -L "$entry" ]; then set -- "$@" "$entry"; fi

@@ -120,6 +120,14 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
     await made("archive", { ...archive, checksum });
   });
 
+  test("accepts a user's directory inside a path such as /tmp only for that owner", async () => {
+    await sh("mkdir -m 1777 /srv/shared; install -d -o plain /srv/shared/app-1");
+    const archive = { path: "/srv/shared", ...from("app-1.tar") };
+    expect(await fails("archive", archive)).toContain("may have created it in advance");
+    expect(await list("/srv/shared")).toBe("./app-1");
+    await settled("archive", { ...archive, owner: "plain" });
+  });
+
   test("the owner of the files cannot lead a repair or a removal elsewhere", async () => {
     const archive = { path: "/opt/theirs", ...from("app-1.tar"), strip: 1, owner: "plain" };
     const stored = await made("archive", archive);
