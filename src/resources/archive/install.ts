@@ -15,6 +15,7 @@ import { fetchTo, verifyChecksum } from "../download/fetch.ts";
 import { printHeld } from "../paths/held.ts";
 import { setting } from "../paths/settings.ts";
 import { requireTrustedContent } from "../paths/trusted.ts";
+import { trustChecks } from "../paths/trusted-tree.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { failures } from "../programs.ts";
 import { enterOrCreate } from "../software/as-owner.ts";
@@ -115,7 +116,10 @@ function obtain(want: PlainObject, manifest: string): Script {
       ? script`mv -- ${uploadPath(manifest)} archive || exit`
       : script`${printHeld(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist, or is no file that may be read`}`;
   if (path !== undefined && setting(want, "checksum") === undefined)
-    return script`[ "$c3x_me" != 0 ] || ${requireTrustedContent(path, "can be changed by other users, who would decide what root unpacks: set checksum, or keep it where only root can write")}
+    return script`if [ "$c3x_me" = 0 ]; then
+${requireTrustedContent(path, "can be changed by other users, who would decide what root unpacks: set checksum, or keep it where only root can write")}
+else (${trustChecks}
+c3x_require_trusted ${path}) || c3x_fail 'To unpack a file that another user can modify, set checksum.'; fi
 ${copy}`;
   return script`${copy}
 ${verifyChecksum(want, file)}`;

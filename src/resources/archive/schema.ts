@@ -66,7 +66,7 @@ export const archiveSchema = hostResource(
       ...content,
       oneOf: "source",
       describe:
-        "Path of the archive on the host. If an earlier step writes it, set `checksum = step.NAME.sha256`, so that a new one is unpacked in the same run. Without `checksum`, root refuses a file that other users can change.",
+        "Path of the archive on the host. If an earlier step writes it, set `checksum = step.NAME.sha256`, so that a new one is unpacked in the same run. Without `checksum`, the step refuses a file that anyone but root and the effective user can modify.",
       check: hostPath,
     }),
     ...fetchSettings,

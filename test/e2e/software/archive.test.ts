@@ -120,6 +120,16 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
     await made("archive", { ...archive, checksum });
   });
 
+  test("a become user unpacks another user's file only with a checksum", async () => {
+    const checksum = await sh(`install -o deploy /srv/www/app-1.tar /var/tmp/deploy.tar
+install -o plain /srv/www/app-1.tar /var/tmp/own.tar; sha256sum /var/tmp/own.tar | cut -c-64`);
+    const login = ssh({ become_user: "plain" });
+    const archive = { path: "/home/plain/pinned", host_source: "/var/tmp/deploy.tar", ssh: login };
+    expect(await fails("archive", archive)).toContain("can be modified by another user");
+    const stored = await made("archive", { ...archive, checksum });
+    await remove("archive", await made("archive", { ...archive, host_source: "/var/tmp/own.tar" }, stored));
+  });
+
   test("accepts a user's directory inside a path such as /tmp only for that owner", async () => {
     await sh("mkdir -m 1777 /srv/shared; install -d -o plain /srv/shared/app-1");
     const archive = { path: "/srv/shared", ...from("app-1.tar") };
