@@ -6,6 +6,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import { sameSet } from "../string-sets.ts";
 import { type CertificateFacts, derOf } from "./facts.ts";
 import { alternativeName, profileOf } from "./profile.ts";
+import { subjectPublicKey } from "./subject-public-key.ts";
 
 const day = 86_400_000;
 
@@ -31,9 +32,8 @@ export function reasonsToIssue(facts: CertificateFacts, object: PlainObject): re
   const certificate = parseCertificate(pem);
   if (object.request === true ? !pem.includes("REQUEST") : certificate === undefined)
     return [`the file is no ${object.request === true ? "request" : "certificate"}`];
-  // Both hold the key as the same SubjectPublicKeyInfo that openssl prints.
-  if (publicKey !== undefined && (publicKey.length === 0 || !derOf(pem).includes(publicKey)))
-    return ["it is for another key"];
+  const certified = subjectPublicKey(certificate?.raw ?? derOf(pem), certificate ? "certificate" : "request");
+  if (publicKey !== undefined && !certified?.equals(publicKey)) return ["it is for another key"];
   if (certificate !== undefined) return mismatches(certificate, facts, object);
   return typeof object.pem === "string" && object.pem !== pem ? ["the request was replaced"] : [];
 }

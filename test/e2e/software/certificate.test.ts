@@ -97,6 +97,18 @@ describeLab("certificate", () => {
     await settled("certificate", { ...theirs, key_owner: "plain" });
   });
 
+  test.each([
+    ["certificate", "-x509 -days 3650", {}],
+    ["request", "-new", { request: true }],
+  ])("detects a forged %s that has the public key in an extension", async (name, options, settings) => {
+    const own = { ...named(name), is_ca: true, ...settings };
+    const stored = await made("certificate", own);
+    await sh(`key=$(openssl pkey -in ${own.key_path} -pubout -outform DER | od -An -v -tx1 | tr -d ' \\n')
+openssl req ${options} -newkey ed25519 -nodes -keyout /run/forged.key -subj /CN=${own.common_name} \
+  -addext 1.2.3.4=DER:$key -out ${own.path} 2>&1`);
+    expect((await drifted("certificate", stored)).differing).toEqual(["it is for another key"]);
+  });
+
   test("a plan refuses to write over a key", async () => {
     expect(await planned("certificate", { ...named("x"), path: "/etc/ssh/ssh_host_ed25519_key" })).toContain(
       "File holds a private key",

@@ -1,0 +1,34 @@
+/**
+ * @module Finds the public key in a certificate (RFC 5280, section 4.1) or a signing request (RFC 2986, section 4.1). Searching for
+ * the key's bytes is not enough, because anyone can put another party's public key into an extension.
+ */
+
+const sequenceTag = 0x30;
+
+interface Sequence {
+  /** With tag and length. */
+  readonly encoded: Buffer;
+  readonly content: Buffer;
+}
+
+/** Returns the sequences among consecutive DER elements, up to the first element with an invalid length. */
+function listSequences(der: Buffer): readonly Sequence[] {
+  const sequences: Sequence[] = [];
+  for (let rest = der; rest.length >= 2; ) {
+    const isLong = rest[1]! >= 0x80;
+    const start = isLong ? 2 + (rest[1]! & 0x7f) : 2;
+    if (isLong && (start === 2 || start > Math.min(6, rest.length))) break;
+    const end = start + (isLong ? rest.readUIntBE(2, start - 2) : rest[1]!);
+    if (rest[0] === sequenceTag)
+      sequences.push({ encoded: rest.subarray(0, end), content: rest.subarray(start, end) });
+    rest = rest.subarray(end);
+  }
+  return sequences;
+}
+
+/** Returns the SubjectPublicKeyInfo in DER, or undefined if the input is damaged. */
+export function subjectPublicKey(der: Buffer, type: "certificate" | "request"): Buffer | undefined {
+  const firstContent = (bytes: Buffer) => listSequences(bytes)[0]?.content ?? Buffer.alloc(0);
+  // The key follows the subject. In a certificate, the algorithm, the issuer and the validity come first.
+  return listSequences(firstContent(firstContent(der)))[type === "request" ? 1 : 4]?.encoded;
+}
