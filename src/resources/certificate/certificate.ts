@@ -173,7 +173,10 @@ const run = (purpose: string, script: Script): Operation => ({ do: "script", scr
 
 function operateCertificate(want: PlainObject, facts: CertificateFacts): readonly Operation[] {
   const [path, keyPath] = [String(want.path), String(want.key_path)];
-  const squatted = refuseSquatted(keyPath, facts.key, setting(want, "key_owner"), "key_owner");
+  const owner = setting(want, "key_owner");
+  const squatted =
+    refuseSquatted(keyPath, facts.key, owner, "key_owner") ??
+    refuseSquatted(path, facts.file, owner, "key_owner");
   if (squatted !== undefined) return [squatted];
   const adjust = hasWrongKeyFile(facts, want)
     ? [run(`set owner and mode of ${keyPath}`, rewriteKey(want))]

@@ -6,6 +6,7 @@ import { lines, type Script, script } from "../../script/script.ts";
 import { printHeld } from "../paths/held.ts";
 import { askPaths, type DanglingLink, type PathFacts, takePaths } from "../paths/path-facts.ts";
 import { setting } from "../paths/settings.ts";
+import type { Squatter } from "../paths/squatted.ts";
 import type { PathSubject } from "../paths/subject.ts";
 import { AnswerError, type Closer, type Facts, type Found } from "../reading.ts";
 import { textFacts } from "../text/read.ts";
@@ -14,6 +15,8 @@ import { textOf } from "../text/text-file.ts";
 export interface CertificateFacts {
   /** The first certificate or request in the file, and nothing else of it. Empty if it has none; undefined without a file. */
   readonly pem: string | undefined;
+  /** The owner of the file and of its parents; undefined without a file. */
+  readonly file: Squatter | undefined;
   /** Whether the file holds a private key, which a new certificate would overwrite. */
   readonly holdsKey: boolean;
   /** Empty without one. */
@@ -77,6 +80,7 @@ export const certificateFacts: Facts<CertificateFacts, CertificateSubject> = tex
     const facts = {
       ...host,
       pem: file!.content && firstBlock(textOf(file!)),
+      file: file!.file,
       holdsKey: textOf(file!).includes("PRIVATE KEY-----"),
       authorityPem: authority === undefined ? "" : firstBlock(textOf(authority)),
       key: keyFile,

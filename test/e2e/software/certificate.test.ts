@@ -109,6 +109,14 @@ openssl req ${options} -newkey ed25519 -nodes -keyout /run/forged.key -subj /CN=
     expect((await drifted("certificate", stored)).differing).toEqual(["it is for another key"]);
   });
 
+  test("does not adopt a user's copy of a certificate in /var/tmp", async () => {
+    await made("certificate", named("copied"));
+    await sh("install -o plain /srv/tls/copied.crt /var/tmp");
+    expect(await fails("certificate", { ...named("copied"), path: "/var/tmp/copied.crt" })).toContain(
+      "Path belongs to another user",
+    );
+  });
+
   test("a plan refuses to write over a key", async () => {
     expect(await planned("certificate", { ...named("x"), path: "/etc/ssh/ssh_host_ed25519_key" })).toContain(
       "File holds a private key",
