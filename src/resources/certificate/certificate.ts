@@ -71,6 +71,7 @@ step "server" {
   // Two steps with one key must not both generate it.
   exclusive: (object) => String(object.key_path ?? object.path),
   makesHolder: (found) => found.state === "present" && found.facts.key === undefined,
+  dataLoss: { location: "a generated key file", onRemoval: ({ key_path: key }) => typeof key === "string" },
   ...guarded<CertificateFacts>({
     noun: "certificate",
     obstacles,
