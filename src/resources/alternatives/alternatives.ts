@@ -131,13 +131,16 @@ function operateAlternatives(want: PlainObject, facts: AlternativesFacts): reado
   const install = registration(want, path, group);
   if (install === undefined && group?.isManual && selected === path) return [];
   const link = setting(want, "link") ?? group!.link;
-  // The tool would only warn, and leave the file.
-  const select = script`if [ -e ${link} ] && ! [ -L ${link} ]; then printf '%s\n' ${`${link} is not a link, and is not replaced: remove or divert it first`} >&2; exit 1; fi
+  const links = [link, ...followerLinks(want)];
+  // The tool would only warn about a file in place of a new link, and would rename a moved link over it.
+  const select = script`for link in ${links}; do
+  if [ -e "$link" ] && ! [ -L "$link" ]; then printf '%s\n' "$link is not a link, and is not replaced: remove or divert it first" >&2; exit 1; fi
+done
 ${install === undefined ? script`:` : script`update-alternatives --install ${install}`} && update-alternatives --set ${name} ${path}`;
   // Root runs the selected program under the group's name. Of a directory, such as a JDK's home, every file counts.
   const targets = [path, ...entriesOf(want.followers).map(([, target]) => target)];
   const body = lines([requireTrustedTrees(targets), select]);
-  return [run(`select ${path} for ${name}`, [link, ...followerLinks(want)], body)];
+  return [run(`select ${path} for ${name}`, links, body)];
 }
 
 function removeAlternatives(

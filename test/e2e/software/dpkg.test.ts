@@ -117,6 +117,15 @@ su plain -c 'cd; mkdir -p directory; ln -sfn /srv/private link'`);
     expect(await sh("ls /srv/private")).toBe("file");
   });
 
+  test("alternatives: a moved follower does not replace a file", async () => {
+    const group = { name: "moved", path: "/bin/true", link: "/usr/bin/moved" };
+    const stored = await made("alternatives", { ...group, followers: { "/srv/follower": "/bin/false" } });
+    await sh("echo kept >/opt/follower");
+    const moved = { ...group, followers: { "/opt/follower": "/bin/false" } };
+    expect(await fails("alternatives", moved, stored)).toContain("/opt/follower is not a link");
+    expect(await sh("cat /opt/follower")).toBe("kept");
+  });
+
   test("divert: a link at dpkg's temporary name does not truncate its target", async () => {
     await sh(`echo kept >/etc/target; touch /home/plain/page
 su plain -c 'ln -s /etc/target ~/page.dpkg-divert.tmp'`);
