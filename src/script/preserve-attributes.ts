@@ -93,6 +93,18 @@ if [ -n "$c3x_shared" ]; then new=$held; else new=$temp; fi
 [ -z "$like_owner" ] || c3x_copy_acl "$new" closed || ${aclLost}`;
 
 /**
+ * Removes the ACL that a new file has inherited in a user's directory, unless the file is for that user. The user chooses the default
+ * ACL, and the group bits of a mode such as 0640 would unmask its entries. Run it after chown and before chmod.
+ */
+export function dropInheritedAcl({ mode, owner }: PutRequest): Script {
+  if (owner === undefined || mode === undefined || (mode & 0o070) === 0 || (mode & 0o004) !== 0)
+    return raw("");
+  return script`if c3x_is_trusted "$c3x_owner"; then user=\${c3x_hands#'*'}; else user=$c3x_owner; fi
+[ -n "$like_owner" ] || [ -z "$user" ] || [ "$(c3x_exec_stat %u -L "$held")" = "$user" ] ||
+  (name=/dev/null; c3x_copy_acl "$held") || refuse "the default ACL of another user's directory cannot be removed from it"`;
+}
+
+/**
  * Gives a backup the ACL of the original. Without it, the mask would become the permissions of the owning group.
  *
  * @param args the arguments of `c3x_copy_acl`

@@ -6,6 +6,7 @@ import { capabilities } from "./capabilities.ts";
 import {
   copyAclToBackup,
   copyAttributes,
+  dropInheritedAcl,
   preserveFunctions,
   verifyModeAndOwner,
 } from "./preserve-attributes.ts";
@@ -94,6 +95,7 @@ ${validate === undefined ? raw("") : script`[ -z "$c3x_shared" ] || { ${validate
 ${strangers(owner)}
 ${ownership(owner, group)}
 ${inPlace ? raw("") : copyAttributes}
+${dropInheritedAcl(request)}
 ${mode === undefined ? script`chmod -- "\${like_mode:-${newFileMode.toString(8)}}" "$held" || exit 1` : script`chmod -- ${octal(mode)} "$held" || exit 1`}
 ${inPlace ? raw("") : verifyModeAndOwner(request)}
 ${

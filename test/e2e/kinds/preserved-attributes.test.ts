@@ -110,6 +110,20 @@ describeLab("attributes of edited files", () => {
       expect(await sh(`cat ${path}; echo; ls -A ${path.slice(0, -1)} | grep -v '~$'`)).toBe("secret\nf");
     });
 
+    test.each([
+      ["plain", "root", "0640", false],
+      ["plain", "root", "0664", true],
+      ["mail", "mail", "0640", true],
+      ["root", "mail", "0640", true],
+    ])(
+      "in a directory of %s, a new file of %s with mode %s inherits the default ACL: %s",
+      async (directoryOwner, owner, mode, inherits) => {
+        const path = await prepared(`rm f; chown ${directoryOwner} .; setfacl -dm u:plain:r .`);
+        await made("file", { path, content: "secret", owner, mode });
+        expect((await sh(`${oracle}; getfacl -cp ${path}`)).includes("user:plain")).toBe(inherits);
+      },
+    );
+
     test("an edit of an account file keeps its ACL", async () => {
       await sh(`${oracle}; ${maskedAcl} /etc/shadow`);
       const before = await attributes("/etc/shadow");
