@@ -4,10 +4,10 @@
  * Neither the text nor a variable's value is ever an argument of a process, where others could see it.
  */
 
+import { posix } from "node:path";
 import { quote, raw } from "../../script/script.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
 import { asUser } from "../as-user.ts";
-import { simplePath } from "../paths/settings.ts";
 import { mask } from "./secrets.ts";
 
 /** What the settings want run. */
@@ -33,14 +33,21 @@ export function invocation(settings: PlainObject, text: string): string {
 
 /**
  * Exits with status 126 if the path leads through another user's entry in a directory such as `/tmp`: see `paths/squatted.ts`.
- * It runs as the command's user, and starts no program unless a directory on the path has the sticky bit.
+ * Like `cd`, it removes `..` lexically and then follows links. It runs as the command's user, and starts no program unless the
+ * path contains a link or a directory with the sticky bit.
  */
-const requireUnsquatted = (cwd: string): string => `(entry= rest=${quote(`${simplePath(cwd).slice(1)}/`)}
+const requireUnsquatted = (cwd: string): string => `(entry= rest=${quote(`${posix.resolve(cwd).slice(1)}/`)}
 while [ -n "$rest" ]; do
   parent=$entry/ entry=$entry/\${rest%%/*} rest=\${rest#*/}
-  [ -k "$parent" ] && [ -n "$(find "$parent" -prune -perm -002)" ] || continue
-  foreign=$(find "$entry" -prune ! -user 0 ! -user "$(id -u)") || exit
-  [ -z "$foreign" ] || { printf '%s %s\\n' "$entry" ${quote(squattedCwd)} >&2; exit 1; }
+  if [ -k "$parent" ] && [ -n "$(find "$parent" -prune -perm -002)" ]; then
+    foreign=$(find "$entry" -prune ! -user 0 ! -user "$(id -u)") || exit
+    [ -z "$foreign" ] || { printf '%s %s\\n' "$entry" ${quote(squattedCwd)} >&2; exit 1; }
+  fi
+  [ -L "$entry" ] || continue
+  [ -e "$entry" ] || { printf '%s %s\\n' "$entry" 'is a broken symbolic link' >&2; exit 1; }
+  target=$(readlink "$entry") || exit
+  case $target in /*) entry= ;; *) entry=\${parent%/} ;; esac
+  rest=\${target#/}/$rest
 done) || exit 126`;
 
 const squattedCwd =

@@ -205,6 +205,17 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
     });
 
     test.each([
+      ["an absolute link", `ln -s ${path} /srv/cwd`, "/srv/cwd/src"],
+      ["a relative link", `ln -s ..${path}/src /srv/cwd`, "/srv/cwd"],
+      ["a missing directory and ..", "true", `/srv/cwd/../..${path}/src`],
+    ])("a command does not reach a user's directory through %s", async (_, prepare, cwd) => {
+      await asPlain(`mkdir -p ~/src; ln -s ~ ${path}`);
+      await sh(`rm -f /srv/cwd; ${prepare}`);
+      expect(await fails("command", { run: "true", cwd })).toContain("may have created it in advance");
+      await made("command", { run: "true", cwd, user: "plain" });
+    });
+
+    test.each([
       ["file", `echo forged >${path}`, path],
       ["parent directory", `mkdir ${path}; echo forged >${path}/token`, `${path}/token`],
     ])("the data source conn3x_file reads a user's %s only as that user", async (_, prepare, file) => {
