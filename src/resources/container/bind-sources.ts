@@ -2,6 +2,7 @@
  * @module Checks the host paths of a container or a volume. The engine follows symbolic links as root at every start, also
  * after a reboot, so a user who can replace such a path can redirect it.
  */
+import { posix } from "node:path";
 import { bool } from "../../schema/schema.ts";
 import { lines, script } from "../../script/script.ts";
 import { walk } from "../../script/walk/go.ts";
@@ -9,6 +10,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import { pathsInOptions } from "../mount/options.ts";
 import type { Operation } from "../operation.ts";
 import { checkUserLinks } from "../paths/owned-inputs.ts";
+import { simplePath } from "../paths/settings.ts";
 import { requireTrustedLocation } from "../paths/trusted.ts";
 import { entriesOf, stringsOf } from "../plain-settings.ts";
 import { engineOperation } from "./engine.ts";
@@ -27,7 +29,7 @@ const fileOption = /^--(?:(?:env|label|hosts)-file|(?:cid|pid|conmon-pid|auth)fi
 export function containerPaths({ volumes, options }: PlainObject): readonly string[] {
   const inOption = (option: string) =>
     option.startsWith("--mount=")
-      ? [...option.matchAll(/[=,]"?(?:source|src)=([^,"]*)/gi)].map(([, source]) => source!)
+      ? [...option.matchAll(/[=,]"?(?:source|src|device)=([^,"]*)/gi)].map(([, source]) => source!)
       : (fileOption.exec(option)?.[1] ?? []);
   return [
     ...stringsOf(volumes).map((volume) => volume.split(":")[0]!),
@@ -38,7 +40,8 @@ export function containerPaths({ volumes, options }: PlainObject): readonly stri
 /** Returns the paths that the `local` driver of a volume passes to mount(2). */
 export function volumePaths({ options }: PlainObject): readonly string[] {
   const values = new Map(entriesOf(options));
-  return [values.get("device") ?? "", ...pathsInOptions(values.get("o")?.split(",") ?? [])];
+  const isShare = /^(?:cifs|smb)/.test(values.get("type") ?? "");
+  return [isShare ? "" : (values.get("device") ?? ""), ...pathsInOptions(values.get("o")?.split(",") ?? [])];
 }
 
 /**
@@ -49,7 +52,11 @@ export function volumePaths({ options }: PlainObject): readonly string[] {
  * @param sources paths on the host; names of volumes and other values are ignored
  */
 export function checkBindSources(want: PlainObject, sources: readonly string[]): readonly Operation[] {
-  const paths = sources.filter((source) => /^\/(?!\/)/.test(source));
+  // The engines remove `..` from a bind source lexically, but the kernel resolves it in the device of a volume.
+  const spellings = sources.flatMap((path) =>
+    path.startsWith("/") ? [simplePath(path), posix.resolve(path)] : [],
+  );
+  const paths = [...new Set(spellings)];
   if (paths.length === 0) return [];
   const asRoot = script`[ "$(id -u)" = 0 ] || exit 0`;
   const purpose = "accept the host paths";

@@ -135,6 +135,17 @@ describeLab("containers", () => {
     test.each([
       ["volumes", "container", binding("/home/plain/own")],
       ["--mount", "container", { ...base, options: ["--mount=type=bind,src=/home/plain/own,dst=/data"] }],
+      ["volumes with two slashes", "container", binding("//home/plain/own")],
+      [
+        "--mount with ..",
+        "container",
+        { ...base, options: ["--mount=type=bind,src=/no/../home/plain/own,dst=/data"] },
+      ],
+      [
+        "volume-opt",
+        "container",
+        { ...base, options: ["--mount=type=volume,dst=/data,volume-opt=device=/home/plain/own"] },
+      ],
       ["--env-file", "container", { ...base, options: ["--env-file=/home/plain/env"] }],
       ["device", "container_volume", boundVolume("/home/plain/own")],
       [
