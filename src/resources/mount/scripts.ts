@@ -30,6 +30,12 @@ fi`;
 const hasLocalSource = ({ source, type, options }: FstabEntry): boolean =>
   isBind(options) || (/^\/(?!\/|dev\/(?!shm\/))/.test(source) && !type.startsWith("fuse."));
 
+/** Returns the local paths in the source of a FUSE file system: one for bindfs, or mergerfs's branches, separated by colons. */
+const fuseSources = ({ source, type }: FstabEntry): readonly string[] =>
+  type.startsWith("fuse.") && source.startsWith("/")
+    ? source.split(":").filter((path) => path.startsWith("/"))
+    : [];
+
 /** Respells a source such as `//srv/a.img` or `/dev/../srv/a.img`, which would otherwise pass for a share or a device. */
 function withPlainSource(entry: FstabEntry): FstabEntry {
   const { source, type } = entry;
@@ -42,7 +48,7 @@ export function refuseReplaceablePaths(configured: FstabEntry): Script {
   const entry = withPlainSource(configured);
   const paths = [
     entry.path,
-    ...(hasLocalSource(entry) ? [entry.source] : []),
+    ...(hasLocalSource(entry) ? [entry.source] : fuseSources(entry)),
     ...pathsInOptions(entry.options),
   ];
   const reason =

@@ -120,6 +120,8 @@ describeLab("kinds of storage", () => {
         { ...tmpfs, path: "/srv/theirs/new/deep" },
         { ...tmpfs, path: "/srv/theirs/data", mounted: false },
         { ...bind, path: "/mnt/view", source: "/srv/theirs/data" },
+        { path: "/mnt/view", source: "/srv/theirs/data", type: "fuse.bindfs", options: ["noauto"] },
+        { path: "/mnt/view", source: "/usr:/srv/theirs/data", type: "fuse.mergerfs", options: ["noauto"] },
         {
           path: "/mnt/view",
           source: "overlay",
