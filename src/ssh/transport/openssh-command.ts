@@ -12,7 +12,7 @@ import type { Bastion, Login } from "../login/login.ts";
 import { jumpHostLogin, jumpHostsOf } from "./jump-path.ts";
 import { weaknessesOf } from "./offered-algorithms.ts";
 import { opensshArguments } from "./openssh-arguments.ts";
-import { askpassEnvironment, canAnswer, writeAskpass } from "./openssh-secrets.ts";
+import { askpassEnvironment, canAnswer, writeAskpass, writeProxyShell } from "./openssh-secrets.ts";
 import type { HeldAgent, PrivateAgents } from "./private-agent.ts";
 
 export interface OpensshCommand {
@@ -93,7 +93,9 @@ export async function opensshCommand(
     if (!logins.some(canAnswer)) return { args, env: process.env, release };
     const program = join(directory, "a");
     await writeAskpass(program);
-    return { args, env: { ...process.env, ...askpassEnvironment(program, logins) }, release };
+    const hasPassword = logins.some(({ password }) => password !== undefined);
+    const shell = hasPassword ? await writeProxyShell(join(directory, "sh")) : {};
+    return { args, env: { ...process.env, ...askpassEnvironment(program, logins), ...shell }, release };
   } catch (error) {
     release();
     throw error;
@@ -110,7 +112,7 @@ function jumpHostProgram({ address }: Login, index: number, args: readonly strin
   const options = [...fixed, "RemoteCommand=none"].flatMap((option) => ["-o", option]);
   const words = ["ssh", ...options, ...args].map((word) => quote(word)).join(" ");
   return [
-    `CONN3X_HOP=${index}; export CONN3X_HOP`,
+    `CONN3X_HOP=${index}; export CONN3X_HOP; unset CONN3X_IN_PROXY`,
     `${words} -W "[$1]:$2" -- ${quote(address)} && exit`,
     `echo ${quote(`${jumpHostFailed}${address}`)} >&2`,
     "exit 255",

@@ -3,6 +3,7 @@
  * its environment. So they are in no argument and in no file.
  */
 import { writeFile } from "../../files/write.ts";
+import { quote } from "../../script/script.ts";
 import type { Login } from "../login/login.ts";
 
 type Secrets = Pick<Login, "password" | "passphrase">;
@@ -20,7 +21,7 @@ const askpass = `#!/bin/sh
 n=\${CONN3X_HOP:-0}
 case $1 in
 "Enter passphrase for "* | "Bad passphrase, try again"*) eval "v=\\$CONN3X_PASSPHRASE_$n"; k="p1 p2 p3 p4" ;;
-*) eval "v=\\$CONN3X_PASSWORD_$n"; k=w ;;
+*) [ -z "$CONN3X_IN_PROXY" ] || exit 1; eval "v=\\$CONN3X_PASSWORD_$n"; k=w ;;
 esac
 [ -n "$v" ] || exit 1
 for i in $k; do
@@ -47,4 +48,17 @@ export function askpassEnvironment(program: string, logins: readonly Secrets[]):
     CONN3X_HOP: "0",
     ...Object.fromEntries(answers),
   };
+}
+
+/**
+ * Writes a shell wrapper that keeps passwords from the programs that `ssh` starts. A ProxyJump or ProxyCommand inherits the
+ * askpass program, which would otherwise send the host's password to the jump host. `ssh` runs both through `$SHELL`.
+ *
+ * @param path in a private directory
+ * @returns the environment variables for `ssh`
+ */
+export async function writeProxyShell(path: string): Promise<NodeJS.ProcessEnv> {
+  const shell = quote(process.env.SHELL || "/bin/sh");
+  await writeFile(path, `#!/bin/sh\nexport CONN3X_IN_PROXY=1\nexec ${shell} "$@"\n`, { mode: 0o700 });
+  return { SHELL: path, CONN3X_IN_PROXY: "" };
 }

@@ -1,5 +1,9 @@
-import { expect, test } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { script } from "../../../src/script/script.ts";
+import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../../src/ssh/session-pool.ts";
 import { startHostileServer } from "./hostile-server.ts";
 import { passphraseQuestion } from "./passphrase-question.ts";
@@ -27,5 +31,26 @@ test.each([
     expect(answers).not.toContain("of-the-key");
     // What is the host's it may have, once.
     expect(answers.filter((answer) => answer !== "")).toEqual(password === undefined ? [] : [password]);
+  },
+);
+
+test.each(["ProxyJump", "proxy_command"])(
+  "a jump host in %s does not get the password of the host behind it",
+  async (setting) => {
+    const answers: string[] = [];
+    const { login, close } = await startHostileServer(passphraseQuestion(answers));
+    onTestFinished(close);
+    const directory = mkdtempSync(join(tmpdir(), "conn3x-jump-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const sshConfigFile = join(directory, "config");
+    const jump = `Host target\nProxyJump gate\nHost gate\nHostName 127.0.0.1\nPort ${login.port}`;
+    writeFileSync(sshConfigFile, `${jump}\nStrictHostKeyChecking no\nUserKnownHostsFile /dev/null\n`);
+    const proxyCommand = setting === "ProxyJump" ? undefined : `ssh -F ${sshConfigFile} -W %h:%p gate`;
+    const given = { address: "target", password: "of-the-host", retries: 0, sshConfigFile, proxyCommand };
+    const pool = createSessionPool();
+    onTestFinished(() => pool.close());
+    const session = pool.session(resolveLogin({ ...given, transport: "openssh" }));
+    await expect(session.ask(script`echo in`)).rejects.toThrow();
+    expect(new Set(answers)).toEqual(new Set([""]));
   },
 );
