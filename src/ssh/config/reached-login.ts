@@ -108,9 +108,7 @@ export async function reachedLogin(login: Login): Promise<ReachedLogin> {
     identitiesOnly: login.identitiesOnly ?? read.word("identitiesonly")?.toLowerCase() === "yes",
     identitiesNamed: read.all("identityfile").length > 0,
     identityFiles: offersKeys ? identityFiles(read, paths) : [],
-    hostKeyChecking: isSet("hostKeyChecking")
-      ? login.hostKeyChecking
-      : checking(read.word("stricthostkeychecking")),
+    hostKeyChecking: effectiveChecking(login, read.word("stricthostkeychecking")),
     ...hostKeyFiles(login, found, tokens),
     algorithms: algorithms(login, read),
     hashKnownHosts: read.word("hashknownhosts")?.toLowerCase() === "yes",
@@ -227,6 +225,18 @@ function tries({ retries }: Login, read: Reader): Pick<Login, "retries"> {
   const attempts = read.whole("connectionattempts");
   if (retries !== undefined) return { retries };
   return attempts === undefined ? {} : { retries: Math.max(0, attempts - 1) };
+}
+
+const weakestFirst: readonly HostKeyChecking[] = ["off", "accept-new", "strict"];
+
+/** Combines the login's setting with `word`, the value of `StrictHostKeyChecking`. */
+function effectiveChecking(login: Login, word: string | undefined): HostKeyChecking {
+  const configured = checking(word);
+  if (login.defaulted?.includes("hostKeyChecking")) return configured;
+  const isStricter = weakestFirst.indexOf(configured) > weakestFirst.indexOf(login.hostKeyChecking);
+  return login.inheritsHostKeyChecking && word !== undefined && isStricter
+    ? configured
+    : login.hostKeyChecking;
 }
 
 /** Nobody can be asked: `ask` is strict. */

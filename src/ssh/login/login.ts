@@ -78,6 +78,8 @@ export interface Login {
   readonly refusalAdvice?: string;
   /** Settings that are defaults: those of the `ssh_config` file take precedence. */
   readonly defaulted?: readonly (keyof Login)[];
+  /** Whether `hostKeyChecking` comes from the host behind this jump host. A stricter `ssh_config` value then takes precedence. */
+  readonly inheritsHostKeyChecking?: boolean;
 }
 
 /**

@@ -107,6 +107,22 @@ describe("what a hop has of the login behind it", () => {
     expect(login.hostKey).toBeUndefined();
   });
 
+  it.each([
+    ["off", "yes", "strict"],
+    ["off", "accept-new", "accept-new"],
+    ["accept-new", "ask", "strict"],
+    ["strict", "no", "strict"],
+  ] as const)(
+    "inherited host_key_checking = %s does not weaken a jump host with StrictHostKeyChecking %s",
+    async (hostKeyChecking, configured, expected) => {
+      const config = `Host jump\n  StrictHostKeyChecking ${configured}\n`;
+      const inherited = hopOf(await way(config, { hostKeyChecking, proxyJump: "jump" }));
+      expect(inherited.login.hostKeyChecking).toBe(expected);
+      const own = hopOf(await way(config, { bastions: [{ address: "jump", hostKeyChecking }] }));
+      expect(own.login.hostKeyChecking).toBe(hostKeyChecking);
+    },
+  );
+
   it("comes from there, not from the hop after it", async () => {
     const bastions = [
       { address: "one" },

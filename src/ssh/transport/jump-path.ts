@@ -103,7 +103,8 @@ export function jumpHostLogin(outer: Login, jumpHost: Bastion, before: readonly 
     host: jumpHost.address,
     become: false,
     ...(before.length > 0 ? { bastions: before } : {}),
-    // What the outer login sets is only a default here: the jump host's own configuration wins.
+    inheritsHostKeyChecking: !isOwn("hostKeyChecking"),
+    // The jump host's ssh_config decides its port and user, and the settings that the outer login leaves unset.
     defaulted: (
       ["port", "user", "hostKeyChecking", "knownHostsFile", "connectTimeout", "keepalive"] as const
     ).filter((name) => !isOwn(name) && (["port", "user"].includes(name) || outer.defaulted?.includes(name))),

@@ -25,7 +25,7 @@ export function opensshArguments(login: Login, reached: ReachedLogin, made: Made
   const configuredFile = isSet("knownHostsFile") ? login.knownHostsFile : undefined;
   // Without checking, ssh would record the unverified key, and later strict logins would trust it.
   const knownHostsFile =
-    isSet("hostKeyChecking") && login.hostKeyChecking === "off" ? "/dev/null" : configuredFile;
+    isSet("hostKeyChecking") && reached.hostKeyChecking === "off" ? "/dev/null" : configuredFile;
   return [
     ...(login.sshConfigFile === undefined
       ? []
