@@ -3,6 +3,7 @@
  */
 import { dirname, isAbsolute, join } from "node:path";
 import { checkConfiguredPath } from "../../files/boundary.ts";
+import { canonicalHostName } from "../../script/known-hosts-name.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-text.ts";
 import { systemReason } from "../system-reason.ts";
@@ -115,7 +116,7 @@ export async function lookUp(files: readonly string[], query: ConfigQuery): Prom
   for (const file of files) await readInto(pass, file, baseOf(file, query), true, 0);
   const hostName = hostNameOf(pass).toLowerCase();
   if (pass.wantsFinal) {
-    const again: Pass = { ...pass, host: hostName, final: true };
+    const again: Pass = { ...pass, host: canonicalHostName(hostName), final: true };
     for (const file of files) await readInto(again, file, baseOf(file, query), true, 0);
   }
   return { values, hostName, warnings: [...warnings] };

@@ -15,7 +15,7 @@ const userFile = join(directory, "user");
 const globalFile = join(directory, "global");
 
 /** Presents `key` to a login with `accept-new`, and returns the reason for a refusal. */
-async function presentKey(config: string, globalKeys: string, knownHostsFile?: string) {
+async function presentKey(config: string, globalKeys: string, knownHostsFile?: string, address = "web1") {
   const sshConfigFile = join(directory, "config");
   writeFileSync(
     sshConfigFile,
@@ -24,7 +24,7 @@ async function presentKey(config: string, globalKeys: string, knownHostsFile?: s
   writeFileSync(userFile, "");
   writeFileSync(globalFile, globalKeys);
   const login = resolveLogin({
-    address: "web1",
+    address,
     hostKeyChecking: "accept-new",
     sshConfigFile,
     knownHostsFile,
@@ -47,6 +47,15 @@ test.each([
   ["none", undefined],
 ])("with KnownHostsCommand %s, accept-new results in %s", async (command, code) => {
   expect(await presentKey(`KnownHostsCommand ${command}`, "")).toBe(code);
+});
+
+test.each([
+  ["%h in a path", `GlobalKnownHostsFile ${directory}/%h`],
+  ["Match final", `Match final host fd00::2\nRevokedHostKeys ${directory}/revoked\nMatch all`],
+])("another spelling of an address does not bypass %s", async (_, config) => {
+  writeFileSync(join(directory, "fd00::2"), `fd00::2 ssh-ed25519 ${otherKey}\n`);
+  writeFileSync(join(directory, "revoked"), `ssh-ed25519 ${key}\n`);
+  expect(await presentKey(config, "", undefined, "fd00:0::2")).toBe("host_key_changed");
 });
 
 test("records no key in the global file", async () => {

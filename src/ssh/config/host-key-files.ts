@@ -1,6 +1,7 @@
 /**
  * @module Selects the files that a login's host key is checked against. Source: ssh_config(5).
  */
+import { canonicalHostName } from "../../script/known-hosts-name.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { ConfigFindings } from "./config-lookup.ts";
@@ -32,7 +33,7 @@ export function hostKeyFiles(login: Login, { values }: ConfigFindings, tokens: T
     words
       .filter((word) => word.toLowerCase() !== "none")
       .map((word) => {
-        const path = expandPath(word, tokens);
+        const path = expandPath(word, { ...tokens, host: canonicalHostName(tokens.host) });
         if (path !== undefined) return path;
         const message = `${source} uses an environment variable that is not set`;
         throw new HostError("login_settings", login.host, message, "Set the variable, or change the path.");
