@@ -95,6 +95,7 @@ export { stale } from "./saved/stale.ts";
 // The state: its format, its backends, and changes without a host.
 export { configuredBackend } from "./state/backend/configured-backend.ts";
 export { initBackend } from "./state/backend/init-backend.ts";
+export { hasSettingsBlock } from "./state/backend/state-restrictions.ts";
 export { usableBackend } from "./state/backend/usable-backend.ts";
 export {
   type CheckResult,

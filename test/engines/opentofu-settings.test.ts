@@ -112,12 +112,20 @@ describe.each(titled(findEngines().filter(({ name }) => name === "tofu")))("%s",
   });
 });
 
-test("TF_ENCRYPTION stops Terraform before it writes a clear-text state", async () => {
+test.each([
+  ["TF_ENCRYPTION stops Terraform", encryption, ""],
+  [
+    "an encryption block in a .tofu file stops Terraform",
+    "",
+    `terraform {\nencryption {${encryption}\n}\n}\n`,
+  ],
+])("%s before it writes a clear-text state", async (_, variable, settings) => {
   const site = await openSite();
   onTestFinished(site.remove);
+  writeFileSync(join(site.directory, "settings.tofu"), settings);
   const engine = join(site.directory, "terraform");
   writeFileSync(engine, '#!/bin/sh\necho "$1" >>"$0.calls"\necho Terraform v1.11.0\n', { mode: 0o755 });
-  const env = { CONN3X_ENGINE: engine, TF_ENCRYPTION: encryption };
+  const env = { CONN3X_ENGINE: engine, TF_ENCRYPTION: variable };
   const { status, stderr } = await program.run(["apply", "-auto-approve"], { cwd: site.directory, env });
   expect([status, stderr]).toEqual([1, expect.stringContaining("Unsupported state encryption")]);
   expect(readFileSync(`${engine}.calls`, "utf8")).toBe("version\n");

@@ -4,7 +4,8 @@
  */
 import { join } from "node:path";
 import type { Configuration } from "../../compiler/index.ts";
-import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { hasSettingsBlock } from "../../engine/index.ts";
 import { makeRunDirectory } from "../../files/run-directory.ts";
 import type { SessionPool } from "../../ssh/index.ts";
 import { keepHeapSmallWhileWaiting } from "../../v8/heap.ts";
@@ -61,12 +62,20 @@ export interface SessionUse {
   readonly imports?: () => ImportSource;
 }
 
+/** Terraform rejects the block in a `.tf` file, but does not read `.tofu` files. */
+const ignoredEncryption = errorDiagnostic(
+  "Unsupported state encryption",
+  "An encryption block configures encryption, but Terraform can store states and plans only in clear text. Nothing was changed. Use -engine=tofu, or remove the block if this state does not need encryption.",
+);
+
 /** Never rejects for what is wrong with the engine, or with what it needs. */
 export async function openSession(options: SessionOptions, use: SessionUse): Promise<OpenedSession> {
   const { configuration, engine, sessions, signal, hurry } = options;
   keepHeapSmallWhileWaiting();
   const found = findProgram(engine);
   if ("problem" in found) return { problems: [found.problem] };
+  if (found.program.product === "Terraform" && hasSettingsBlock(configuration, "encryption"))
+    return { problems: [ignoredEncryption] };
   const prepared = (await use.prepare?.()) ?? [];
   if (hasErrors(prepared)) return { problems: prepared };
   const { program } = found;
