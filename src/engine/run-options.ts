@@ -49,11 +49,13 @@ export interface RunOptions extends SelectionNames {
 
 /** The options that the plan was made with. */
 export function asPlanned(given: RunOptions, { options }: SavedPlan, problems: Problems): RunOptions {
-  const { ephemeral, ...planned } = options;
+  // Each option is named, because a forged file could otherwise set any other one, such as `statePath`.
+  const { mode, refresh, replace } = options;
+  const planned = { mode, refresh, replace, ...selectionNames(options) };
   // Who does not mean to apply it shows it.
   if (given.operation === "OperationTypePlan")
     return { ...given, ...planned, variables: inputsToShow(options) };
-  const again = inputsAgain({ ...planned, ephemeral }, given.variables, given.configuration);
+  const again = inputsAgain(options, given.variables, given.configuration);
   problems.reportAll(again.problems);
   return { ...given, ...planned, variables: again.inputs };
 }

@@ -154,3 +154,16 @@ test("a plan that was edited is refused, and an untouched one is not", async () 
   writeFileSync(path, gzipSync(edited));
   expect((await readSavedPlan(path)).problem?.detail).toContain("edited by hand");
 });
+
+test.each(["OperationTypePlan", "OperationTypeApply"] as const)(
+  "a plan file cannot choose the state path in %s",
+  async (operation) => {
+    await save(steps("one"));
+    const plan = (await saved()).saved!;
+    const options = { ...plan.options, statePath: `${path}.tfstate` };
+    writeFileSync(options.statePath, "not a state");
+    const run = await engine.start(steps("one"), { operation, saved: { ...plan, options } });
+    await run.close();
+    expect(run.diagnostics).toEqual([]);
+  },
+);
