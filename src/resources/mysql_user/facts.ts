@@ -11,6 +11,8 @@ export interface UserFacts {
   readonly plugins: readonly string[];
   /** Whether the server rejects hashes, because a plugin has to validate each new password. */
   readonly rejectsHashes: boolean;
+  /** Whether the step's own connection to the server uses TLS. */
+  readonly usesTls: boolean;
   /** Its observed settings; undefined where it does not exist. */
   readonly user?: PlainObject;
   /** Its `authentication_string`. */
@@ -35,26 +37,31 @@ const columns = [
   byDialect({ mysql: "0", mariadb: `LOCATE('unix_socket', ${globalPriv}) > 0` }),
 ];
 
+/** Returns whether the client connects to a Unix socket. It also does for `localhost`, unless a port is set. */
+export const connectsToSocket = ({ login_host: host, login_port: port }: PlainObject): boolean =>
+  String(host).startsWith("/") || ((host ?? "localhost") === "localhost" && port === null);
+
 export const userFacts = queryFacts(mysql, {
   settings: ["name", "host"],
   common: `SELECT 'dialect', ${byDialect({ mysql: "'mysql'", mariadb: "'mariadb'" })};
 SELECT 'plugin', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE';
-SELECT 'validation', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'PASSWORD VALIDATION' AND PLUGIN_STATUS = 'ACTIVE' AND ${byDialect({ mysql: "0", mariadb: "@@strict_password_validation" })};`,
+SELECT 'validation', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'PASSWORD VALIDATION' AND PLUGIN_STATUS = 'ACTIVE' AND ${byDialect({ mysql: "0", mariadb: "@@strict_password_validation" })};
+SHOW SESSION STATUS LIKE 'Ssl_cipher';`,
   parseCommon(rows) {
     const tagged = rowsByTag(rows);
     return {
       isMariadb: tagged("dialect").flat().includes("mariadb"),
       plugins: tagged("plugin").flat(),
       rejectsHashes: tagged("validation").length > 0,
+      usesTls: tagged("Ssl_cipher").flat().some(Boolean),
     };
   },
   each: (subject) =>
     `SELECT ${columns.join(", ")} FROM mysql.user u WHERE User = ${literal(subject.name)} AND Host = ${literal(hostOfAccount(subject))};`,
-  parse([row], server, { login_host: host, login_port: port }): UserFacts {
+  parse([row], server, subject): UserFacts {
     if (row === undefined) return server;
     const [plugin = "", hash = "", locked, tls, limit, isCurrent, hasSocket] = columnsOf(row);
-    const isBySocket =
-      hasSocket === "1" && (String(host).startsWith("/") || (host === null && port === null));
+    const isBySocket = hasSocket === "1" && connectsToSocket(subject);
     return {
       ...server,
       user: { plugin, locked: locked === "1", require_tls: tls === "1", connection_limit: Number(limit) },

@@ -20,7 +20,7 @@ import { observedSettings, unmetSettings } from "../observed-settings.ts";
 import { guarded, lastingObstacle, obstacle, unknownNames, warningAt } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { stringsOf } from "../plain-settings.ts";
-import { type UserFacts, userFacts } from "./facts.ts";
+import { connectsToSocket, type UserFacts, userFacts } from "./facts.ts";
 import { hashPassword, nativePlugin } from "./password-hash.ts";
 import { mysqlUserSchema as schema } from "./schema.ts";
 
@@ -106,12 +106,20 @@ function opensToAll(want: PlainObject, facts: UserFacts): boolean {
   return facts.hash === "" && facts.user?.locked === true && want.locked === false;
 }
 
+/** A socket plugin accepts only the host's user with the account's name, which is the client's default, or root with `become`. */
+const mayLogInBySocket = (want: PlainObject): boolean =>
+  connectsToSocket(want) && (want.login_user ?? "root") === "root";
+
 function locksOut(want: PlainObject, facts: UserFacts): boolean {
   const { password } = want;
   if (facts.ownLogin === undefined) return false;
   if (want.locked === true) return true;
-  if (isNewPlugin(want, facts))
-    return takesPassword(pluginOf(want, facts)) && password !== want.login_password;
+  if (want.require_tls === true && facts.user?.require_tls === false && !facts.usesTls) return true;
+  if (isNewPlugin(want, facts)) {
+    const plugin = pluginOf(want, facts);
+    if (plugin?.endsWith("_socket")) return facts.ownLogin !== "socket" && !mayLogInBySocket(want);
+    return takesPassword(plugin) && password !== want.login_password;
+  }
   return (
     facts.ownLogin === "password" &&
     typeof password === "string" &&

@@ -190,6 +190,13 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     ["user", { name: "a", plugin: "unix_socket", password: "some-word" }, "takes no password"],
     ["user", { name: "admin", password: "new-word", ...admin }, "could not log in afterwards"],
     ["user", { name: "root", locked: true }, "could not log in afterwards"],
+    ["user", { name: "root", require_tls: true }, "could not log in afterwards"],
+    ["user", { name: "admin", plugin: "unix_socket", ...admin }, "could not log in afterwards"],
+    [
+      "user",
+      { name: "admin", plugin: "unix_socket", ...admin, login_port: null },
+      "could not log in afterwards",
+    ],
     ["grant", { user: "admn", database: "a", privileges: ["SELECT"] }, 'Did you mean "admin@localhost"?'],
     ["grant", { user: "admin", database: "a", privileges: ["RELOAD"] }, "RELOAD cannot be granted on this"],
   ])("the plan of a %s %j says: %s", async (kind, settings, text) => {
