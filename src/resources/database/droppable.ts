@@ -6,6 +6,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import { mayWantAbsent, wantsAbsent } from "../accounts/settings.ts";
 import type { StepKind } from "../kind.ts";
 import { asRefusal, lastingObstacle } from "../obstacles.ts";
+import type { Found } from "../reading.ts";
 import { forgetFound } from "./settings.ts";
 
 type DatabaseKind<F> = StepKind<F, PlainObject | null>;
@@ -26,6 +27,10 @@ export function droppable<F>(
 ): DatabaseKind<F> {
   const exists = (facts: F, object: PlainObject) => kind.isOurs?.(facts, object) === true;
   const problems = (want: PlainObject, facts: F) => (exists(facts, want) ? obstacles(want, facts) : []);
+  const drop = (object: PlainObject, found: Found<F>) => {
+    const refusals = found.state === "present" ? problems(object, found.facts).map(asRefusal) : [];
+    return refusals.length > 0 ? refusals : kind.remove(object, found);
+  };
   return {
     ...kind,
     asFound: ["state"],
@@ -53,12 +58,9 @@ export function droppable<F>(
       wantsAbsent(want) && found.state === "present"
         ? problems(want, found.facts)
         : (kind.planCheck?.(want, found, around) ?? []),
-    operate(want, found, ...rest) {
-      if (!wantsAbsent(want) || found.state !== "present") return kind.operate(want, found, ...rest);
-      const refusals = problems(want, found.facts).map(asRefusal);
-      return refusals.length > 0 ? refusals : kind.remove(want, found);
-    },
-    remove: (prior, found) => (wantsAbsent(prior) ? [] : kind.remove(prior, found)),
+    operate: (want, found, ...rest) =>
+      wantsAbsent(want) && found.state === "present" ? drop(want, found) : kind.operate(want, found, ...rest),
+    remove: (prior, found) => (wantsAbsent(prior) ? [] : drop(prior, found)),
   };
 }
 

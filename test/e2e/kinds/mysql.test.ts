@@ -180,6 +180,15 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     await logIn(user.name, user.password);
   });
 
+  test.each<[string, PlainObject, string]>([
+    ["user", { name: "root" }, "Step would lock itself out"],
+    ["database", { name: "sys" }, "System database"],
+  ])("a removal does not drop the %s %j", async (kind, settings, summary) => {
+    const stored = await made(`mysql_${kind}`, { ...settings, on_remove: "delete" });
+    expect((await driver(`mysql_${kind}`).apply(stored, undefined)).diagnostics).toMatchObject([{ summary }]);
+    await sql("USE sys");
+  });
+
   const admin = { login_user: "admin", login_password: "admin-word", login_port: 3306 };
   test.each<[string, PlainObject, string]>([
     ["database", { name: "a", collation: "utf8mb4_unicode_cj" }, 'Did you mean "utf8mb4_unicode_ci"?'],
