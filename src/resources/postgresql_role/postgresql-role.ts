@@ -25,7 +25,7 @@ import { forgetOnOtherServer, idOnServer, lockOut } from "../database/settings.t
 import type { StepKind } from "../kind.ts";
 import { importName } from "../name-id.ts";
 import { observedSettings, unmetSettings } from "../observed-settings.ts";
-import { guarded, unknownNames } from "../obstacles.ts";
+import { guarded, lastingObstacle, unknownNames } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { entriesOf, stringsOf } from "../plain-settings.ts";
 import { roleFlags, postgresqlRoleSchema as schema } from "./schema.ts";
@@ -62,9 +62,10 @@ const presentRole: StepKind<RoleFacts, PlainObject | null> = {
   exclusive: oneAtATime,
   ...guarded<RoleFacts>({
     noun: "role",
-    obstacles: (want, { roles, self }) => [
+    obstacles: (want, { roles, self, role }) => [
       ...unknownNames("member_of", "role", stringsOf(want.member_of), roles),
       ...(want.name === self && endsLogin(want) ? [lockOut] : []),
+      ...(want.name === self && want.superuser === false && role?.superuser === true ? [selfDemotion] : []),
     ],
     operate,
     remove: (prior, { role }) =>
@@ -76,6 +77,12 @@ export const postgresqlRoleKind = droppable(presentRole, {
   text: "drops the role",
   obstacles: ({ name }, { self }) => (name === self ? [lockOut] : []),
 });
+
+const selfDemotion = lastingObstacle(
+  "superuser",
+  lockOut.summary,
+  "This step logs in as the role that it changes, and only a superuser can undo superuser = false. Name another superuser in login_user.",
+);
 
 const endsLogin = ({ login, password, login_password: current }: PlainObject): boolean =>
   login === false || (typeof password === "string" && typeof current === "string" && password !== current);

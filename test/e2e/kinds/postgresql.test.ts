@@ -64,6 +64,12 @@ describeLab("PostgreSQL", () => {
     ]);
   });
 
+  test("the role that the step logs in as stays a superuser", async () => {
+    expect(await planProblems("postgresql_role", { name: "postgres", superuser: false })).toMatchObject([
+      { summary: "Step would lock itself out" },
+    ]);
+  });
+
   test("the examples: later tables are covered or seen, and a destroy keeps the data", async () => {
     // The worked case of `custom`. Its role will own a table, and has to stay.
     const page = readFileSync(join(import.meta.dirname, "../../../docs/custom.md"), "utf8");
