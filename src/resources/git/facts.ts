@@ -9,7 +9,7 @@ import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { enter } from "../directory/enter.ts";
 import { checkOwnedPath } from "../paths/owned-inputs.ts";
-import { setting } from "../paths/settings.ts";
+import { type ResolvedDirectory, setting } from "../paths/settings.ts";
 import { parseSquatter, reportSquatter, type Squatter } from "../paths/squatted.ts";
 import { AnswerError, type Closer, type Facts, type Found, isOfPlan } from "../reading.ts";
 import { askRecords, parseRecords, type Sections } from "../sections.ts";
@@ -19,7 +19,7 @@ import { rowsOf } from "../tool-output.ts";
 import { isCommit } from "./schema.ts";
 import { gitTrustChecks } from "./trust.ts";
 
-export interface GitFacts {
+export interface GitFacts extends ResolvedDirectory {
   readonly hasGit: boolean;
   /** Whether something that is no checkout is at the path. */
   readonly isOccupied: boolean;
@@ -96,6 +96,7 @@ c3x_checkout() (
   esac
   if ! [ -e .git ]; then [ -z "$(ls -A)" ] || c3x_section occupied; exit; fi
   c3x_has git || c3x_refuse 'cannot be read: the host has no git'
+  c3x_section real "$PWD"
   c3x_find_owner
   c3x_report_owner . "$2"
   ${reportSquatter}
@@ -127,6 +128,7 @@ function foundOf(record: Sections): Found<GitFacts> {
       state: "present",
       facts: {
         hasGit: record.hasProgram("git"),
+        realPath: record.get("real"),
         isOccupied: record.has("occupied"),
         ...(checkout && {
           checkout: { ...checkout, owner: record.get("owner"), squatter: parseSquatter(record) },

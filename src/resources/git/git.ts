@@ -19,7 +19,7 @@ import type { StepKind } from "../kind.ts";
 import { guarded, lastingObstacle } from "../obstacles.ts";
 import { type Operation, reportKept } from "../operation.ts";
 import { inTheWay } from "../paths/in-the-way.ts";
-import { importPath, namedOwners, pathId, setting } from "../paths/settings.ts";
+import { importPath, namedOwners, pathId, resolvedPathId, setting } from "../paths/settings.ts";
 import { refuseSquatted } from "../paths/squatted.ts";
 import { missingProgram } from "../programs.ts";
 import type { Detail } from "../shown.ts";
@@ -44,7 +44,7 @@ export const gitKind: StepKind<GitFacts, GitSubject> = {
   }
 }`,
   schema: gitSchema,
-  id: pathId,
+  id: resolvedPathId,
   dataLoss: { location: "the checkout" },
   shown: {
     details: checkoutDetails,

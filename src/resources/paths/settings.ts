@@ -36,6 +36,18 @@ export const simplePath = (path: string): string => path.replace(/\/+/g, "/").re
 /** An object at a path is known by it. */
 export const pathId: Identifier = { from: ["path"], of: (object) => String(object.path) };
 
+/** Facts about a directory whose configured path may contain symbolic links. */
+export interface ResolvedDirectory {
+  /** The path without symbolic links; undefined if the directory does not exist. */
+  readonly realPath?: string | undefined;
+}
+
+/** Identifies an object by its path, and recognises it under another path. The facts must be a {@link ResolvedDirectory}. */
+export const resolvedPathId: Identifier = {
+  ...pathId,
+  alias: (facts) => (facts as ResolvedDirectory).realPath,
+};
+
 /** An import's identity is the path. */
 export const importPath = (identity: string): PlainObject => ({ path: identity });
 

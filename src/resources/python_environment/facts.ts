@@ -4,7 +4,7 @@
  */
 
 import { script } from "../../script/script.ts";
-import { setting } from "../paths/settings.ts";
+import { type ResolvedDirectory, setting } from "../paths/settings.ts";
 import type { Facts, Found } from "../reading.ts";
 import { askRecords, parseRecords, type Sections } from "../sections.ts";
 import { reportOwner } from "../software/as-owner.ts";
@@ -12,7 +12,7 @@ import { reportLocation, unsafeLocation } from "../software/unsafe-location.ts";
 import { newestRequirements } from "./newest-requirements.ts";
 import { projectOf } from "./schema.ts";
 
-export interface EnvironmentFacts {
+export interface EnvironmentFacts extends ResolvedDirectory {
   /** `broken`: its interpreter is gone, or is of another version by now. `occupied`: something else is at the path. */
   readonly condition: "absent" | "occupied" | "broken" | "working";
   readonly versions: ReadonlyMap<string, string>;
@@ -51,6 +51,7 @@ c3x_environment() {
     return
   fi
   c3x_section environment
+  if cd -P -- "$1" 2>/dev/null; then c3x_section real "$PWD"; cd /; fi
   c3x_report_owner "$1" "$4"
   [ -x "$1/bin/python" ] && [ -f "$1/bin/activate" ] || c3x_section broken
   if [ -n "$3" ] && [ "$(c3x_newest_requirements "$3")" -nt "$1/pyvenv.cfg" ]; then c3x_section newer; fi
@@ -84,6 +85,7 @@ function foundOf(record: Sections): Found<EnvironmentFacts> {
     condition: conditionOf(record),
     versions: new Map(projects),
     hasNewerRequirements: record.has("newer"),
+    realPath: record.get("real"),
     owner: record.get("owner"),
     otherInterpreters: record.has("no_python") ? record.all("interpreter") : undefined,
   };

@@ -16,7 +16,7 @@ import type { StepKind } from "../kind.ts";
 import { guarded, obstacle } from "../obstacles.ts";
 import { type Operation, reportKept } from "../operation.ts";
 import { inTheWay } from "../paths/in-the-way.ts";
-import { importPath, namedOwners, pathId, setting } from "../paths/settings.ts";
+import { importPath, namedOwners, pathId, resolvedPathId, setting } from "../paths/settings.ts";
 import { entriesOf, stringsOf } from "../plain-settings.ts";
 import { otherOwner, otherOwnerWarning, runAsOwner } from "../software/as-owner.ts";
 import { changesAny, driftDetails, isEdited, shortened, timeoutOf } from "../software/settings.ts";
@@ -38,7 +38,7 @@ export const pythonEnvironmentKind: StepKind<EnvironmentFacts, EnvironmentSubjec
   }
 }`,
   schema: pythonEnvironmentSchema,
-  id: pathId,
+  id: resolvedPathId,
   shown: { details: driftDetails("differing") },
   imported: importPath,
   facts: environmentFacts,

@@ -14,7 +14,7 @@ import { into } from "../directory/enter.ts";
 import { findExtra } from "../directory/purge.ts";
 import { slices } from "../paths/at-once.ts";
 import type { PathFacts } from "../paths/path-facts.ts";
-import { simplePath } from "../paths/settings.ts";
+import { type ResolvedDirectory, simplePath } from "../paths/settings.ts";
 import { parseSquatter, reportSquatter, type Squatter } from "../paths/squatted.ts";
 import { follows } from "../paths/subject.ts";
 import { areKnown } from "../plain-settings.ts";
@@ -27,7 +27,7 @@ export interface EntryFacts extends Omit<PathFacts, "size" | "names"> {
   readonly leadsAsWanted: boolean;
 }
 
-export interface TreeFacts {
+export interface TreeFacts extends ResolvedDirectory {
   /** By relative path; nothing below what is not a directory. */
   readonly entries: ReadonlyMap<string, EntryFacts>;
   /** The owner of the tree's own directory; set only if that directory is squatted. */
@@ -59,6 +59,7 @@ c3x_tree() {
   [ -e "./$c3x_name" ] || exit
   [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
   c3x_into
+  c3x_section real "$PWD"
   ${reportSquatter}
   c3x_section entries
 }
@@ -110,7 +111,7 @@ function parseTree(record: Sections): Found<TreeFacts> {
     entries.set(name, { ...typeAndMode(hex), ...ownership, leadsAsWanted, ...(sha256 && { sha256 }) });
   }
   const root = parseSquatter(record);
-  return { state: "present", facts: { entries, ...(root && { root }) } };
+  return { state: "present", facts: { entries, realPath: record.get("real"), ...(root && { root }) } };
 }
 
 /** From `st_mode` in hexadecimal: inode(7). */

@@ -17,7 +17,7 @@ import { planNames, willBeRemoved } from "../directory/contents.ts";
 import { purgedNames } from "../directory/purged-names.ts";
 import type { Around, StepKind } from "../kind.ts";
 import { lastingObstacle } from "../obstacles.ts";
-import { importPath, namedOwners, pathId } from "../paths/settings.ts";
+import { importPath, namedOwners, pathId, resolvedPathId } from "../paths/settings.ts";
 import { areKnown } from "../plain-settings.ts";
 import type { Found } from "../reading.ts";
 import { changedPaths, extraOf, observeTree } from "./compare.ts";
@@ -39,7 +39,7 @@ export const treeKind: StepKind<TreeFacts, TreeSubject> = {
   }
 }`,
   schema: treeSchema,
-  id: pathId,
+  id: resolvedPathId,
   imported: importPath,
   localTree: (config) =>
     areKnown(config, ["source", "exclude"])

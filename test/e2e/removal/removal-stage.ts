@@ -27,8 +27,11 @@ export interface RemovalCase {
 }
 
 /** @param meta HCL of the step outside its kind's block, such as `when = false` */
-export const step = (name: string, { kind, settings }: RemovalCase, meta = ""): string =>
-  `step "${name}_${kind}" {\n${meta}\n${kind} {\n${settings}\non_remove = "delete"\n}\n}\n`;
+export const step = (
+  name: string,
+  { kind, settings }: Pick<RemovalCase, "kind" | "settings">,
+  meta = "",
+): string => `step "${name}_${kind}" {\n${meta}\n${kind} {\n${settings}\non_remove = "delete"\n}\n}\n`;
 
 export const respell = (row: RemovalCase): RemovalCase => ({
   ...row,
@@ -70,6 +73,19 @@ export function removalStage(
       return run("apply -auto-approve");
     },
   };
+}
+
+/** Renames the object's step while it changes to the other spelling, and expects the data to stay. Call it in a test. */
+export async function expectKeptWhenRespelled(
+  lab: ReturnType<typeof labHosts>,
+  program: Bundled,
+  row: Omit<RemovalCase, "remove">,
+): Promise<void> {
+  const { apply } = removalStage(lab, program);
+  await apply(step("old", row));
+  await lab.hosts[0]!.must(row.fill);
+  await apply(step("new", { ...row, settings: row.respelled ?? row.settings }));
+  await lab.hosts[0]!.must(row.hasData);
 }
 
 export const oneLine = (output: string): string => output.replace(/[\s│╵╷]+/g, " ");

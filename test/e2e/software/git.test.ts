@@ -1,7 +1,9 @@
 /** `git` with repositories on the host itself. */
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../lab/for-tests.ts";
+import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
+import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
 import { install, makePgpKey, softwareStage } from "./stage.ts";
 
 describeLab("git", () => {
@@ -203,4 +205,21 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
   });
 
   labContractSuite(lab, import.meta.filename);
+
+  const program = bundledProgram();
+  test.each([
+    ["git", `url = "${url}"`],
+    ["tree", `source = "${import.meta.dirname}/../removal"`],
+  ])(
+    "keeps the directory of a %s that another step declares through a symbolic link",
+    (kind, source) =>
+      expectKeptWhenRespelled(lab, program, {
+        kind,
+        settings: `path = "/opt/respelled-${kind}"\n${source}`,
+        respelled: `path = "/srv/opt-link/respelled-${kind}"\n${source}`,
+        fill: `ln -sfn /opt /srv/opt-link && touch /opt/respelled-${kind}/.env`,
+        hasData: `test -e /opt/respelled-${kind}/.env`,
+      }),
+    120_000,
+  );
 });

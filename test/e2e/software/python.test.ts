@@ -3,7 +3,9 @@ import { beforeAll, expect, test } from "vitest";
 import { schemaType } from "../../../src/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../lab/for-tests.ts";
+import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
+import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
 import { install, softwareStage } from "./stage.ts";
 
 describeLab("python", () => {
@@ -184,4 +186,18 @@ printf '[global]\\nretries = 0\\n' >/opt/linked/pip.conf`);
   });
 
   labContractSuite(lab, import.meta.filename);
+
+  const program = bundledProgram();
+  test(
+    "keeps an environment that another step declares through a symbolic link",
+    () =>
+      expectKeptWhenRespelled(lab, program, {
+        kind: "python_environment",
+        settings: 'path = "/opt/respelled"',
+        respelled: 'path = "/srv/opt-link/respelled"',
+        fill: "ln -s /opt /srv/opt-link && cd /opt/respelled/lib/*/site-packages && touch local.py",
+        hasData: "test -e /opt/respelled/lib/*/site-packages/local.py",
+      }),
+    120_000,
+  );
 });
