@@ -58,6 +58,18 @@ interface DatabaseFacts {
   readonly database: PlainObject | undefined;
   readonly characterSets: readonly string[];
   readonly collations: readonly string[];
+  /** Whether the server compares database names without case, because of `lower_case_table_names`. */
+  readonly ignoresCase: boolean;
+}
+
+const id = idOnServer(["name"], ({ name }) => String(name));
+
+function canonicalId(object: PlainObject, facts: unknown): string {
+  const name = String(object.name);
+  return id.canonical!(
+    { ...object, name: (facts as DatabaseFacts).ignoresCase ? name.toLowerCase() : name },
+    facts,
+  );
 }
 
 const presentDatabase: StepKind<DatabaseFacts, PlainObject | null> = {
@@ -71,17 +83,19 @@ const presentDatabase: StepKind<DatabaseFacts, PlainObject | null> = {
   }
 }`,
   schema,
-  id: idOnServer(["name"], ({ name }) => String(name)),
+  id: { ...id, canonical: canonicalId },
   imported: importName,
   facts: queryFacts(mysql, {
     settings: ["name"],
     common: `SELECT 'set', CHARACTER_SET_NAME FROM information_schema.CHARACTER_SETS;
-SELECT 'collation', COALESCE(/*M!101001 FULL_COLLATION_NAME, */ COLLATION_NAME) FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY;`,
+SELECT 'collation', COALESCE(/*M!101001 FULL_COLLATION_NAME, */ COLLATION_NAME) FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY;
+SELECT 'case', @@lower_case_table_names;`,
     parseCommon(rows) {
       const tagged = rowsByTag(rows);
       return {
         characterSets: tagged("set").flat().map(spelled),
         collations: tagged("collation").flat().map(spelled),
+        ignoresCase: tagged("case").some(([mode]) => mode !== "0"),
       };
     },
     each: ({ name }) =>

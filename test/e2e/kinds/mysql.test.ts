@@ -1,14 +1,16 @@
 /** The kinds for MySQL against Debian's MariaDB. */
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { kinds } from "../../../src/resources/index.ts";
 import { quote } from "../../../src/script/script.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { mysql } from "../../contract/database-rows.ts";
 import { describeLab } from "../../lab/for-tests.ts";
+import { bundledProgram } from "../bundled.ts";
 import { circuitStage } from "../circuit-stage.ts";
 import { kindStage } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { mysqlCases } from "../removal/cases.ts";
+import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
 import { removalSuite } from "../removal/removal-suite.ts";
 
 describeLab("MariaDB", () => {
@@ -212,5 +214,24 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     expect(await planProblems(`mysql_${kind}`, settings)).toMatchObject([
       { detail: expect.stringContaining(text) },
     ]);
+  });
+
+  const program = bundledProgram();
+  test("keeps a database that another step declares in another case, if the server ignores case", {
+    tags: ["exhaustive"],
+    timeout: 120_000,
+  }, async () => {
+    const file = "/etc/mysql/conf.d/case.cnf";
+    onTestFinished(async () => void (await host().must(`rm ${file} && systemctl restart mariadb`)));
+    await host().must(
+      `printf '[mysqld]\\nlower_case_table_names=1\\n' >${file} && systemctl restart mariadb`,
+    );
+    await expectKeptWhenRespelled(lab, program, {
+      kind: "mysql_database",
+      settings: 'name = "Cased"',
+      respelled: 'name = "cased"',
+      fill: mysql("CREATE TABLE cased.orders (id INT)"),
+      hasData: mysql("SELECT * FROM cased.orders"),
+    });
   });
 });
