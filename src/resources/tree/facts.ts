@@ -67,6 +67,7 @@ c3x_entries() {
   c3x_stat "entry:$c3x_hex:%u:%g:$c3x_words" "$@" 2>/dev/null
   for f do
     shift
+    if c3x_is_squatted "\${f%/*}" "$f" 2>/dev/null; then printf 'squatted:%s\n' "$f"; fi
     if [ ! -L "$f" ] && [ -f "$f" ] && [ -r "$f" ]; then set -- "$@" "$f"; fi
   done
   [ $# -gt 0 ] || return 0
@@ -108,7 +109,13 @@ function parseTree(record: Sections): Found<TreeFacts> {
     const sha256 = hashes.get(name);
     const ownership = { uid: Number(uid), gid: Number(gid), owner, group };
     const leadsAsWanted = printed.has(`leads:./${name}`);
-    entries.set(name, { ...typeAndMode(hex), ...ownership, leadsAsWanted, ...(sha256 && { sha256 }) });
+    entries.set(name, {
+      ...typeAndMode(hex),
+      ...ownership,
+      leadsAsWanted,
+      ...(sha256 && { sha256 }),
+      ...(printed.has(`squatted:./${name}`) && { squatted: true }),
+    });
   }
   const root = parseSquatter(record);
   return { state: "present", facts: { entries, realPath: record.get("real"), ...(root && { root }) } };

@@ -16,7 +16,7 @@ import { makeLink } from "../link/make.ts";
 import type { Operation, Refusal } from "../operation.ts";
 import { refusedFor } from "../paths/in-the-way.ts";
 import { metadataChange, setting, simplePath } from "../paths/settings.ts";
-import { refuseSquatted } from "../paths/squatted.ts";
+import { refuseSquatted, refuseSquattedFile } from "../paths/squatted.ts";
 import { follows } from "../paths/subject.ts";
 import type { Found } from "../reading.ts";
 import { putContent, writeOptionsOf } from "../text/write.ts";
@@ -92,9 +92,14 @@ function write(
   entry: Entry,
   found: EntryFacts | undefined,
 ): readonly Operation[] {
-  if (entry.type === "other" || (found !== undefined && difference(entry, found, tree) === undefined))
-    return [];
+  if (entry.type === "other") return [];
   const path = `${rootOf(tree)}/${name}`;
+  const squatted =
+    entry.type === "file"
+      ? refuseSquattedFile(path, found, tree)
+      : refuseSquatted(path, found, setting(tree, "owner"));
+  if (squatted !== undefined) return [squatted];
+  if (found !== undefined && difference(entry, found, tree) === undefined) return [];
   const type = found && typeOf(found);
   if (type === "other" || (type !== undefined && (type === "directory") !== (entry.type === "directory")))
     return [

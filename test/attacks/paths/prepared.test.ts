@@ -2,7 +2,7 @@
  * The user `plain` creates an object before root does, or replaces a directory that root has just created. No step may accept
  * such an object. A wrapper around mkdir(1) does the replacement, so the attacker wins every race.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -118,6 +118,20 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
         expect(await attempt(kind, { ...more, path, owner })).toContain("may have created it in advance");
       expect(await sh(`stat -c %U ${path}; ls -A ${path}`)).toBe("plain");
       await made(kind, { ...more, path, owner: "plain" });
+    });
+
+    test.each([
+      ["file", "echo page >app", (at: string) => writeFileSync(at, "page\n"), [null]],
+      ["directory", "mkdir app", (at: string) => mkdirSync(at), [null, "root"]],
+      ["link", "ln -s page app", (at: string) => symlinkSync("page", at), [null, "root"]],
+    ])("a tree accepts a user's %s only for that owner", async (type, prepare, create, owners) => {
+      const settings = { path: "/var/tmp", source: mkdtempSync(join(tmpdir(), `conn3x-${type}-`)) };
+      onTestFinished(() => rmSync(settings.source, { recursive: true }));
+      create(join(settings.source, "app"));
+      await asPlain(`cd /var/tmp; ${prepare}`);
+      for (const owner of owners)
+        expect(await planned("tree", { ...settings, owner })).toContain("may have created it in advance");
+      await made("tree", { ...settings, owner: "plain" });
     });
 
     test.each(["file", "download", "fragments"] as const)(
