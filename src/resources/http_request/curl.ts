@@ -1,7 +1,8 @@
 /**
  * @module Requests by the host's curl(1). URL, headers and body reach it through pipes: none is an argument or in a file.
  */
-import { lines, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../script/script.ts";
+import { squattedTest } from "../../script/walk/squatted-test.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { printHeld } from "../paths/held.ts";
 import { checkAuthorityFiles, checkOwnedPath } from "../paths/owned-inputs.ts";
@@ -42,14 +43,18 @@ const requireTrustedPaths = ({ unix_socket: socket, ca_file: authorities, insecu
       : []),
   ]);
 
+/** A user who creates the file first in a directory such as `/tmp` could choose the token, or send the request to another `Host`. */
+const requireUnsquatted = script`${squattedTest}
+[ -z "$c3x_squatted_dir" ] && ! c3x_is_squatted . "./$c3x_name" || exit`;
+
 /**
  * Runs the request with the file's content on descriptor 4. By name, curl would follow a user's link and send the lines of
  * `/etc/shadow`; and without the file some versions only warn and go on, which many servers answer with 404: "absent".
  */
 const withHeadersOf = (file: Plain | undefined, request: Script): Script =>
   typeof file === "string"
-    ? script`c3x_headers=$( ${printHeld(file, true, "")} 2>/dev/null) ||
-  { echo 'headers_file cannot be read: write it in an earlier step, where no other user can replace it' >&2; exit 26; }
+    ? script`c3x_headers=$( ${printHeld(file, true, "", raw("cat"), requireUnsquatted)} 2>/dev/null) ||
+  { echo 'headers_file cannot be read: write it in an earlier step, where no other user can create or replace it' >&2; exit 26; }
 printf '%s\n' "$c3x_headers" | { ${request}; } 4<&0`
     : request;
 

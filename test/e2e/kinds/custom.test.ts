@@ -178,6 +178,17 @@ describeLab("kinds that read by scripts", () => {
       );
     });
 
+    test.each([
+      ["file", "/var/tmp/headers"],
+      ["directory", "/var/tmp/api/headers"],
+    ])("does not send headers from a user's %s in /var/tmp", async (_, path) => {
+      await host().must(`su plain -c 'mkdir -p /var/tmp/api; echo "Host: other" >${path}'`);
+      const settings = { ...at("flags/prepared"), headers_file: path };
+      expect(JSON.stringify(await planProblems("http_request", settings))).toContain(
+        "headers_file cannot be read",
+      );
+    });
+
     test("finds the object in a wrapper", async () => {
       await host().must(`echo '{"data": [{"on": true}]}' >/srv/api/flags/wrapped`);
       const { decision } = await made("http_request", { ...at("flags/wrapped"), select: "data[0]" });
