@@ -5,6 +5,7 @@ import { renameOver } from "../../script/rename-over.ts";
 import { raw, type Script, script } from "../../script/script.ts";
 import { temporaryName } from "../../script/temporary-files.ts";
 import { goTo, walk } from "../../script/walk/go.ts";
+import { requireNoSquattedParent } from "../../script/walk/squatted-test.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { ScriptOperation } from "../operation.ts";
 import { isHard } from "./facts.ts";
@@ -51,6 +52,7 @@ const findTarget = (
   target: string,
 ): Script => script`c3x_refuse() { printf '%s, the target of %s, %s\n' ${target} ${path} "$1" >&2; exit 1; }
 ${goTo(target, true)}
+${requireNoSquattedParent(undefined)}
 c3x_target=$c3x_name
 [ -f "./$c3x_target" ] && ! [ -L "./$c3x_target" ] || c3x_refuse 'is not a file'
 if [ -n "$c3x_shared" ] && [ "$(c3x_stat %u "./$c3x_target")" != "$c3x_owner" ]; then

@@ -264,6 +264,12 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
       );
     });
 
+    test("a hard link does not lead to a file in a user's directory", async () => {
+      await asPlain(`mkdir ${path}; echo page >${path}/page`);
+      const settings = { path: "/srv/page", target: `${path}/page`, kind: "hard" };
+      expect(await fails("link", settings)).toContain("may have created it in advance");
+    });
+
     test("link does not adopt a user's link with the right target", async () => {
       await asPlain(`ln -s /srv ${path}`);
       expect(await planned("link", { path, target: "/srv" })).toContain("may have created it in advance");
