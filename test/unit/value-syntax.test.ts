@@ -122,6 +122,27 @@ describe("a value with another meaning for the program that reads it", () => {
     expect(refusedSettings(kind, { ...others, [setting]: accepted })).toEqual([]);
   });
 
+  test.for([
+    ["ini", "value", "/etc/mysql/conf.d/a.cnf", 4094],
+    ["ini", "values", "/etc/my.cnf.d/a.cnf", 4094],
+    ["ini", "section", "/root/.my.cnf", 4094],
+    ["ini", "key", "/etc/my.cnf", 4094],
+    ["ini", "value", "/etc//login.defs", 1023],
+    ["line", "line", "/etc/default/useradd", 1023],
+    ["line", "line", "/etc/security/limits.d/a.conf", 1023],
+  ] as const)("%s refuses a long %s that the reader of %s would split", ([kind, setting, path, bytes]) => {
+    const refused = (path: string, text: string) =>
+      refusedSettings(kind, {
+        path,
+        ...(kind === "line" && { regexp: null }),
+        ...(setting === "values" ? { value: null, values: [text] } : { [setting]: text }),
+      });
+    const long = "é".repeat(bytes / 2);
+    expect(refused(path, long)).toEqual([setting]);
+    expect(refused(path, "x".repeat(bytes - 200))).toEqual([]);
+    expect(refused("/etc/app.conf", long)).toEqual([]);
+  });
+
   test("limits refuses a domain that pam_limits would split into two", () => {
     expect(refusedSettings("limits", { domain: `@${"x".repeat(1022)}*` })).toEqual(["domain"]);
     expect(refusedSettings("limits", { domain: `@${"x".repeat(255)}` })).toEqual([]);

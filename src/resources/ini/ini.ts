@@ -13,6 +13,7 @@ import { obstacle, warningAt } from "../obstacles.ts";
 import type { PathSubject } from "../paths/subject.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { checkPresence, filePart, splitImportId } from "../text/file-part.ts";
+import { checkLineLength } from "../text/line-length.ts";
 import type { TextFile } from "../text/text-file.ts";
 import { iniPart } from "./edit.ts";
 import { iniSchema } from "./schema.ts";
@@ -40,7 +41,11 @@ export const iniKind: StepKind<TextFile, PathSubject> = {
     const [, section, key = ""] = /^(?:\[(.*?)\])?(.*)$/s.exec(name)!;
     return { path, key, ...(section !== undefined && { section }) };
   },
-  check: (config) => [...checkPresence(config, ["value", "values"]), ...checkContinuation(config)],
+  check: (config) => [
+    ...checkPresence(config, ["value", "values"]),
+    ...checkContinuation(config),
+    ...checkLengths(config),
+  ],
   ...filePart(iniPart),
 };
 
@@ -59,4 +64,16 @@ function checkContinuation(config: PlainObject): readonly Diagnostic[] {
   return ["value", "values"]
     .filter((name) => stringsOf([config[name] ?? null].flat()).some((text) => text.endsWith("\\")))
     .map((name) => report(name, "Value ends with a backslash", detail));
+}
+
+/** Reports the first setting that makes the section header or a line of the key too long. */
+function checkLengths(config: PlainObject): readonly Diagnostic[] {
+  const key = typeof config.key === "string" ? config.key : "";
+  return ["section", "key", "value", "values"]
+    .flatMap((name) =>
+      stringsOf([config[name] ?? null].flat()).flatMap((text) =>
+        checkLineLength(config, name, name.startsWith("value") ? key + text : text),
+      ),
+    )
+    .slice(0, 1);
 }

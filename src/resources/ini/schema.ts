@@ -45,7 +45,7 @@ export const iniSchema = hostResource(
       observed: true,
       oneOf: "value",
       describe:
-        "The value as it is written in the file, with quotes if it needs them. Further lines of the key are removed.",
+        "The value as it is written in the file, with quotes if it needs them. Further lines of the key are removed. A line that the reader would split is an error: more than 4000 bytes in the option files of MySQL, or 900 in `login.defs`.",
       check: badValue,
     }),
     values: stringList({

@@ -5,9 +5,13 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagn
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { compile, unknownReference } from "../regexp.ts";
+import { checkLineLength } from "../text/line-length.ts";
 
 export function checkLine(config: PlainObject): readonly Diagnostic[] {
-  const wrong = whyWrong(config);
+  const wrong = [
+    ...whyWrong(config),
+    ...(typeof config.line === "string" ? checkLineLength(config, "line", config.line) : []),
+  ];
   return wrong.length > 0 ? wrong : regexpMisses(config);
 }
 
