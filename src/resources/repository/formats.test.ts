@@ -29,3 +29,9 @@ test.each([...formats])("%s: the switch is read back, and is no part of the rest
     ]);
   }
 });
+
+test.each(["dnf", "yum", "zypper"])("%s: a comma in url cannot add a second URL", (manager) => {
+  const problems = (url: string) => formats.get(manager)!.check?.({ ...vendor, url }) ?? [];
+  expect(problems("file:///srv/1,file:///var/tmp/a")).toMatchObject([{ summary: "URL contains a comma" }]);
+  expect(problems("https://example.com/a%2Cb")).toEqual([]);
+});

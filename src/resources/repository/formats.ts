@@ -98,6 +98,16 @@ const rpmFormat = (
   withSwitch: (definition, enabled) => `${definition}enabled=${enabled ? 1 : 0}\n`,
   withoutSwitch: (text) => text.replace(/^enabled\s*=.*\n?/im, ""),
   disabled: /^enabled\s*=\s*(no|false|off|0)\s*$/im,
+  check: ({ url }) =>
+    typeof url === "string" && url.includes(",")
+      ? [
+          lastingObstacle(
+            "url",
+            "URL contains a comma",
+            "The host's package manager reads a comma as the start of another URL. Write a literal comma as %2C. For several URLs, set baseurl in options.",
+          ),
+        ]
+      : [],
 });
 
 const dnf: RepositoryFormat = {
