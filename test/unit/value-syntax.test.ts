@@ -143,6 +143,11 @@ describe("a value with another meaning for the program that reads it", () => {
     expect(refused("/etc/app.conf", long)).toEqual([]);
   });
 
+  test("cron refuses a variable that Debian's cron would truncate", () => {
+    expect(refusedSettings("cron", { environment: { A: "x".repeat(997) } })).toEqual(["environment"]);
+    expect(refusedSettings("cron", { environment: { A: "x".repeat(990) } })).toEqual([]);
+  });
+
   test("limits refuses a domain that pam_limits would split into two", () => {
     expect(refusedSettings("limits", { domain: `@${"x".repeat(1022)}*` })).toEqual(["domain"]);
     expect(refusedSettings("limits", { domain: `@${"x".repeat(255)}` })).toEqual([]);

@@ -25,6 +25,14 @@ const checkQuoting: Check<Readonly<Record<string, string>>> = (variables) =>
     ? undefined
     : "must not have a value with both kinds of quotes that starts with a quote, or starts or ends with white space: cron has no escapes. Set that variable in the command";
 
+/** Debian's cron silently truncates the line of a variable after 998 bytes. Three of them are for `=` and quotes. */
+const longestVariable = 995;
+
+const checkLengths: Check<Readonly<Record<string, string>>> = (variables) =>
+  Object.entries(variables).some(([name, value]) => Buffer.byteLength(name + value) > longestVariable)
+    ? `must have at most ${longestVariable} bytes in a variable's name and value, because Debian's cron truncates longer ones. Set that variable in a script`
+    : undefined;
+
 export const cronSchema: ResourceSchema = {
   ...hostResource(
     "A cron job: the file `/etc/cron.d/NAME`, or with `crontab` one line in a user's crontab.",
@@ -76,7 +84,7 @@ export const cronSchema: ResourceSchema = {
         standard: {},
         describe:
           "Variables such as `PATH` and `MAILTO`, which every user of the host can read. Not with `crontab`.",
-        check: allOf(environmentVariables, checkQuoting),
+        check: allOf(environmentVariables, checkQuoting, checkLengths),
       }),
       enabled: bool({
         optional: true,
