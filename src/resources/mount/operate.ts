@@ -86,6 +86,8 @@ function bootTest(want: PlainObject, entry: FstabEntry, facts: MountFacts): read
   if (!endsMounted(want, entry, facts)) return [testMount(entry)];
   const { live, device } = facts;
   if (live?.type === "overlay" && entry.type === "overlay") return [testOverlay(entry)];
+  // No remount checks the options if only "nofail" or "noauto" is removed.
+  if (live?.type === "tmpfs" && entry.type === "tmpfs") return [testMount(entry, live)];
   const isMountedDevice = device?.state === "used" && live?.source.startsWith("/dev/") === true;
   if (!isMountedDevice || live.source === "/dev/root" || live.type.startsWith("fuse")) return [];
   return needsFreshMount(want, facts) ? [] : [testMount(entry, live)];

@@ -148,6 +148,14 @@ step "entry" {\nmount {\npath = "/mnt/data"\nsource = "LABEL=new"\ntype = "ext4"
     await settled("mount", valid);
   });
 
+  test("does not remove nofail from the invalid entry of a mounted tmpfs", async () => {
+    const entry = "tmpfs /mnt/data tmpfs nofail,bogus=1 0 0";
+    await must(`mkdir /mnt/data && mount -t tmpfs tmpfs /mnt/data && echo '${entry}' >/etc/fstab`);
+    const required = { ...data, source: "tmpfs", type: "tmpfs", options: ["bogus=1"] };
+    expect(await forcedApplyErrors("mount", required)).toContain("can be mounted at boot");
+    expect(await cat("/etc/fstab")).toBe(`${entry}\n`);
+  });
+
   const reformat = { type: "ext2", overwrite: "ext4" };
   test.each<[string, PlainObject, boolean]>([
     ["LABEL=data /mnt/data ext4 defaults", { label: "new" }, true],
