@@ -85,11 +85,24 @@ c3x_prepare_switch() {
  * `git submodule update` only clones here. In an existing submodule it would overwrite ignored files and abandon local commits, and
  * with `--recursive` it would use URLs and directories before they can be checked. `GIT_PROTOCOL_FROM_USER=0` applies the same
  * `protocol.allow` rules as that command does (git(1)).
+ *
+ * A submodule that was moved or deinitialised is not cloned again: git reuses its repository in `.git/modules`, with any local commits.
  */
-export const updateSubmodules: Script = script`c3x_switch_submodule() {
-  [ "$current" != "$1" ] && [ -z "$discard" ] &&
-    lost=$(git log -1 --oneline --ignore-missing HEAD --not --remotes --tags --branches --glob='refs/conn3x/*' "$1" $recorded --) && [ -n "$lost" ] &&
-    c3x_fail "$lost" "This commit was made on the host in the submodule $PWD and would be lost. Push it, or set local_changes = \"discard\"."
+export const updateSubmodules: Script = script`c3x_keep_commits() {
+  [ -z "$discard" ] &&
+    lost=$(git --git-dir="$1" --work-tree=. log -1 --oneline --ignore-missing HEAD --not --remotes --tags --branches --glob='refs/conn3x/*' "$commit" $recorded --) && [ -n "$lost" ] &&
+    c3x_fail "$lost" "This commit was made on the host in the submodule $2 and would be lost. Push it, or set local_changes = \"discard\"."
+}
+c3x_keep_commits_of_unused() {
+  git config -f .gitmodules --name-only --get-regexp '^submodule\..*\.path$' | while IFS= read -r key; do
+    [ "$(git config -f .gitmodules "$key")" = "$path" ] || continue
+    key=\${key#submodule.}
+    kept=$(git rev-parse --git-path "modules/\${key%.path}") || exit
+    [ ! -d "$kept" ] || { c3x_require_trusted_repository "$kept" || exit; c3x_keep_commits "$kept" "$PWD/$path"; } || :
+  done
+}
+c3x_switch_submodule() {
+  [ "$current" = "$1" ] || c3x_keep_commits .git "$PWD"
   c3x_has_commit || { c3x_require_trusted_url origin && git fetch -q --no-recurse-submodules \${depth:+"--depth=$depth"} origin; } || exit
   c3x_has_commit || git fetch -q --no-recurse-submodules \${depth:+"--depth=$depth"} origin "$1" || exit
   c3x_prepare_switch "$1" "$discard"
@@ -110,6 +123,7 @@ c3x_update_submodules() (
     else
       [ -z "$(ls -A "./$path" 2>/dev/null)" ] ||
         c3x_fail "The untracked files in $PWD/$path would be overwritten by a submodule. Move or delete them, then apply again."
+      c3x_keep_commits_of_unused || exit
       git submodule -q update --init --checkout \${depth:+--depth "$depth"} -- ":(literal)$path" && cd -P -- "./$path" || exit
     fi
     git update-ref refs/conn3x/applied "$commit" && c3x_update_submodules "$current"

@@ -169,6 +169,17 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await run("git -C lib log -1 --format=%s")).toBe("hotfix");
   });
 
+  test("an update keeps a commit in a submodule that moves to another path", async () => {
+    await sh("cp -a /srv/lib /srv/renamed; cd /srv/renamed; git mv deep other; git commit -qm renamed");
+    const { code, stored, run } = await checkOut({ url: "/srv/renamed" });
+    await run("git -C deep commit -q --allow-empty -m hotfix");
+    const next = { ...code, ref: "main" };
+    expect(await fails("git", next, stored)).toMatch(/hotfix\s+This commit was made on the host/);
+    await run("git -C deep branch saved");
+    await made("git", next, await driver("git").read(stored));
+    expect(await run("git -C other log -1 --format=%s saved")).toBe("hotfix");
+  });
+
   test("discard keeps the files of a submodule that becomes a file", exhaustive, async () => {
     await sh(
       "cp -a /srv/lib /srv/flat; cd /srv/flat; git rm -q deep; touch deep; git add deep; git commit -qm flat",
