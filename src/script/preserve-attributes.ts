@@ -41,16 +41,19 @@ other::---"
   fi
 }`);
 
+/** `c3x_xattrs FILE [PATTERN]` prints extended attributes without the file's name. It prints none without getfattr(1). */
+const listXattrs = raw(`c3x_xattrs() {
+  x=$(getfattr -d -m "\${2:-^(user|trusted)[.]|^security[.]capability}" -e hex -- "$1" 2>/dev/null) || :
+  printf '%s\\n' "\${x#*
+}"
+}`);
+
 /**
  * `c3x_copy_xattrs` copies the extended attributes of `$name` to `$temp`. It uses names, so the directory must not be shared.
  * Attributes that the system maintains, such as SELinux labels and IMA hashes, are not compared. Without getfattr(1), only the
  * error messages of cp can show a loss.
  */
-const copyXattrs = raw(`c3x_xattrs() {
-  x=$(getfattr -d -m "\${2:-^(user|trusted)[.]|^security[.]capability}" -e hex -- "$1" 2>/dev/null)
-  printf '%s\\n' "\${x#*
-}"
-}
+const copyXattrs = raw(`${listXattrs.text}
 c3x_same_xattrs() { [ "$(c3x_xattrs "$name")" = "$(c3x_xattrs "$temp")" ]; }
 c3x_copy_xattrs() {
   failure=$(LC_ALL=C exec cp --attributes-only --preserve=xattr -- "$name" "$temp" 2>&1)
@@ -71,13 +74,18 @@ export const preserveFunctions: Script = lines([
 ]);
 
 /**
- * Defines `c3x_clone FROM TO`: `cp -p`, which also copies the ACL with BusyBox and uutils if the host has getfacl(1). It needs no
- * other definitions and uses names, so it is only for directories of the system.
+ * Defines `c3x_clone FROM TO`: `cp -p`, which also copies the ACL and extended attributes, and fails if the attributes of the copy
+ * differ. It needs no other definitions and uses names, so it is only for directories of the system.
  */
-export const cloneFile: Script = raw(`c3x_clone() {
+export const cloneFile: Script = raw(`${listXattrs.text}
+c3x_list_attributes() { stat -Lc '%a %u %g' -- "$1" || :; getfacl -cpnE -- "$1" || :; c3x_xattrs "$1"; } 2>/dev/null
+c3x_clone() {
   cp -p -- "$1" "$2" || return
-  c3x_entries=$(getfacl -cpnEs -- "$1" 2>/dev/null) || c3x_entries=
-  [ -z "$c3x_entries" ] || printf '%s\\n' "$c3x_entries" | setfacl --set-file=- -- "$2"
+  cp --attributes-only --preserve=xattr -- "$1" "$2" 2>/dev/null ||
+    { echo "# file: $2"; c3x_xattrs "$1" -; } | setfattr --restore=- 2>/dev/null || :
+  getfacl -cpnE -- "$1" 2>/dev/null | setfacl --set-file=- -- "$2" 2>/dev/null || :
+  [ "$(c3x_list_attributes "$1")" = "$(c3x_list_attributes "$2")" ] ||
+    { echo "$1 was not changed, because its mode, owner, ACL or extended attributes cannot be preserved" >&2; return 1; }
 }`);
 
 const aclLost = raw("c3x_lost 'access control list' 'Install the package acl, or remove the list'");

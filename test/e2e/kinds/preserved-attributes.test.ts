@@ -124,8 +124,8 @@ describeLab("attributes of edited files", () => {
       },
     );
 
-    test("an edit of an account file keeps its ACL", async () => {
-      await sh(`${oracle}; ${maskedAcl} /etc/shadow`);
+    test("an edit of an account file keeps its ACL and extended attributes", async () => {
+      await sh(`${oracle}; ${maskedAcl} /etc/shadow; setfattr -n user.a -v 1 /etc/shadow`);
       const before = await attributes("/etc/shadow");
       await sh(`${accountFiles.prologue.text}\n${accountFiles.setPassword("mail", `$6$${name[0]}`).text}`);
       expect([await sh("grep ^mail: /etc/shadow | cut -d: -f2"), await attributes("/etc/shadow")]).toEqual([
@@ -146,6 +146,18 @@ describeLab("attributes of edited files", () => {
       await made("archive", { path: `${path}.d`, host_source: `${path}.tar` });
       expect(await sh(`cat ${path}.d/f; readlink ${path}.d/link`)).toBe("old\nmissing");
     });
+  });
+
+  test("an account file stays unchanged if cp reports success without keeping its mode", async () => {
+    const before = await attributes("/etc/shadow");
+    await sh("cp /bin/true /usr/local/sbin/cp");
+    onTestFinished(async () => void (await sh("rm /usr/local/sbin/cp")));
+    const { text } = accountFiles.setPassword("mail", "unverified");
+    await sh(`(${accountFiles.prologue.text}\n${text})`).catch(() => undefined);
+    expect([await sh("grep -c unverified /etc/shadow || :"), await attributes("/etc/shadow")]).toEqual([
+      "0",
+      before,
+    ]);
   });
 
   // The lab has uutils 0.0.17. In 0.0.30 (Debian 13), cp gives the destination the mode of the link that names it.
