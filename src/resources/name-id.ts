@@ -15,10 +15,15 @@ export interface Identifier {
    */
   readonly canonical?: (object: PlainObject, facts: unknown) => string;
   /**
+   * Returns the id that the same object has when it is declared with other settings. An equal one prevents a deletion, but is not
+   * reported as a conflict. Undefined if there is none, or it is unknown.
+   */
+  readonly equivalent?: (object: PlainObject) => string | undefined;
+  /**
    * Like {@link canonical}, for a name that copies of the object have too, such as the UUID of a file system. An equal alias
    * prevents a deletion, but is not reported as a conflict. Undefined if the object has none.
    */
-  readonly alias?: (facts: unknown) => string | undefined;
+  readonly alias?: (facts: unknown, object: PlainObject) => string | undefined;
   /** Approximates {@link canonical} for an object that was not read. An equal result prevents the deletion of data. */
   readonly presumed?: (object: PlainObject) => string;
 }

@@ -17,7 +17,7 @@ export function withHostIds<F>(
   const { id } = object;
   if (found.state !== "present" || typeof id !== "string") return found;
   const canonical = identifier?.canonical?.(object, found.facts);
-  const alias = identifier?.alias?.(found.facts);
+  const alias = identifier?.alias?.(found.facts, object);
   if (canonical === undefined && alias === undefined) return found;
   return foundAs(found, {
     ...found.realNames,

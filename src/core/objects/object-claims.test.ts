@@ -2,12 +2,14 @@ import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
 import { schemaType } from "../../schema/schema.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { withHostIds } from "./host-ids.ts";
 import { findRetentions, type ManagedObject } from "./object-claims.ts";
 
 /** @param server the server's identity, if the host was read for this object */
 function managed(kind: string, address: string, settings: PlainObject, server?: string): ManagedObject {
   const { schema, type, id: identifier } = kinds.get(`conn3x_${kind}`)!;
-  const object = { ssh: { address: "10.0.0.1" }, name: "shop", on_remove: "delete", ...settings };
+  const name = "name" in schema.attributes && { name: "shop" };
+  const object = { ssh: { address: "10.0.0.1" }, ...name, on_remove: "delete", ...settings };
   const id = identifier!.of(object);
   const planned = fromPlain({ ...object, id }, schemaType(schema));
   return { type: { name: type, schema }, address, planned, ...(server && { realNames: { [id]: server } }) };
@@ -29,3 +31,48 @@ test.each<[string, PlainObject, string | undefined, string | undefined, boolean]
     ]);
   },
 );
+
+test.each<[PlainObject, PlainObject, boolean]>([
+  [{}, { regexp: "^x=" }, true],
+  [{ regexp: "^x=" }, {}, true],
+  [{ regexp: "^x=" }, { regexp: "^#?x=" }, true],
+  [{}, { regexp: "^x=", line: "x=2" }, false],
+  [{}, { regexp: "^x=", path: "/etc/other" }, false],
+  [{}, { regexp: "^x=", state: "absent" }, false],
+])("a line with %j that is declared again with %j is kept: %s", (before, after, isKept) => {
+  const line = (address: string, settings: PlainObject) =>
+    managed("line", address, { path: "/etc/app", line: "x=1", regexp: null, ...settings });
+  expect(findRetentions([line("old", before)], [line("new", after)])).toEqual([
+    isKept ? { holder: "new", keeps: "shared" } : undefined,
+  ]);
+});
+
+test.each<[string, PlainObject, string, boolean]>([
+  ["known_host", { user: "kim" }, "/home/kim/.ssh/known_hosts", true],
+  ["known_host", { user: "root" }, "/root/.ssh/known_hosts", true],
+  ["known_host", { user: "kim" }, "/root/.ssh/known_hosts", false],
+  ["ssh_config_option", { user: "kim", host: "*" }, "/home/kim/.ssh/config", true],
+])("a %s with %j that is declared again in %s is kept: %s", (kind, settings, path, isKept) => {
+  const declared = managed(kind, "new", { ...settings, user: null, path });
+  expect(findRetentions([managed(kind, "old", settings)], [declared])).toEqual([
+    isKept ? { holder: "new", keeps: "shared" } : undefined,
+  ]);
+});
+
+test.each([
+  ["user:1001", true],
+  ["user:1002", false],
+])("an ACL entry for the name of user 1001 is kept if a step declares %s: %s", (other, isKept) => {
+  const read = (address: string, entry: string, numeric: string): ManagedObject => {
+    const [path, identifier] = ["/srv/f", kinds.get("conn3x_acl")!.id];
+    const found = withHostIds(
+      identifier,
+      { id: `${path}:${entry}`, path },
+      { state: "present", facts: { numeric } },
+    );
+    return { ...managed("acl", address, { path, entry }), realNames: found.realNames ?? {} };
+  };
+  expect(findRetentions([read("old", "user:kim", "user:1001")], [read("new", other, other)])).toEqual([
+    isKept ? { holder: "new", keeps: "shared" } : undefined,
+  ]);
+});

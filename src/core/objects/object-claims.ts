@@ -170,11 +170,19 @@ const objectKeys = (object: ManagedObject): readonly string[] => [
 
 /** The jump path may be edited together with the step, so the host's name in the circuit identifies the host as well. */
 function identityKeys(object: ManagedObject): readonly string[] {
-  const identities = possibleIdentities(object);
+  const identities = [...possibleIdentities(object), ...equivalentIdentities(object)];
   if (identities.length === 0) return [];
   const jumpPath = jumpPathOf(getPath(object.planned, at("ssh")));
   const routes = object.host === undefined ? [jumpPath] : [jumpPath, `host ${object.host}`];
   return identities.flatMap((identity) => routes.map((route) => `${identity} ${route}`));
+}
+
+function equivalentIdentities(object: ManagedObject): readonly string[] {
+  const equivalent = kinds.get(object.type.name)?.id?.equivalent;
+  if (equivalent === undefined || typeof fieldsOf(object.planned)?.get("id")?.data !== "string") return [];
+  const id = equivalent(plainObject(object.planned));
+  if (id === undefined) return [];
+  return possibleIdentities({ ...object, planned: setPath(object.planned, at("id"), () => stringValue(id)) });
 }
 
 const pathClaims = (object: ManagedObject): readonly Claim[] =>

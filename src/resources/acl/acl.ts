@@ -48,6 +48,7 @@ export const aclKind: StepKind<AclFacts, AclSubject> = {
       const entry = entryOf(object);
       return `${object.path}:${entry ? entryText(entry) : object.entry}`;
     },
+    alias: (facts, { path }) => `${path}:${(facts as AclFacts).numeric}`,
   },
   title: ({ path, entry }) => `${entry} on ${path}`,
   importForm: "PATH:ENTRY, such as /srv/share:user:alice",

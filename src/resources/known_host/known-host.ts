@@ -12,7 +12,14 @@ import type { PlainObject } from "../../values/plain.ts";
 import { isLeftToOthers, needsNamed, wantsAbsent } from "../accounts/settings.ts";
 import type { StepKind } from "../kind.ts";
 import { obstacle } from "../obstacles.ts";
-import { editSshFile, locator, type SshFile, sshFileFacts, sshFilesLock } from "../openssh/ssh-file.ts";
+import {
+  conventionalPath,
+  editSshFile,
+  locator,
+  type SshFile,
+  sshFileFacts,
+  sshFilesLock,
+} from "../openssh/ssh-file.ts";
 import { setting } from "../paths/settings.ts";
 import { areKnown } from "../plain-settings.ts";
 import { sameSet, without } from "../string-sets.ts";
@@ -22,6 +29,7 @@ import { knownHostSchema, systemFile } from "./schema.ts";
 
 const locate = locator("known_hosts", systemFile);
 const nameOf = ({ name }: PlainObject): string => String(name).toLowerCase();
+const knownHostId = (object: PlainObject): string => `${locate(object)}:${nameOf(object)}`;
 const keysOf = (object: PlainObject): readonly string[] =>
   wantsAbsent(object) ? [] : wantedKeys(setting(object, "key"));
 
@@ -36,7 +44,11 @@ export const knownHostKind: StepKind<SshFile> = {
   }
 }`,
   schema: knownHostSchema,
-  id: { from: ["user", "path", "name"], of: (object) => `${locate(object)}:${nameOf(object)}` },
+  id: {
+    from: ["user", "path", "name"],
+    of: knownHostId,
+    equivalent: (object) => conventionalPath(knownHostId(object)),
+  },
   title: (object) => `${object.name} in ${locate(object)}`,
   importForm: "NAME or USER/NAME",
   imported(identity) {

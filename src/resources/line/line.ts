@@ -41,6 +41,11 @@ export const lineKind: StepKind<TextFile, PathSubject> = {
     // Without an expression the line itself says which line of the file it is.
     from: ["path", "regexp", "line"],
     of: lineId,
+    // A removal deletes the line by its text, whichever expression another step finds it with.
+    equivalent: (object) =>
+      typeof object.line === "string" && !isAbsence(object) && object.backrefs !== true
+        ? lineId({ ...object, regexp: null })
+        : undefined,
   },
   title: ({ path }) => `in ${path}`,
   importForm: "PATH:REGEXP",

@@ -81,6 +81,10 @@ const homeFunction = script`c3x_in_home() {
 export const inHome = (location: string): readonly string[] | undefined =>
   /^~([^/]+)(.*)$/.exec(location)?.slice(1);
 
+/** Returns the path of a location, assuming that the user's home is the conventional one. */
+export const conventionalPath = (location: string): string =>
+  location.replace(/^~root\//, "/root/").replace(/^~/, "/home/");
+
 /** The definitions that {@link askSshFile} needs. */
 export const sshFileFunctions: Script = lines([textFunction, homeFunction]);
 

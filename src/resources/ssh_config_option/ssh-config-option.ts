@@ -13,7 +13,14 @@ import { isLeftToOthers, needsNamed, wantsAbsent } from "../accounts/settings.ts
 import type { StepKind } from "../kind.ts";
 import { asRefusal, lastingObstacle, obstacle, warningAt } from "../obstacles.ts";
 import { askVerdict, parseVerdict, valuesOf } from "../openssh/config-line.ts";
-import { editSshFile, locator, type SshFile, sshFileFacts, sshFilesLock } from "../openssh/ssh-file.ts";
+import {
+  conventionalPath,
+  editSshFile,
+  locator,
+  type SshFile,
+  sshFileFacts,
+  sshFilesLock,
+} from "../openssh/ssh-file.ts";
 import { setting } from "../paths/settings.ts";
 import { areKnown } from "../plain-settings.ts";
 import type { Found } from "../reading.ts";
@@ -36,6 +43,9 @@ const foundValues = (lines: readonly TextLine[], { host, name }: PlainObject) =>
 const edited = (lines: readonly TextLine[], object: PlainObject, values = wantedValues(object)) =>
   withOption(lines, String(object.host), String(object.name), values);
 
+const optionId = (object: PlainObject): string =>
+  `${locate(object)}:${object.host}:${String(object.name).toLowerCase()}`;
+
 export const sshConfigOptionKind: StepKind<OptionFacts> = {
   role: "step",
   name: "ssh_config_option",
@@ -51,7 +61,8 @@ export const sshConfigOptionKind: StepKind<OptionFacts> = {
   schema: sshConfigOptionSchema,
   id: {
     from: ["user", "path", "host", "name"],
-    of: (object) => `${locate(object)}:${object.host}:${String(object.name).toLowerCase()}`,
+    of: optionId,
+    equivalent: (object) => conventionalPath(optionId(object)),
   },
   title: (object) => `${object.name} for ${object.host} in ${locate(object)}`,
   importForm: "HOST/KEYWORD or USER/HOST/KEYWORD",
