@@ -96,7 +96,7 @@ function observe(facts: MountFacts, object: PlainObject): PlainObject {
   const isMounted = live !== undefined || foreign.length > 0;
   const other = foreign.at(-1);
   return observeViews(mountSchema, stored, {
-    uuid: device?.state === "unknown" ? undefined : uuid,
+    uuid: device?.state === "unknown" && device.uuid === undefined ? undefined : uuid,
     boot_error: entries.flatMap((entry) => findBootError(entry, facts) ?? [])[0] ?? null,
     mounted: wantsMounted(stored) === !isMounted ? isMounted : undefined,
     ...(other && viewOfForeign(other, object)),

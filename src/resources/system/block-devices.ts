@@ -12,7 +12,12 @@ import { propertiesOf } from "../service/show.ts";
 
 export type Device =
   | { readonly state: "missing" }
-  | { readonly state: "unknown"; readonly why: string }
+  | {
+      readonly state: "unknown";
+      readonly why: string;
+      /** The UUID that BusyBox's blkid reports for a block device. It identifies the disk, but does not show all its contents. */
+      readonly uuid?: string | undefined;
+    }
   | { readonly state: "blank"; readonly isFile: boolean }
   | {
       readonly state: "used";
@@ -62,13 +67,20 @@ export function parseDevice(sections: Sections, path: string): Device {
   const tags = propertiesOf(output.replace(/\\(.)/g, "$1"));
   if (!tags.has("DEVNAME") || tags.has("STATUS")) {
     const reason = output.split("\n")[0] || "that takes the blkid of util-linux";
-    return { state: "unknown", why: `cannot be probed: ${reason}` };
+    const uuid = isFile ? undefined : findBusyBoxUuid(sections, path);
+    return { state: "unknown", why: `cannot be probed: ${reason}`, uuid };
   }
   const type = tags.get("TYPE") ?? (tags.has("PTTYPE") ? `${tags.get("PTTYPE")} partition table` : undefined);
   // An empty partition has tags too: those of its entry in the disk's table.
   if (type === undefined) return { state: "blank", isFile };
   const uuid = tags.get("UUID") ?? tags.get("PTUUID") ?? "";
   return { state: "used", isFile, type, label: tags.get("LABEL") ?? "", uuid };
+}
+
+/** BusyBox's blkid ignores options, and prints `PATH: LABEL="…" UUID="…" TYPE="…"` without escaping the label. */
+function findBusyBoxUuid(sections: Sections, path: string): string | undefined {
+  const row = sections.lines("probed").find((line) => line.startsWith(`${path}: `));
+  return / UUID="([\w-]+)"(?: TYPE="[^"]*")?$/.exec(row ?? "")?.[1];
 }
 
 /**

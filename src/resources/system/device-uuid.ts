@@ -18,15 +18,21 @@ const lacksUuid = (device: Device | undefined, uuid: Plain | undefined): uuid is
   typeof uuid === "string" &&
   uuid !== "" &&
   device !== undefined &&
-  device.state !== "unknown" &&
-  (device.state !== "used" || device.uuid !== uuid);
+  (device.state !== "unknown" || device.uuid !== undefined) &&
+  readUuid(device) !== uuid;
+
+/** Returns the UUID on a device. It is empty for contents without one, and undefined if no contents were found. */
+const readUuid = (device: Device | undefined): string | undefined =>
+  device?.state === "used" || device?.state === "unknown" ? device.uuid : undefined;
+
+/** BusyBox's blkid cannot search: it succeeds without output. */
+const findDeviceWithTag = (tag: string): Script =>
+  script`found=$(blkid -c /dev/null -o device -t ${tag}) && { [ -n "$found" ] && echo "$found" || findfs ${tag} 2>/dev/null; } || :`;
 
 /** Returns a follow-up query that searches all devices for the object's `uuid`. It is sent only if the configured one lacks it. */
 export const searchForUuid = <F extends DeviceFacts>(): Closer<F> => ({
   ask: ({ device }, { uuid }) =>
-    lacksUuid(device, uuid)
-      ? { ask: "slow", script: script`blkid -c /dev/null -o device -t ${`UUID=${uuid}`} || :` }
-      : undefined,
+    lacksUuid(device, uuid) ? { ask: "slow", script: findDeviceWithTag(`UUID=${uuid}`) } : undefined,
   parse: ({ stdout }, facts) => ({ ...facts, movedTo: rowsOf(stdout.toString("utf8"))[0] }),
 });
 
@@ -41,11 +47,11 @@ export function describeUuidMismatch(
   uuid: Plain | undefined,
   { device, movedTo }: DeviceFacts,
 ): string | undefined {
-  if (!lacksUuid(device, uuid) || (device?.state !== "used" && movedTo === undefined)) return undefined;
+  const found = readUuid(device);
+  if (!lacksUuid(device, uuid) || (found === undefined && movedTo === undefined)) return undefined;
+  const contents = device?.state === "used" ? device.type : "data";
   const actual =
-    device?.state === "used"
-      ? `holds ${device.type} with UUID ${device.uuid || "unset"}`
-      : `is ${device?.state}`;
+    found === undefined ? `is ${device?.state}` : `holds ${contents} with UUID ${found || "unset"}`;
   const location = movedTo === undefined ? "was not found on another device" : `is now on ${movedTo}`;
   return `${String(path)} ${actual}. The state has UUID ${uuid}, which ${location}.`;
 }
@@ -56,7 +62,8 @@ export function describeUuidMismatch(
  */
 export function uuidToRecord(path: Plain | undefined, device: Device | undefined): string | null {
   const mayBeRenamed = /^\/dev\/(?!mapper\/|zram|disk\/by-(?!path))/.test(String(path));
-  return mayBeRenamed && device?.state === "used" && !device.isFile ? device.uuid || null : null;
+  const isFile = device?.state === "used" && device.isFile;
+  return mayBeRenamed && !isFile ? readUuid(device) || null : null;
 }
 
 /** Returns a script that exits unless the device still has the UUID that was probed. It precedes the command that changes it. */

@@ -34,7 +34,7 @@ describeLab("device identity", () => {
   });
   beforeEach(async () => {
     await must(
-      "umount /mnt/data; rm -f /usr/local/sbin/findmnt /usr/local/sbin/lvs; : >/etc/fstab; echo Filename >/run/swaps; wipefs -af /dev/lab/*",
+      "umount /mnt/data; rm -f /usr/local/sbin/findmnt /usr/local/sbin/lvs /usr/local/sbin/blkid; : >/etc/fstab; echo Filename >/run/swaps; wipefs -af /dev/lab/*",
     );
   });
 
@@ -122,6 +122,16 @@ describeLab("device identity", () => {
       expect(await refreshedPlanErrors(kind, settings, refreshed)).toContain(mismatch);
     },
   );
+
+  test("mount detects another disk with the blkid of BusyBox", async () => {
+    await must(`mkfs.ext4 ${a} && ln -s /bin/busybox /usr/local/sbin/blkid`);
+    const stored = await settled("mount", mount);
+    await must(foreignExt4);
+    expect(await refreshedPlanErrors("mount", mount, stored)).toMatch(
+      /does not match.*is now on \/dev\/loop/s,
+    );
+    expect(await forcedApplyErrors("mount", { ...mount, mounted: true }, stored)).toContain(mismatch);
+  });
 
   test("formats the recorded file system again when type and overwrite request it", async () => {
     await settled(
