@@ -87,6 +87,7 @@ const uncheckedKind: StepKind<FilesystemFacts, FilesystemSubject> = {
 export const filesystemKind = withIdentityCheck(uncheckedKind, {
   setting: "device",
   mismatch: (facts, { device, uuid }) => describeUuidMismatch(device, uuid, facts),
+  isDetached: ({ device }) => device.state === "missing",
 });
 
 /** Recognises one device under several paths, such as `/dev/sdb` and a link in `/dev/disk/by-id`. */

@@ -64,7 +64,15 @@ export const lvmKind = withIdentityCheck(uncheckedKind, {
   setting: "devices",
   resolvedBy: ["name"],
   mismatch: describeLvmMismatch,
+  isDetached,
 });
+
+/** A missing group only counts as deleted if all its configured devices are present and unused. */
+function isDetached(facts: LvmFacts, { name, devices }: PlainObject): boolean {
+  const paths = stringsOf(devices);
+  const isDeleted = paths.length > 0 && paths.every((path) => whyUnusable(path, facts) === undefined);
+  return !facts.groups.has(String(name)) && !isDeleted;
+}
 
 /** The configured devices that are not in the group. */
 const newDevices = ({ name, devices }: PlainObject, facts: LvmFacts): readonly string[] =>

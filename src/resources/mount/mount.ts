@@ -92,11 +92,12 @@ function observe(facts: MountFacts, object: PlainObject): PlainObject {
   const { entries, live, foreign, device } = facts;
   // An entry with noauto is commonly used for removable media.
   const uuid = stringsOf(object.options).includes("noauto") ? null : uuidToRecord(object.source, device);
+  const keepsUuid = device?.state === "missing" || (device?.state === "unknown" && device.uuid === undefined);
   const stored = observeViews(mountSchema, object, ...entries.map((entry) => viewOfEntry(entry, object)));
   const isMounted = live !== undefined || foreign.length > 0;
   const other = foreign.at(-1);
   return observeViews(mountSchema, stored, {
-    uuid: device?.state === "unknown" && device.uuid === undefined ? undefined : uuid,
+    uuid: keepsUuid ? undefined : uuid,
     boot_error: entries.flatMap((entry) => findBootError(entry, facts) ?? [])[0] ?? null,
     mounted: wantsMounted(stored) === !isMounted ? isMounted : undefined,
     ...(other && viewOfForeign(other, object)),

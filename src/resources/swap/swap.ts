@@ -65,6 +65,7 @@ const uncheckedKind: StepKind<SwapFacts> = {
 export const swapKind = withIdentityCheck(uncheckedKind, {
   setting: "path",
   mismatch: (facts, { path, uuid }) => describeUuidMismatch(path, uuid, facts),
+  isDetached: ({ device }) => device.state === "missing",
 });
 
 function findObstacle(want: PlainObject, facts: SwapFacts): Diagnostic | undefined {

@@ -133,6 +133,56 @@ describeLab("device identity", () => {
     expect(await forcedApplyErrors("mount", { ...mount, mounted: true }, stored)).toContain(mismatch);
   });
 
+  describe("a disk that is absent during a refresh", () => {
+    async function whileDetached<T>(action: () => Promise<T>): Promise<T> {
+      await must(`mv ${a} /dev/detached`);
+      return action().finally(() => must(`mv /dev/detached ${a}`));
+    }
+    const refreshDetached = (kind: string, stored: Stored) => whileDetached(() => driver(kind).read(stored));
+    // The label of a physical volume is in its second sector. Without it, LVM and blkid find nothing on the disk.
+    const hideContents = `dd if=${a} of=/run/head bs=64k count=1 && dd if=/dev/zero of=${a} bs=64k count=1 conv=fsync`;
+    const restoreContents = `dd if=/run/head of=${a} conv=fsync`;
+    const rows: [kind: string, settings: PlainObject, foreign: string][] = [
+      ["filesystem", filesystem, foreignExt4],
+      ["swap", { path: a }, foreignSwap],
+      ["lvm", group, foreignGroup],
+      ["mount", { ...mount, options: ["nofail"] }, foreignExt4],
+    ];
+
+    test.each(rows)("%s accepts the same disk later, and no other", async (kind, settings, foreign) => {
+      await prepare(kind);
+      const stored = await settled(kind, settings);
+      await must(hideContents);
+      const absent = await refreshDetached(kind, stored);
+      await must(restoreContents);
+      expect(object(absent).uuid).toBe(object(stored).uuid);
+      expect(await refreshedPlanErrors(kind, settings, absent)).toBe("");
+      await must(foreign);
+      const before = await snapshot();
+      expect(await refreshedPlanErrors(kind, settings, absent)).toContain(mismatch);
+      expect(await forcedApplyErrors(kind, undefined, absent)).toContain(mismatch);
+      expect(await snapshot()).toBe(before);
+    });
+
+    test.each(rows.slice(0, 3))(
+      "%s is destroyed without a disk, and formats a blank one",
+      async (kind, settings) => {
+        const stored = await settled(kind, settings);
+        await must(`${hideContents} && echo Filename >/run/swaps`);
+        const absent = await refreshDetached(kind, stored);
+        await whileDetached(async () => {
+          expect(await refreshedPlanErrors(kind, settings, absent)).toContain(a);
+          expect(await refreshedPlanErrors(kind, undefined, absent)).toBe("");
+          expect(await forcedApplyErrors(kind, undefined, absent)).toBe("");
+        });
+        expect(await must("cat /etc/fstab")).toBe("");
+        // Without a refresh, as if an earlier step had attached the disk.
+        expect(await forcedApplyErrors(kind, settings, absent)).toBe("");
+        await must(`blkid -p ${a}`);
+      },
+    );
+  });
+
   test("formats the recorded file system again when type and overwrite request it", async () => {
     await settled(
       "filesystem",
