@@ -166,7 +166,7 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
   /** Further needs of an apply. The object may have `Unknown`s. */
   readonly needs?: (object: PlainObject, local: LocalFiles) => readonly Need<F>[];
   /** Computed attributes of an object to create, as far as they are known from reading the host. */
-  readonly predict?: (found: Found<F>) => PlainObject;
+  readonly predict?: (found: Found<F>, object: PlainObject) => PlainObject;
   /**
    * Settings whose null means a default, or that cannot be null: if somebody else owns one of them, `operate` gets
    * the observed value instead. For all others null leaves the host's value as it is.

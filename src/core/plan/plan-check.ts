@@ -71,7 +71,8 @@ export async function checkPlan(
   if (object.id instanceof Unknown) return entering(context, session);
   context.plannedChanges.takeAway(host, kind.type, kind.takesAway?.(object) ?? []);
   context.plannedChanges.provide(host, kind.type, kind.provides?.(object) ?? []);
-  const creating = decision.action === "create" && readsHost(kind);
+  const isEnabledNow = wasSkipped(fieldsOf(prior)) && !(object.when instanceof Unknown);
+  const creating = (decision.action === "create" || isEnabledNow) && readsHost(kind);
   const arriving = readsHost(kind) && isNewObject(decision.action, prior, object);
   const needs = kind.needs?.(object, local) ?? [];
   if (kind.planCheck === undefined && needs.length === 0 && !arriving) return entering(context, session);
@@ -111,7 +112,7 @@ export async function checkPlan(
             planned: expectedObject(
               kind,
               planned,
-              context.plannedChanges.predicted(host, instance, kind.predict(found)),
+              context.plannedChanges.predicted(host, instance, kind.predict(found, object)),
             ),
           }
         : {}),

@@ -26,6 +26,7 @@ import { withIdentityCheck } from "../system/identity-check.ts";
 import { brokenEntryWarnings } from "./broken-entry-warnings.ts";
 import { type FilesystemFacts, type FilesystemSubject, filesystemFacts } from "./facts.ts";
 import { formats } from "./formats.ts";
+import { findOverwriteMismatch, predictOverwriteTarget } from "./overwrite-target.ts";
 import { filesystemSchema } from "./schema.ts";
 
 const uncheckedKind: StepKind<FilesystemFacts, FilesystemSubject> = {
@@ -54,6 +55,7 @@ const uncheckedKind: StepKind<FilesystemFacts, FilesystemSubject> = {
   plan(diff) {
     if (diff.hasChange("type")) diff.setNewComputed("uuid");
   },
+  predict: predictOverwriteTarget,
   facts: filesystemFacts,
   closer: searchForUuid(),
   isOurs: ({ device }) => device.state === "used",
@@ -109,7 +111,11 @@ function check({ type, label, grow }: PlainObject): readonly Diagnostic[] {
   ];
 }
 
-function findObstacle(want: PlainObject, { device, available }: FilesystemFacts): Diagnostic | undefined {
+function findObstacle(
+  want: PlainObject,
+  { device, available }: FilesystemFacts,
+  prior?: PlainObject,
+): Diagnostic | undefined {
   const [path, type] = [String(want.device), String(want.type)];
   if (device.state === "missing")
     return obstacle("device", "No such device", `The host has no ${path}. \`lsblk -p\` lists its devices.`);
@@ -118,6 +124,9 @@ function findObstacle(want: PlainObject, { device, available }: FilesystemFacts)
     const detail = `${path} is not blank: it holds ${device.type}. If that and all data in it may be destroyed, set overwrite = "${device.type}".`;
     return obstacle("device", "Device is occupied", detail);
   }
+  // A stored file system is identified by its uuid.
+  const mismatch = prior === undefined ? findOverwriteMismatch(want, device) : undefined;
+  if (mismatch !== undefined) return mismatch;
   if (available.includes(type)) return undefined;
   return missingProgram("type", `mkfs.${type}`, formats[type]?.package ?? "it");
 }

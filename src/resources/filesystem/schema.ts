@@ -45,6 +45,12 @@ export const filesystemSchema = hostResource(
       describe:
         "What may be **destroyed** to make room, as the error about an occupied device names it: `ext3`, `gpt partition table`. Anything else stays an error.",
     }),
+    overwrite_target: string({
+      computed: true,
+      hostEffect: false,
+      describe:
+        "The contents that the step's first plan found for `overwrite` to destroy: `UUID=…` or `none`. The first apply destroys nothing else. Null without `overwrite`.",
+    }),
     uuid: string({
       computed: true,
       observed: true,

@@ -246,7 +246,45 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
 
   test("uses a replaced disk only after state rm", () => replaceDisk(circuitStage(lab, steps).run));
 
+  const overwriting = `step "data" {\nfilesystem {\ndevice = "${a}"\ntype = "ext2"\noverwrite = "ext4"\n}\n}`;
+
+  test.each([
+    ["a blank disk", "true"],
+    ["another file system", `mkfs.ext4 ${a}`],
+  ])("a new filesystem does not overwrite a disk if the plan read %s", async (_, preparation) => {
+    await must(preparation);
+    const settings = { device: a, type: "ext2", overwrite: "ext4" };
+    const errors = await forcedApplyErrors("filesystem", settings, undefined, foreignExt4);
+    expect(errors).toContain("Device has changed since the plan");
+    expect(await must(`e2label ${a}`)).toBe("foreign\n");
+  });
+
   for (const [i, engine] of findEngines().entries()) {
+    test.for([
+      ["a new step", false],
+      ["a step whose when turns true", true],
+    ] as const)(
+      `plain ${engine.name} overwrites only the disk that the plan read for %s`,
+      { tags: ["exhaustive"] },
+      async ([, wasSkipped]) => {
+        const outside = 'variable "on" { default = true }';
+        const { run, directory } = circuitStage(lab, overwriting.replace("\n", "\nwhen = var.on\n"), outside);
+        await must(`mkfs.ext4 ${a}`);
+        await run("compile");
+        const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
+        const workspace = openWorkspace({ engine, directory, files: {}, provider });
+        if (wasSkipped) expect((await workspace.apply("-var=on=false")).status).toBe(0);
+        expect((await workspace.plan()).status).toBe(2);
+        await must(foreignExt4);
+        const { stderr } = await workspace.apply("tfplan");
+        expect(await must(`e2label ${a}`)).toBe("foreign\n");
+        expect(stderr).toContain("overwrite_target");
+        expect(await workspace.apply()).toMatchObject({ status: 0 });
+        expect(await must(`blkid -p -o value -s TYPE ${a}`)).toBe("ext2\n");
+        expect((await workspace.plan()).status).toBe(0);
+      },
+    );
+
     test(`plain ${engine.name} does not erase a file system when device changes to another name of its disk`, {
       tags: i === 0 ? [] : ["exhaustive"],
     }, async () => {

@@ -35,9 +35,19 @@ export function systemStage() {
     /** Returns the errors of a plan that follows a refresh. */
     refreshedPlanErrors: async (kind: string, settings: PlainObject | undefined, stored: Stored) =>
       errorText((await plan(kind, settings, await stage.driver(kind).read(stored))).response.diagnostics),
-    /** Returns the errors of an apply that ignores those of its plan, as in a run where an earlier step changes the host. */
-    async forcedApplyErrors(kind: string, settings: PlainObject | undefined, stored?: Stored) {
+    /**
+     * Returns the errors of an apply that ignores those of its plan, as in a run where an earlier step changes the host.
+     *
+     * @param change a script that runs between the plan and the apply
+     */
+    async forcedApplyErrors(
+      kind: string,
+      settings: PlainObject | undefined,
+      stored?: Stored,
+      change?: string,
+    ) {
       const { request, response } = await plan(kind, settings, stored);
+      if (change !== undefined) await must(change);
       const planned = { planned: response.planned, plannedPrivate: response.private, checked: true };
       return errorText((await stage.provider().applyResource({ ...request, ...planned })).diagnostics);
     },

@@ -185,7 +185,9 @@ describeLab("kinds of storage", () => {
       ["LVM2_member", `pvcreate ${a}`],
     ])("%s is only overwritten by name, and only once", async (overwrite, prepare) => {
       await must(prepare);
-      expect(await planText("filesystem", { ...ext4, overwrite: "xfs" })).toContain(
+      // A run remembers its first plan of each device name, so this plan uses another name.
+      const device = (await must(`readlink ${a}`)).trim();
+      expect(await planText("filesystem", { ...ext4, device, overwrite: "xfs" })).toContain(
         `set overwrite = "${overwrite}"`,
       );
       const { uuid } = object(await settled("filesystem", { ...ext4, overwrite }));
