@@ -36,7 +36,7 @@ export const archiveKind: StepKind<ArchiveFacts, ArchiveSubject> = {
   }
 }`,
   schema: archiveSchema,
-  id: { from: ["path", "name"], of: archiveId },
+  id: { from: ["path", "name"], of: archiveId, alias: (facts) => (facts as ArchiveFacts).realId },
   shown: { details: driftDetails("differing") },
   importForm: "PATH or PATH:NAME",
   imported(identity) {

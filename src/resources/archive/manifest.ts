@@ -26,9 +26,11 @@ export interface ArchiveFacts {
   readonly fingerprint: string | undefined;
   /** Absolute paths. */
   readonly differing: readonly string[];
+  /** The id with a path that has no symbolic links; undefined if the directory does not exist. */
+  readonly realId?: string | undefined;
 }
 
-export type ArchiveSubject = readonly [manifestName: string, path: string, hostSource: string];
+export type ArchiveSubject = readonly [manifestName: string, path: string, hostSource: string, name: string];
 
 export const archiveId = ({ path, name }: PlainObject): string =>
   typeof name === "string" ? `${simplePath(String(path))}:${name}` : simplePath(String(path));
@@ -55,6 +57,7 @@ if [ -O /var/lib ]; then c3x_manifests=/var/lib/conn3x/archives; else c3x_manife
 c3x_archive() {
   m=$c3x_manifests/$1
   c3x_section manifest "$m"
+  if cd -P -- "$2" 2>/dev/null; then c3x_section real "$PWD\${4:+:$4}"; cd /; fi
   [ -f "$m" ] || c3x_report_location "$2"
   [ -f "$m" ] && [ -d "$2" ] || return
   [ -f "$m.done" ] && read -r fingerprint <"$m.done" || fingerprint=incomplete
@@ -68,6 +71,7 @@ export const archiveFacts: Facts<ArchiveFacts, ArchiveSubject> = {
     createHash("sha256").update(archiveId(object)).digest("hex").slice(0, 24),
     String(object.path),
     object.checksum === null ? (setting(object, "host_source") ?? "") : "",
+    setting(object, "name") ?? "",
   ],
   ask: (subjects) =>
     askRecords(
@@ -92,6 +96,7 @@ export const archiveFacts: Facts<ArchiveFacts, ArchiveSubject> = {
       const facts = {
         manifest: record.get("manifest")!,
         fingerprint: record.get("fingerprint"),
+        realId: record.get("real"),
         differing: [...rowsOf(record.get("newer")), ...paths],
       };
       return unsafeLocation(record) ?? { state: "present", facts };

@@ -21,7 +21,7 @@ import { stringsOf } from "../plain-settings.ts";
 import { missingProgram } from "../programs.ts";
 import { type Device, requireBlank, requireTrustedPath } from "../system/block-devices.ts";
 import { converging, quickScript, slowScript } from "../system/converge.ts";
-import { describeUuidMismatch, requireSameUuid, searchForUuid } from "../system/device-uuid.ts";
+import { describeUuidMismatch, requireSameUuid, searchForUuid, uuidAlias } from "../system/device-uuid.ts";
 import { withIdentityCheck } from "../system/identity-check.ts";
 import { brokenEntryWarnings } from "./broken-entry-warnings.ts";
 import { type FilesystemFacts, type FilesystemSubject, filesystemFacts } from "./facts.ts";
@@ -91,12 +91,6 @@ export const filesystemKind = withIdentityCheck(uncheckedKind, {
   mismatch: (facts, { device, uuid }) => describeUuidMismatch(device, uuid, facts),
   isDetached: ({ device }) => device.state === "missing",
 });
-
-/** Recognises one device under several paths, such as `/dev/sdb` and a link in `/dev/disk/by-id`. */
-function uuidAlias(facts: unknown): string | undefined {
-  const { device } = facts as FilesystemFacts;
-  return device.state === "used" && device.uuid !== "" ? `UUID=${device.uuid}` : undefined;
-}
 
 function check({ type, label, grow }: PlainObject): readonly Diagnostic[] {
   const format = typeof type === "string" ? formats[type] : undefined;

@@ -3,7 +3,7 @@
  */
 
 import { lines, script } from "../../script/script.ts";
-import { setting, simplePath } from "../paths/settings.ts";
+import { type ResolvedDirectory, setting, simplePath } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { AnswerError } from "../reading.ts";
 import type { Sections } from "../sections.ts";
@@ -16,7 +16,7 @@ import { escapeField, type FstabEntry, fstabEntries, fstabPath } from "./fstab.t
 import { type LiveMount, parseMountinfo } from "./mountinfo.ts";
 import { isBind } from "./options.ts";
 
-export interface MountFacts extends DeviceFacts {
+export interface MountFacts extends DeviceFacts, ResolvedDirectory {
   readonly fstab: TextFile;
   /** The source that was asked about. */
   readonly source: string;
@@ -25,7 +25,7 @@ export interface MountFacts extends DeviceFacts {
   /** Whether the host has a program `mount.TYPE`. */
   readonly hasMountHelper: boolean;
   readonly mountPointMissing: boolean;
-  /** Those for the path: more than one is a mistake. */
+  /** Those for the path, or else those for another spelling of it. More than one is a mistake. */
   readonly entries: readonly FstabEntry[];
   /** The mount of the configured source on the path. */
   readonly live: LiveMount | undefined;
@@ -51,7 +51,8 @@ export type MountSubject = readonly [
 
 /**
  * A path that is a mount point is not touched, except for a bind mount: a dead network share would block the read. Devices are
- * compared by identity, since one has many names; `findfs` runs only where udev has made no link for a tag.
+ * compared by identity, since one has many names; `findfs` runs only where udev has made no link for a tag. The mount points in
+ * fstab are only resolved if a path has no entry under its own spelling.
  */
 const functions = script`points=' ' devices=' '
 c3x_section mountinfo
@@ -62,7 +63,21 @@ while IFS= read -r row; do
   case $devices in *" $device "*) continue ;; esac
   case $device in /dev/*[!A-Za-z0-9/_.+:-]*) ;; /dev/*) devices="$devices$device " ;; esac
 done </proc/self/mountinfo
+listed=' ' resolved=
+[ ! -r ${fstabPath} ] || while read -r name point rest || [ -n "$name" ]; do
+  case $name in '#'*) continue ;; esac
+  case $point in /*) listed="$listed$point " ;; esac
+done <${fstabPath}
+c3x_resolve_listed() {
+  resolved=yes rest=\${listed# }
+  while [ -n "$rest" ]; do
+    point=\${rest%% *} rest=\${rest#* }
+    case $points in *" \${point%/} "*) continue ;; esac
+    if cd -P -- "$point" 2>/dev/null; then c3x_section "real \${point%/}" "$PWD"; cd /; fi
+  done
+}
 c3x_point() {
+  case $listed in *" $2 "* | *" $2/ "*) ;; *) [ -n "$resolved" ] || c3x_resolve_listed ;; esac
   case $points in *" $2 "*) return ;; esac
   [ -e "$1" ] || c3x_section "absent $1"
   cd -P -- "$1" 2>/dev/null || return 0
@@ -135,7 +150,9 @@ export const mountFacts = systemFacts<MountFacts, MountSubject>({
     if (!sections.get("mountinfo"))
       throw new AnswerError("could not be read: the host has no /proc/self/mountinfo");
     const mounts = mountsIn(sections);
-    const real = sections.get(`real ${path}`) ?? path;
+    const resolve = (point: string) => sections.get(`real ${point}`) ?? point;
+    const real = resolve(path);
+    const own = fstabEntries(fstab!).filter((entry) => entry.path === path);
     const layers = mounts.filter((mount) => mount.path === real && mount.type !== "autofs");
     const ours = layers.findLastIndex((mount) => isOfSource(mount, subject, sections));
     const names = rowsOf(sections.get(`names ${source}`));
@@ -146,7 +163,8 @@ export const mountFacts = systemFacts<MountFacts, MountSubject>({
       device: findDevice(subject, sections),
       hasMountHelper: sections.hasProgram(`mount.${type}`),
       mountPointMissing: sections.has(`absent ${path}`),
-      entries: fstabEntries(fstab!).filter((entry) => entry.path === path),
+      realPath: real,
+      entries: own.length > 0 ? own : fstabEntries(fstab!).filter((entry) => resolve(entry.path) === real),
       live: layers[ours],
       foreign: layers.slice(ours + 1),
       elsewhere: mounts

@@ -14,7 +14,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import type { View } from "../observed-settings.ts";
 import { obstacle, warningAt } from "../obstacles.ts";
-import { importPath, pathId } from "../paths/settings.ts";
+import { importPath, resolvedPathId } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { converging } from "../system/converge.ts";
 import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../system/device-uuid.ts";
@@ -47,7 +47,7 @@ const uncheckedKind: StepKind<MountFacts, MountSubject> = {
     options = ["size=256M", "nosuid", "nodev"]
   }
 }`,
-  id: pathId,
+  id: resolvedPathId,
   imported: importPath,
   check,
   plan(diff) {

@@ -62,7 +62,8 @@ export function operateMount(want: PlainObject, facts: MountFacts): readonly Ope
   const settings = wantedOf(stored[0] ?? {}, want);
   const entry = wantedEntry(settings, facts);
   const isStored =
-    stored.length > 0 && stored.every((view) => differingSettings(mountSchema, settings, view).length === 0);
+    facts.entries[0]?.path === entry.path &&
+    stored.every((view) => differingSettings(mountSchema, settings, view).length === 0);
   const keepsSource = entry.source === stored[0]?.source && entry.type === stored[0]?.type;
   const isTheirMount =
     facts.foreign.length > 0 && keepsSource && (isTheirs(want, "source") || isTheirs(want, "type"));
@@ -71,9 +72,13 @@ export function operateMount(want: PlainObject, facts: MountFacts): readonly Ope
     ...(isVerified || want.allow_replaceable_paths === true ? [] : [checkPaths(entry)]),
     ...(isTheirMount ? [] : liveOperations(want, entry, facts)),
     ...(isVerified || isTheirMount ? [] : bootTest(want, entry, facts)),
-    ...(isStored ? [] : writeFstab(facts.fstab, ({ path }) => path === entry.path, entry)),
+    ...(isStored ? [] : writeEntry(facts, entry)),
   ];
 }
+
+/** @param entry replaces the entries for the mount point; undefined removes them */
+const writeEntry = ({ fstab, entries }: MountFacts, entry: FstabEntry | undefined): readonly Operation[] =>
+  writeFstab(fstab, ({ path }) => entries.some((old) => old.path === path), entry);
 
 function endsMounted(want: PlainObject, { options }: FstabEntry, { live, foreign }: MountFacts): boolean {
   const isMounted = live !== undefined || foreign.length > 0;
@@ -151,6 +156,6 @@ export function removeMount(
   const isOnTop = facts.source === entry.source && facts.live !== undefined && facts.foreign.length === 0;
   return [
     ...(isOnTop && (mountedByUs || prior.on_remove === "delete") ? [unmount(entry)] : []),
-    ...writeFstab(facts.fstab, ({ path }) => path === entry.path, undefined),
+    ...writeEntry(facts, undefined),
   ];
 }

@@ -16,7 +16,7 @@ import { fstabPath } from "../mount/fstab.ts";
 import { obstacle } from "../obstacles.ts";
 import { importPath, pathId } from "../paths/settings.ts";
 import { converging } from "../system/converge.ts";
-import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../system/device-uuid.ts";
+import { describeUuidMismatch, searchForUuid, uuidAlias, uuidToRecord } from "../system/device-uuid.ts";
 import { withIdentityCheck } from "../system/identity-check.ts";
 import { observeViews } from "../system/observe.ts";
 import { formatSize } from "../system/sizes.ts";
@@ -34,7 +34,7 @@ const uncheckedKind: StepKind<SwapFacts> = {
     size = "2G"
   }
 }`,
-  id: pathId,
+  id: { ...pathId, alias: uuidAlias },
   imported: importPath,
   check: ({ path, size }) =>
     typeof path === "string" && path.startsWith("/dev/") && typeof size === "string"

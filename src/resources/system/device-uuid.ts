@@ -66,6 +66,12 @@ export function uuidToRecord(path: Plain | undefined, device: Device | undefined
   return mayBeRenamed && !isFile ? readUuid(device) || null : null;
 }
 
+/** Recognises one device or file under several paths, such as `/dev/sdb` and a link in `/dev/disk/by-id`. */
+export function uuidAlias(facts: unknown): string | undefined {
+  const { device } = facts as DeviceFacts;
+  return device?.state === "used" && device.uuid !== "" ? `UUID=${device.uuid}` : undefined;
+}
+
 /** Returns a script that exits unless the device still has the UUID that was probed. It precedes the command that changes it. */
 export const requireSameUuid = (path: string, device: Device): Script =>
   device.state !== "used" || device.uuid === ""

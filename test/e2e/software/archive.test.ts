@@ -5,7 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../lab/for-tests.ts";
+import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
+import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
 import { busyboxFirst, install, serve, server, softwareStage } from "./stage.ts";
 
 describeLab("archive", () => {
@@ -209,4 +211,14 @@ install -o plain /srv/www/app-1.tar /var/tmp/own.tar; sha256sum /var/tmp/own.tar
   });
 
   labContractSuite(lab, import.meta.filename);
+
+  const program = bundledProgram();
+  test("keeps the files that another step declares through a symbolic link", () =>
+    expectKeptWhenRespelled(lab, program, {
+      kind: "archive",
+      settings: 'path = "/opt/respelled"\nhost_source = "/srv/www/app-2.tar"',
+      respelled: 'path = "/srv/opt-link/respelled"\nhost_source = "/srv/www/app-2.tar"',
+      fill: "ln -s /opt /srv/opt-link && chmod 711 /opt/respelled/app-2/bin",
+      hasData: "stat -c %a /opt/respelled/app-2/bin | grep 711 && test -e /opt/respelled/app-2/bin/run",
+    }));
 });

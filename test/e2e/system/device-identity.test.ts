@@ -10,7 +10,9 @@ import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab } from "../../lab/for-tests.ts";
+import { bundledProgram } from "../bundled.ts";
 import { circuitStage } from "../circuit-stage.ts";
+import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
 import { attachDevice } from "./loop-devices.ts";
 import { systemStage } from "./stage.ts";
 import { swapStandIn } from "./stand-ins.ts";
@@ -231,6 +233,27 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
       { severity: "warning", detail: expect.stringContaining("is the source of /mnt/data") },
     ]);
   });
+
+  const program = bundledProgram();
+  const tmpfs = 'source = "tmpfs"\ntype = "tmpfs"';
+  test.each([
+    ["mount", "/opt/m1", "/srv/link/m1", tmpfs, "touch /opt/m1/data", "test -e /opt/m1/data"],
+    ["mount", "/srv/link/m2", "/opt/m2", tmpfs, "touch /opt/m2/data", "test -e /opt/m2/data"],
+    ["swap", "/opt/s", "/srv/link/s", 'size = "1M"', "ln /opt/s /opt/same", "test /opt/s -ef /opt/same"],
+  ])(
+    "keeps the %s %s when another step declares it as %s",
+    async (kind, path, other, rest, fill, hasData) => {
+      await must("ln -sfn /opt /srv/link");
+      await expectKeptWhenRespelled(lab, program, {
+        kind,
+        settings: `path = "${path}"\n${rest}`,
+        respelled: `path = "${other}"\n${rest}`,
+        fill,
+        hasData,
+      });
+      expect(await must("grep -c . /etc/fstab")).toBe("1\n");
+    },
+  );
 
   const steps = `step "data" {\nfilesystem {\ndevice = "${a}"\ntype = "ext4"\nlabel = "ours"\non_remove = "delete"\n}\n}`;
   async function replaceDisk(run: (commandLine: string, status?: number) => Promise<string>) {
