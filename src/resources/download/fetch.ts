@@ -111,9 +111,12 @@ export const fetchAdvice = (settings: PlainObject): { readonly advice?: string }
   typeof settings.authorization === "string"
     ? {
         advice:
-          "Status 22 is an HTTP error such as 401 or 404, 6 and 7 a server that cannot be reached, 60 an untrusted certificate, 65 a wrong checksum.",
+          "Status 22 is an HTTP error such as 401 or 404, 6 and 7 a server that cannot be reached, 60 an untrusted certificate, 65 a wrong checksum, 77 a ca_file that is unreadable or that another user can modify.",
       }
     : {};
+
+/** curl's exit status for a CA file that it cannot use. With `authorization`, the output is hidden, so the status has to explain it. */
+const unusableAuthorities = 77;
 
 /**
  * Fetches `settings.url` and verifies it, or ends the script. After `failures`.
@@ -127,7 +130,9 @@ export function fetchTo(settings: PlainObject, file: Script): Script {
   // A checksum protects the content, but not the credentials of the request.
   const needsTrust = digestOf(settings.checksum) === undefined || typeof settings.authorization === "string";
   return lines([
-    requireTrustedTrees(authorities !== undefined && needsTrust ? [authorities] : []),
+    ...(authorities !== undefined && needsTrust
+      ? [script`( ${requireTrustedTrees([authorities])} ) || exit ${unusableAuthorities}`]
+      : []),
     functions(settings),
     ...(list === undefined
       ? [get(settings, url, file), verifyChecksum(settings, file)]
