@@ -13,7 +13,7 @@ import { softwareStage } from "../software/stage.ts";
 const program = bundledProgram();
 
 describeLab("revocation of authorized keys", () => {
-  const { lab, sh, made, settled, converge, fails, remove, planned, driver } = softwareStage();
+  const { lab, sh, made, settled, converge, fails, remove, planned, driver, ssh, provider } = softwareStage();
   const keys = { a: "", b: "", c: "" };
   const user = "kim";
   beforeAll(async () => {
@@ -153,11 +153,18 @@ done | xargs`);
     async (file) => {
       const settings = { user, key: keys.a, options: 'restrict,command="echo forced"' };
       const stored = await settled("authorized_key", settings);
-      await addByHand(file, keys.b);
       const hostile = { ...settings, key: keys.b };
-      expect(await fails("authorized_key", hostile, stored)).toContain(
-        "already authorized with other options",
-      );
+      // The plan finds nothing, as if the value were only known during the apply.
+      const plan = await driver("authorized_key").plan(stored, { ssh: ssh(), ...hostile });
+      await addByHand(file, keys.b);
+      const { diagnostics } = await provider().applyResource({
+        type: "conn3x_authorized_key",
+        prior: stored.state,
+        config: plan.planned,
+        planned: plan.planned,
+        plannedPrivate: plan.private,
+      });
+      expect(diagnostics).toMatchObject([{ summary: "Key is already authorized with other options" }]);
       expect(await planned("authorized_key", hostile)).toContain("already authorized with other options");
       expect(await logins("a b")).toBe("forced b");
       await converge("authorized_key", { ...hostile, replace_existing_options: true }, stored);
