@@ -1,7 +1,6 @@
 /**
  * @module The directives of an `ssh_config` file: keyword, words, line number. What they mean is decided elsewhere.
  */
-import SSHConfig from "ssh-config";
 
 /** One line of ssh_config(5) that says something. */
 export interface ConfigLine {
@@ -40,21 +39,36 @@ export function parseConfig(text: string): readonly ConfigLine[] {
 }
 
 function directive(source: string, line: number): ConfigLine[] {
-  const [, keyword = "", raw = ""] = /^\s*([A-Za-z0-9]+)(?:\s*=\s*|\s+)(.*?)\s*$/.exec(source) ?? [];
+  const [, , keyword = "", raw = ""] = /^\s*("?)([A-Za-z0-9]+)\1(?:\s*=\s*|\s+)(.*?)\s*$/.exec(source) ?? [];
   if (keyword === "" || raw === "") return [];
-  return [{ keyword: keyword.toLowerCase(), words: wordsOf(source, line), raw, line }];
+  const words = splitWords(raw);
+  if (words === undefined) throw new BadLine(line);
+  return words.length === 0 ? [] : [{ keyword: keyword.toLowerCase(), words, raw, line }];
 }
 
-function wordsOf(source: string, line: number): string[] {
-  const value = valueIn(source, line);
-  return typeof value === "string" ? [value] : value.map(({ val }) => val);
-}
-
-function valueIn(source: string, line: number): string | { readonly val: string }[] {
-  try {
-    const parsed = SSHConfig.parse(source).find((entry) => entry.type === SSHConfig.DIRECTIVE);
-    return parsed && "value" in parsed ? parsed.value : [];
-  } catch {
-    throw new BadLine(line);
+/**
+ * Splits arguments at white space, removes quotes and escapes, and drops a trailing comment.
+ *
+ * Source: `argv_split` in OpenSSH's misc.c.
+ *
+ * @returns undefined if a quote is not closed
+ */
+function splitWords(text: string): string[] | undefined {
+  const words: string[] = [];
+  let word: string | undefined;
+  let quote = "";
+  for (const [token] of text.matchAll(/\\['"\\ ]|./gs)) {
+    if (word === undefined && token === "#") break;
+    if (quote === "" && /^[ \t]$/.test(token)) {
+      if (word !== undefined) words.push(word);
+      word = undefined;
+      continue;
+    }
+    word ??= "";
+    if (token === quote) quote = "";
+    else if (quote === "" && /^['"]$/.test(token)) quote = token;
+    else word += quote !== "" && token === "\\ " ? token : token.at(-1);
   }
+  if (quote !== "") return undefined;
+  return word === undefined ? words : [...words, word];
 }

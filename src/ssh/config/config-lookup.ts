@@ -228,7 +228,8 @@ function matches(pass: Pass, { words }: ConfigLine, at: string): boolean {
       result &&= pass.final !== negated;
       continue;
     }
-    const argument = given ?? left.shift() ?? "";
+    const argument = given ?? left.shift();
+    if (argument === undefined) throw new UnusableFile(`${at} cannot be understood`);
     const compared = subject(pass, name);
     if (compared === undefined) unsupported.push(name);
     else result &&= matchesPatterns(listOf(name, argument), compared) !== negated;

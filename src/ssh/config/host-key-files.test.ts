@@ -71,3 +71,14 @@ test.each(["UserKnownHostsFile", "GlobalKnownHostsFile", "RevokedHostKeys"])(
     );
   },
 );
+
+test.each([
+  ["single quotes", "GlobalKnownHostsFile 'DIR/keys'"],
+  ["an escaped space", "GlobalKnownHostsFile DIR/more\\ keys"],
+  ["a quoted keyword", '"GlobalKnownHostsFile" DIR/keys'],
+])("a recorded key is found through %s", async (_, template) => {
+  for (const name of ["keys", "more keys"])
+    writeFileSync(join(directory, name), `web1 ssh-ed25519 ${otherKey}\n`);
+  const config = template.replace("DIR", directory);
+  expect(await presentKey(config, "", undefined, "Web1")).toBe("host_key_changed");
+});
