@@ -204,7 +204,7 @@ function subject(pass: Pass, criterion: string): string | undefined {
     case "host":
       return pass.final ? pass.host : hostNameOf(pass).toLowerCase();
     case "originalhost":
-      return pass.query.host;
+      return pass.query.host.toLowerCase();
     case "user":
       return pass.query.user ?? pass.values.get("user")?.[0]?.words[0] ?? pass.query.localUser;
     case "localuser":

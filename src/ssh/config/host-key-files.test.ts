@@ -73,6 +73,7 @@ test.each(["UserKnownHostsFile", "GlobalKnownHostsFile", "RevokedHostKeys"])(
 );
 
 test.each([
+  ["Match originalhost in another case", "Match originalhost Web1\nGlobalKnownHostsFile DIR/keys\nMatch all"],
   ["single quotes", "GlobalKnownHostsFile 'DIR/keys'"],
   ["an escaped space", "GlobalKnownHostsFile DIR/more\\ keys"],
   ["a quoted keyword", '"GlobalKnownHostsFile" DIR/keys'],
