@@ -10,6 +10,7 @@ import { systemReason } from "../system-reason.ts";
 import { BadLine, type ConfigLine, parseConfig } from "./config-lines.ts";
 import { includedFiles } from "./include-files.ts";
 import { matchesPatterns } from "./patterns.ts";
+import { expandTilde } from "./tokens.ts";
 
 export const userConfig = "~/.ssh/config";
 
@@ -54,6 +55,8 @@ export interface ConfigQuery {
   readonly user?: string | undefined;
   readonly localUser: string;
   readonly home: string;
+  /** Whether `ssh` reads the files too, and so follows an `Include` that this module cannot resolve. */
+  readonly isReadBySsh?: boolean;
 }
 
 /** One value and where it stands. */
@@ -179,7 +182,11 @@ async function include(
     return;
   }
   for (const word of line.words) {
-    const path = word.replace(/^~(?=\/|$)/, pass.query.home);
+    const path = expandTilde(word, pass.query);
+    if (path.startsWith("~") && !pass.query.isReadBySsh)
+      throw new UnusableFile(
+        `Include in ${from} line ${line.line} names another user's home. Use an absolute path`,
+      );
     for (const file of permittedIncludes(isAbsolute(path) ? path : join(base, path), pass.isTrusted)) {
       await readInto(pass, file, base, true, depth + 1);
     }

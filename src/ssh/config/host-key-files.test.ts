@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { tmpdir, userInfo } from "node:os";
+import { join, relative } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { hostKeyPolicy } from "../auth/host-key.ts";
 import { resolveLogin } from "../login/resolve-login.ts";
@@ -77,9 +77,19 @@ test.each([
   ["single quotes", "GlobalKnownHostsFile 'DIR/keys'"],
   ["an escaped space", "GlobalKnownHostsFile DIR/more\\ keys"],
   ["a quoted keyword", '"GlobalKnownHostsFile" DIR/keys'],
+  ["~USER in a path", "GlobalKnownHostsFile ~USER/FROM_HOME/keys"],
+  ["~USER in Include", "Include ~USER/FROM_HOME/included"],
 ])("a recorded key is found through %s", async (_, template) => {
+  const { username, homedir } = userInfo();
   for (const name of ["keys", "more keys"])
     writeFileSync(join(directory, name), `web1 ssh-ed25519 ${otherKey}\n`);
-  const config = template.replace("DIR", directory);
+  writeFileSync(join(directory, "included"), `GlobalKnownHostsFile ${directory}/keys\n`);
+  const config = template
+    .replace("DIR", directory)
+    .replace("USER/FROM_HOME", `${username}/${relative(homedir, directory)}`);
   expect(await presentKey(config, "", undefined, "Web1")).toBe("host_key_changed");
+});
+
+test.each(["GlobalKnownHostsFile", "Include"])("another user's home in %s is an error", async (keyword) => {
+  await expect(presentKey(`${keyword} ~conn3x-other/keys`, "")).rejects.toThrow(/another user's home/);
 });

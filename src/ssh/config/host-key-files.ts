@@ -26,7 +26,7 @@ export const defaultKnownHosts: readonly string[] = [...userDefaults, ...globalD
 /**
  * Returns the expanded paths. Like `UserKnownHostsFile`, `known_hosts_file` replaces only the user's files.
  *
- * @throws HostError with code `login_settings` if a path has an unset variable, because skipping the file would skip its keys
+ * @throws HostError with code `login_settings` if a path cannot be expanded, because skipping the file would skip its keys
  */
 export function hostKeyFiles(login: Login, { values }: ConfigFindings, tokens: TokenValues): HostKeyFiles {
   const expand = (words: readonly string[], source: string): readonly string[] =>
@@ -34,6 +34,10 @@ export function hostKeyFiles(login: Login, { values }: ConfigFindings, tokens: T
       .filter((word) => word.toLowerCase() !== "none")
       .map((word) => {
         const path = expandPath(word, { ...tokens, host: canonicalHostName(tokens.host) });
+        if (path?.startsWith("~") && login.transport !== "openssh") {
+          const message = `${source} names another user's home`;
+          throw new HostError("login_settings", login.host, message, "Use an absolute path.");
+        }
         if (path !== undefined) return path;
         const message = `${source} uses an environment variable that is not set`;
         throw new HostError("login_settings", login.host, message, "Set the variable, or change the path.");

@@ -139,6 +139,7 @@ async function findings(login: Login): Promise<ConfigFindings> {
       user,
       localUser: currentUser(),
       home: homeDirectory(),
+      isReadBySsh: login.transport === "openssh",
     });
   } catch (error) {
     if (!(error instanceof UnusableFile)) throw error;

@@ -71,5 +71,11 @@ export function expandPath(text: string, values: TokenValues): string | undefine
     return value ?? "";
   });
   if (missing) return undefined;
-  return expandTokens(path.replace(/^~(?=\/|$)/, values.home.replaceAll("%", "%%")), values);
+  return expandTokens(expandTilde(path, { ...values, home: values.home.replaceAll("%", "%%") }), values);
 }
+
+/** Expands a leading `~` or `~USER` of the local user. Another user's home stays, because Node.js cannot look it up. */
+export const expandTilde = (
+  path: string,
+  { localUser, home }: Pick<TokenValues, "localUser" | "home">,
+): string => path.replace(/^~([^/]*)/, (prefix, user) => (user === "" || user === localUser ? home : prefix));
