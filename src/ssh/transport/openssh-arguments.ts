@@ -23,6 +23,7 @@ export function opensshArguments(login: Login, reached: ReachedLogin, made: Made
   const option = (name: string, value: string | number): string[] => ["-o", `${name}=${value}`];
   const ownAgent = made.agentSocket;
   const configuredFile = isSet("knownHostsFile") ? login.knownHostsFile : undefined;
+  const hostKeyChecking = made.hostKey === undefined ? reached.hostKeyChecking : "strict";
   // Without checking, ssh would record the unverified key, and later strict logins would trust it.
   const knownHostsFile =
     isSet("hostKeyChecking") && reached.hostKeyChecking === "off" ? "/dev/null" : configuredFile;
@@ -35,10 +36,10 @@ export function opensshArguments(login: Login, reached: ReachedLogin, made: Made
       (knownHostsFile === undefined ? [] : option("UserKnownHostsFile", path(knownHostsFile)))),
     ...(isSet("port") ? ["-p", String(login.port)] : []),
     ...(isSet("user") ? ["-l", login.user] : []),
-    ...option(
-      "StrictHostKeyChecking",
-      checking[made.hostKey === undefined ? reached.hostKeyChecking : "strict"],
-    ),
+    // A weaker value from ssh_config is left to ssh, which also evaluates the blocks that `reached` omits, such as Match exec.
+    ...(isSet("hostKeyChecking") || hostKeyChecking === "strict"
+      ? option("StrictHostKeyChecking", checking[hostKeyChecking])
+      : []),
     ...algorithms(login, option),
     ...option("ConnectTimeout", Math.max(1, Math.ceil(reached.connectTimeout))),
     // Attempts are made one by one here.
