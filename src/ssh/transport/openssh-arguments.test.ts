@@ -30,3 +30,13 @@ test.each(["no", "accept-new"])(
     expect(await effectiveSettings(config)).toContain("stricthostkeychecking true");
   },
 );
+
+test.each([
+  ["/keys/%h", "/keys/web1"],
+  ["/keys/100%%", "/keys/100%"],
+])(
+  "known_hosts_file = %s selects the same file as with the default transport",
+  async (knownHostsFile, path) => {
+    expect(await effectiveSettings("", { knownHostsFile })).toContain(`userknownhostsfile ${path}`);
+  },
+);

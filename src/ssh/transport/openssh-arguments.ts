@@ -22,7 +22,9 @@ export function opensshArguments(login: Login, reached: ReachedLogin, made: Made
   const isSet = (name: keyof Login): boolean => login[name] !== undefined && !login.defaulted?.includes(name);
   const option = (name: string, value: string | number): string[] => ["-o", `${name}=${value}`];
   const ownAgent = made.agentSocket;
-  const configuredFile = isSet("knownHostsFile") ? login.knownHostsFile : undefined;
+  // `path` escapes tokens such as %h, so they are expanded first.
+  const namedFile = login.knownHostsFile?.includes("%") ? reached.knownHostsFiles[0] : login.knownHostsFile;
+  const configuredFile = isSet("knownHostsFile") ? namedFile : undefined;
   const hostKeyChecking = made.hostKey === undefined ? reached.hostKeyChecking : "strict";
   // Without checking, ssh would record the unverified key, and later strict logins would trust it.
   const knownHostsFile =
