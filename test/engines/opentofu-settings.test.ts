@@ -130,3 +130,15 @@ test.each([
   expect([status, stderr]).toEqual([1, expect.stringContaining("Unsupported state encryption")]);
   expect(readFileSync(`${engine}.calls`, "utf8")).toBe("version\n");
 });
+
+test("an override file that Terraform does not read stops state push", async () => {
+  const site = await openSite();
+  onTestFinished(site.remove);
+  writeFileSync(join(site.directory, "override.tofu"), `terraform {\nencryption {${encryption}\n}\n}\n`);
+  const engine = join(site.directory, "terraform");
+  writeFileSync(engine, "#!/bin/sh\necho Terraform v1.11.0\n", { mode: 0o755 });
+  const input = JSON.stringify({ version: 4, serial: 1, lineage: "a", outputs: {}, resources: [] });
+  const options = { cwd: site.directory, env: { CONN3X_ENGINE: engine }, input };
+  const { status, stderr } = await program.run(["state", "push", "-"], options);
+  expect([status, stderr]).toEqual([1, expect.stringContaining("Override files are not supported")]);
+});

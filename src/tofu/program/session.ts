@@ -3,7 +3,7 @@
  * plan files that nobody else can read.
  */
 import { join } from "node:path";
-import type { Configuration } from "../../compiler/index.ts";
+import { type Configuration, isOverride } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { hasSettingsBlock } from "../../engine/index.ts";
 import { makeRunDirectory } from "../../files/run-directory.ts";
@@ -68,14 +68,24 @@ const ignoredEncryption = errorDiagnostic(
   "An encryption block configures encryption, but Terraform can store states and plans only in clear text. Nothing was changed. Use -engine=tofu, or remove the block if this state does not need encryption.",
 );
 
+/** Returns an error if the configuration may require encryption that Terraform would ignore. */
+function checkEncryption(configuration: Configuration): Diagnostic | undefined {
+  if (hasSettingsBlock(configuration, "encryption")) return ignoredEncryption;
+  // An override file is reported and not parsed, and the state commands ignore the configuration's errors.
+  const isTofuOverride = (name: string): boolean => isOverride(name) && /\.tofu(?:\.json)?$/.test(name);
+  return configuration.diagnostics.find(
+    ({ range }) => range !== undefined && isTofuOverride(range.file.name),
+  );
+}
+
 /** Never rejects for what is wrong with the engine, or with what it needs. */
 export async function openSession(options: SessionOptions, use: SessionUse): Promise<OpenedSession> {
   const { configuration, engine, sessions, signal, hurry } = options;
   keepHeapSmallWhileWaiting();
   const found = findProgram(engine);
   if ("problem" in found) return { problems: [found.problem] };
-  if (found.program.product === "Terraform" && hasSettingsBlock(configuration, "encryption"))
-    return { problems: [ignoredEncryption] };
+  const encryption = found.program.product === "Terraform" ? checkEncryption(configuration) : undefined;
+  if (encryption !== undefined) return { problems: [encryption] };
   const prepared = (await use.prepare?.()) ?? [];
   if (hasErrors(prepared)) return { problems: prepared };
   const { program } = found;
