@@ -5,13 +5,17 @@
  */
 import type { Provider } from "../src/core/index.ts";
 import { fieldsOf } from "../src/revision/proposal.ts";
+import { wasSkipped } from "../src/revision/skip.ts";
 import { objectValue, unknownValue } from "../src/values/value.ts";
 
 export const deferringChangeableFacts = (provider: Provider): Provider => ({
   ...provider,
   async planResource(request) {
     const response = await provider.planResource(request);
-    if (request.type !== "conn3x_facts" || response.decision.action !== "create") return response;
+    if (request.type !== "conn3x_facts") return response;
+    const { action } = response.decision;
+    const isFirstRead = action === "create" || (action === "update" && wasSkipped(fieldsOf(request.prior)));
+    if (!isFirstRead) return response;
     const planned = new Map(fieldsOf(response.planned));
     if (planned.get("known_in_plan")!.data === true || planned.get("when")?.data === false) return response;
     for (const [name, { observed }] of Object.entries(

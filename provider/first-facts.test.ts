@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import type { PlanRequest, PlanResponse, Provider } from "../src/core/index.ts";
+import { factsSchema } from "../src/resources/facts/schema.ts";
+import { fieldsOf } from "../src/revision/proposal.ts";
+import { schemaType } from "../src/schema/schema.ts";
+import { fromPlain, type PlainObject } from "../src/values/plain.ts";
+import { isUnknown } from "../src/values/value.ts";
+import { deferringChangeableFacts } from "./first-facts.ts";
+
+test.each<[string, boolean, string, PlainObject | null, PlainObject]>([
+  ["a new resource", false, "create", null, {}],
+  ["a resource whose when turns true", false, "update", { skipped: true }, { when: true }],
+  ["a resource with known_in_plan", true, "update", { skipped: true }, { known_in_plan: true }],
+  ["a stored resource", true, "update", { hostname: "web1" }, {}],
+])("the plan of %s has a known hostname: %s", async (_, isKnown, action, prior, settings) => {
+  const [type, objectType] = ["conn3x_facts", schemaType(factsSchema)];
+  const planned = fromPlain({ ...settings, hostname: "web1" }, objectType);
+  const provider = deferringChangeableFacts({
+    schema: { resources: new Map([[type, factsSchema]]) },
+    planResource: async () => ({ planned, decision: { action } }) as PlanResponse,
+  } as unknown as Provider);
+  const response = await provider.planResource({ type, prior: fromPlain(prior, objectType) } as PlanRequest);
+  expect(isUnknown(fieldsOf(response.planned)!.get("hostname")!)).toBe(!isKnown);
+});
