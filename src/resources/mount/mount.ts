@@ -10,6 +10,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { nearest } from "../../diagnostics/nearest.ts";
+import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import type { View } from "../observed-settings.ts";
@@ -52,9 +53,7 @@ const uncheckedKind: StepKind<MountFacts, MountSubject> = {
   check,
   plan(diff) {
     diff.setNew("boot_error", null);
-    // An earlier step of the same run may format the source.
-    if (["source", "type", "options", "pass", "mounted", "boot_error"].some((name) => diff.hasChange(name)))
-      diff.setNewComputed("uuid");
+    if (mayChangeUuid(diff)) diff.setNewComputed("uuid");
   },
   facts: mountFacts,
   closer: searchForUuid(),
@@ -80,6 +79,17 @@ export const mountKind = withIdentityCheck(uncheckedKind, {
   mismatch: (facts, { source, type, uuid }) =>
     source === facts.source && type === facts.type ? describeUuidMismatch(source, uuid, facts) : undefined,
 });
+
+/**
+ * Returns whether the apply has to read the UUID again, because an earlier step may format the source. A recorded UUID of the same
+ * source is kept: the apply could not read it from an absent disk.
+ */
+function mayChangeUuid(diff: ResourceDiff): boolean {
+  if (diff.hasChange("source") || diff.hasChange("type")) return true;
+  const needsUuid = diff.isKnown("options") && !stringsOf(diff.get("options")).includes("noauto");
+  if (needsUuid && typeof diff.get("uuid") === "string") return false;
+  return ["options", "pass", "mounted", "boot_error"].some((name) => diff.hasChange(name));
+}
 
 function check({ source, options, path, mounted, on_remove }: PlainObject): readonly Diagnostic[] {
   if (path === "/" && (mounted === false || on_remove === "delete"))

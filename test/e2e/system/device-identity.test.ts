@@ -18,7 +18,7 @@ import { systemStage } from "./stage.ts";
 import { swapStandIn } from "./stand-ins.ts";
 
 describeLab("device identity", () => {
-  const { lab, host, must, install, settled, object, driver, refreshedPlanErrors, forcedApplyErrors } =
+  const { lab, host, must, install, settled, apply, object, driver, refreshedPlanErrors, forcedApplyErrors } =
     systemStage();
   const releases: (() => void)[] = [];
   const [a, b] = ["/dev/lab/a", "/dev/lab/b"];
@@ -164,6 +164,18 @@ describeLab("device identity", () => {
       expect(await refreshedPlanErrors(kind, settings, absent)).toContain(mismatch);
       expect(await forcedApplyErrors(kind, undefined, absent)).toContain(mismatch);
       expect(await snapshot()).toBe(before);
+    });
+
+    test("mount keeps the UUID when its options are edited meanwhile", async () => {
+      await prepare("mount");
+      const stored = await settled("mount", mount);
+      await must(hideContents);
+      const settings = { ...mount, options: ["nofail"] };
+      const absent = await refreshDetached("mount", stored);
+      const edited = await whileDetached(() => apply("mount", settings, absent));
+      expect(await must("cat /etc/fstab")).toContain("nofail");
+      await must(foreignExt4);
+      expect(await refreshedPlanErrors("mount", settings, edited)).toContain(mismatch);
     });
 
     test.each(rows.slice(0, 3))(
