@@ -70,7 +70,8 @@ const uncheckedKind: StepKind<FilesystemFacts, FilesystemSubject> = {
       ...(hasRoom && { grow: false }),
     };
   },
-  removes: ({ type }, { device }) => (device.state === "used" && device.type !== type ? [device.uuid] : []),
+  // An adoption overwrites the label, so a saved plan must find the same file system in that case too.
+  removes: (_, { device }) => (device.state === "used" ? [device.uuid] : []),
   asFound: ["type"],
   advice: ["overwrite"],
   keepsUnlessAsked: true,

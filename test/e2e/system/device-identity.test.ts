@@ -281,6 +281,15 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
 
   test("uses a replaced disk only after state rm", () => replaceDisk(circuitStage(lab, steps).run));
 
+  test("a saved plan does not relabel another file system than the one that it was to adopt", async () => {
+    const { run } = circuitStage(lab, steps);
+    await must(`mkfs.ext4 -L old ${a}`);
+    await run("plan -out=saved");
+    await must(foreignExt4);
+    expect(await run("apply saved", 1)).toContain("Host has changed since the plan");
+    expect(await must(`e2label ${a}`)).toBe("foreign\n");
+  });
+
   const overwriting = `step "data" {\nfilesystem {\ndevice = "${a}"\ntype = "ext2"\noverwrite = "ext4"\n}\n}`;
 
   test.each([
