@@ -50,6 +50,7 @@ export { memberNames } from "./members/track-members.ts";
 export { adoptionKeys, plansAdoption } from "./objects/adoption.ts";
 export { configuredWithId } from "./objects/configured-with-id.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss.ts";
+export { hasIdentityError } from "./objects/has-identity-error.ts";
 export {
   findRetentions,
   isRespelled,

@@ -2,7 +2,13 @@
  * @module Plans one instance: asks the provider as OpenTofu's core does, and adds what only the engine knows.
  */
 
-import { type PlanRequest, type PlanResponse, type Provider, wantedSettings } from "../../core/index.ts";
+import {
+  hasIdentityError,
+  type PlanRequest,
+  type PlanResponse,
+  type Provider,
+  wantedSettings,
+} from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Decision, DependencyChange, Reason } from "../../revision/decision.ts";
 import { sensitiveIn } from "../../schema/sensitive-parts.ts";
@@ -254,6 +260,11 @@ async function ask(
     sensitivePaths: marks.map(({ path }) => path),
   };
   if (existing === undefined || forcedReplacement(existing, instance.replacing) !== undefined) {
+    // The plan of a new object does not compare the recorded UUID, and would accept the other disk.
+    if (existing !== undefined && hasIdentityError(existing.object)) {
+      const checked = await provider.planResource({ ...asNew, prior: existing.object });
+      if (hasErrors(checked.diagnostics)) return { first: checked, final: checked };
+    }
     const answer = await provider.planResource(asNew);
     return { first: answer, final: answer };
   }

@@ -292,6 +292,15 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
 
   const overwriting = `step "data" {\nfilesystem {\ndevice = "${a}"\ntype = "ext2"\noverwrite = "ext4"\n}\n}`;
 
+  test("a forced replacement does not overwrite another disk", async () => {
+    const { run } = circuitStage(lab, overwriting);
+    await run("apply -auto-approve");
+    await must(foreignExt4);
+    const address = `conn3x_filesystem.test__data["${host().name}"]`;
+    expect(await run(`apply -auto-approve -replace=${address}`, 1)).toContain(mismatch);
+    expect(await must(`e2label ${a}`)).toBe("foreign\n");
+  });
+
   test.each([
     ["a blank disk", "true"],
     ["another file system", `mkfs.ext4 ${a}`],
