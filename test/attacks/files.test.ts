@@ -124,12 +124,15 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
         .map(({ path }) => `mkdir -p ${quoted(path.replace(/\/[^/]*$/, ""))}`)
         .join("\n"),
     );
-    write(targets.map(({ name, body }) => [name, body]));
+    // `line` cannot name an owner, so it refuses a user's directory in a sticky one. Those targets only join for the attacks.
+    const accepted = targets.filter(({ name }) => !/parent-.*-line-sticky$/.test(name));
+    write(accepted.map(({ name, body }) => [name, body]));
     const run = (...args: string[]) => program.run(directory, args);
     const first = await run("apply", "-auto-approve");
     expect(first.status, first.output).toBe(0);
     expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
 
+    write(targets.map(({ name, body }) => [name, body]));
     // In the sticky directory the first apply's files are root's own and nobody else's to remove.
     await host().must("rm -f /srv/sticky/* 2>/dev/null; true");
     const script = (some: readonly Target[]): string =>
