@@ -16,6 +16,7 @@ import { sentOnce } from "../repeated-passages.ts";
 import { raw, type Script, script } from "../script.ts";
 import { chain } from "./chain.ts";
 import { newDirectory } from "./new-directory.ts";
+import { squattedParentCheck } from "./squatted-test.ts";
 
 /**
  * - `c3x_go DIR` goes there. Afterwards `c3x_reached` is its path without links, `c3x_owner` the number of its owner, and
@@ -29,7 +30,7 @@ import { newDirectory } from "./new-directory.ts";
  * - `c3x_unmake` removes from inside what `c3x_make` made, as far as it is empty.
  * - `c3x_at PATH FOLLOW [c3x_make]` goes to the directory that holds the path: its name there is `./$c3x_name`. With `y` for
  *   FOLLOW a symbolic link that counts is followed; `c3x_linked` is `y` where there was one.
- * - What {@link chain} and {@link newDirectory} have.
+ * - The functions of {@link chain}, {@link newDirectory} and {@link squattedParentCheck}.
  *
  * They change the working directory: call them in a subshell where that matters. `$(pwd)` loses line ends, `$PWD` after
  * `cd -P` does not.
@@ -45,6 +46,7 @@ export const walk: Script = sentOnce(
 c3x_made=0 c3x_links_followed=0
 ${chain.text}
 ${newDirectory.text}
+${squattedParentCheck.text}
 c3x_enter() {
   c3x_why='cannot be reached: a directory above it cannot be entered, or was changed meanwhile'
   if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_why='is below a directory that the user may not search'; fi
