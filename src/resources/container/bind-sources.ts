@@ -25,11 +25,18 @@ export const allowReplaceablePaths = bool({
 /** The options of docker-create(1) and podman-create(1) whose value starts with a file that the engine reads or writes. */
 const fileOption = /^--(?:(?:env|label|hosts)-file|(?:cid|pid|conmon-pid|auth)file|device|init-path)=([^:]*)/;
 
+/** Returns the sources in the value of `--mount`. It is a line of CSV, where a quoted field can contain commas and doubled quotes. */
+const mountSources = (mount: string): readonly string[] =>
+  [...mount.matchAll(/"((?:[^"]|"")*)"|[^,]+/g)].flatMap(
+    ([field, quoted]) =>
+      /(?:^|=)(?:source|src|device)=(.*)/is.exec(quoted?.replaceAll('""', '"') ?? field)?.[1] ?? [],
+  );
+
 /** Returns the host paths in `volumes` and `options` of a container, and other values that may be in their place. */
 export function containerPaths({ volumes, options }: PlainObject): readonly string[] {
   const inOption = (option: string) =>
     option.startsWith("--mount=")
-      ? [...option.matchAll(/[=,]"?(?:source|src|device)=([^,"]*)/gi)].map(([, source]) => source!)
+      ? mountSources(option.slice("--mount=".length))
       : (fileOption.exec(option)?.[1] ?? []);
   return [
     ...stringsOf(volumes).map((volume) => volume.split(":")[0]!),
