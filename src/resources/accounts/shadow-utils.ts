@@ -44,9 +44,11 @@ const cannotMoveHome = 12;
 /**
  * Creates the parent of the new home, as `useradd -m` does, and runs `usermod -m`. If the move fails, the old home is restored in
  * passwd. Otherwise the next apply would find nothing to change, and the data would stay behind.
+ * The location is checked again, because a new parent inherits a default ACL whatever the umask is.
  */
 const moveHome = (name: string, from: string, to: string, usermod: Script): Script =>
   script`[ ! -d ${from} ] || (umask 022 && mkdir -p -- ${posix.dirname(to)}) || exit
+${checkHome(to)}
 ${usermod} || {
   status=$?
   [ $status != ${cannotMoveHome} ] || usermod -d ${from} -- ${name}

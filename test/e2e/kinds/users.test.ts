@@ -241,6 +241,14 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
     expect(await sh("ls /srv/homes; stat -c %U /srv/new/guest")).toBe("tenant\nguest");
   });
 
+  test("a home does not move into a new parent that inherits a user's write access", async () => {
+    await sh("apt-get install -y -qq acl");
+    await sh("useradd -m heir; mkdir /srv/inherited; setfacl -dm u:plain:rwx /srv/inherited");
+    const settings = { name: "heir", home: "/srv/inherited/homes/heir", move_home: true };
+    expect(problem(await apply("user", settings))).toContain("other users can change");
+    expect(await sh("ls -d ~heir")).toBe("/home/heir");
+  });
+
   test("a key does not count as revoked where its file cannot be looked for", async ({ onTestFinished }) => {
     const revoked = { key: one, state: "absent" };
     await sh("useradd -Md /net/away away");
