@@ -174,6 +174,7 @@ function deleteUser(user: User, removesHome: boolean, database: Database): Scrip
 
 export const accountFiles: AccountTools = {
   prologue,
+  homeBase: script`/home`,
   addUser,
   changeUser,
   deleteUser,

@@ -57,6 +57,7 @@ ${usermod} || {
 
 export const shadowUtils: AccountTools = {
   prologue: script``,
+  homeBase: script`"$(useradd -D | sed -n 's/^HOME=//p')"`,
   addUser({ name, isSystem, createsHome, ...fields }) {
     const flags = [...flag("-r", isSystem), ...flag("-U", fields.gid === undefined), ...options(fields)];
     const add = (homeFlag: string) => script`useradd ${homeFlag} ${flags} -p '*' -- ${name}`;

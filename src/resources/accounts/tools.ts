@@ -25,6 +25,8 @@ export interface NewUser extends UserFields {
 export interface AccountTools {
   /** Functions that the other scripts need. */
   readonly prologue: Script;
+  /** A shell word: the directory that holds the homes of new users by default. */
+  readonly homeBase: Script;
   /** Without a `gid` it gets a group of its own name. Its password is `*`: none, and not locked. */
   addUser(user: NewUser, database: Database): Script;
   changeUser(user: User, fields: UserFields, movesHome: boolean): Script;

@@ -14,13 +14,15 @@ const reason =
  * Returns a script that fails unless only root and the account decide which directory is at `home`. The home need not exist.
  * It may belong to a third user if root placed it, but must not be world-writable.
  *
+ * @param home a path, or a shell word that expands to one
  * @param uid of the account, if it is known
  */
-export const requirePrivateHome = (home: string, uid: number | undefined): Script => script`( set +e
+export const requirePrivateHome = (home: string | Script, uid: number | undefined): Script => script`( set +e
 ${walk}
-c3x_refuse() { printf '%s %s\n' ${home} "$1" >&2; exit 1; }
+c3x_home=${typeof home === "string" ? simplePath(home) : home}
+c3x_refuse() { printf '%s %s\n' "$c3x_home" "$1" >&2; exit 1; }
 c3x_is_private() { [ -z "$c3x_hands" ] || [ "$c3x_hands" = ${String(uid ?? "")} ]; }
-c3x_go ${simplePath(home)}
+c3x_go "$c3x_home"
 case $? in
   0) c3x_is_private || { [ $((0x$(c3x_stat "$c3x_hex" .) & 2)) -eq 0 ] && c3x_chain "\${PWD%/*}" .. && c3x_is_private; } ;;
   2) c3x_enter "$c3x_reached" && c3x_is_private ;;

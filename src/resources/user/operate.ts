@@ -2,7 +2,7 @@
  * @module The operations that make a user as wanted. Only what differs is passed to the host's tools.
  */
 
-import type { Script } from "../../script/script.ts";
+import { type Script, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { toolsFor } from "../accounts/choose-tools.ts";
 import { wantsAbsent } from "../accounts/settings.ts";
@@ -60,10 +60,11 @@ export function operateUser(
 function passwdOperations(tools: AccountTools, want: PlainObject, facts: UserFacts): readonly Operation[] {
   const name = String(want.name);
   const fields = changedFields(want, facts);
+  const home = fields.home ?? (facts.user === undefined ? script`${tools.homeBase}/${name}` : undefined);
   const checks =
-    fields.home === undefined || want.allow_shared_home === true
+    home === undefined || want.allow_shared_home === true
       ? []
-      : [requirePrivateHome(fields.home, fields.uid ?? facts.user?.uid)];
+      : [requirePrivateHome(home, fields.uid ?? facts.user?.uid)];
   if (facts.user === undefined) {
     const isSystem = want.system === true;
     const createsHome = (want.create_home ?? !isSystem) === true;

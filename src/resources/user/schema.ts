@@ -96,7 +96,7 @@ export const userSchema = hostResource(
       "Whether the old home is moved when `home` changes. Without `usermod`, as on Alpine, it must stay on the same file system. With `usermod`, a mount point in the home is an error. So is a home that another account uses. Default false.",
     ),
     allow_shared_home: choice(
-      "Whether `home` may be set to a path that other users can create, replace or write to, such as one in `/var/tmp` or in another user's directory. Those users can then run code as this user. Such a home is never created, moved or deleted. Default false.",
+      "Whether the home, also a new user's default one, may be a path that other users can create, replace or write to, such as one in `/var/tmp` or in another user's directory. Those users can then run code as this user. Such a `home` is never created, moved or deleted. Default false.",
     ),
     remove_home: choice(
       "Whether the home is deleted with the account. A mount point or another account's home in it is an error. Default false.",

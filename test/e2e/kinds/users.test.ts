@@ -168,6 +168,14 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
       await made("user", { name: "mover", state: "absent", remove_home: true });
     });
 
+    test("a default home that another user prepared is refused", async ({ onTestFinished }) => {
+      onTestFinished(async () => void (await sh("chmod 755 /home; rm -rf /home/early")));
+      await sh("chmod 1777 /home; install -d -o plain /home/early");
+      expect(problem(await apply("user", { name: "early" }))).toContain("/home/early is not accepted");
+      await made("user", { name: "early", allow_shared_home: true });
+      await made("user", { name: "early", state: "absent" });
+    });
+
     test.each([
       ["the same", "/home/landlord"],
       ["a nested", "/home/landlord/flat"],
