@@ -4,10 +4,10 @@
  * Neither the text nor a variable's value is ever an argument of a process, where others could see it.
  */
 
-import { posix } from "node:path";
 import { quote, raw } from "../../script/script.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
 import { asUser } from "../as-user.ts";
+import { requireUnsquattedCwd } from "../paths/squatted-cwd.ts";
 import { mask } from "./secrets.ts";
 
 /** What the settings want run. */
@@ -23,35 +23,13 @@ export function commandText(settings: PlainObject): string {
 /** `text` in the environment, the directory and as the user that the settings say. */
 export function invocation(settings: PlainObject, text: string): string {
   // The check comes first, because the environment may replace PATH.
-  const lines = typeof settings.cwd === "string" ? [requireUnsquatted(settings.cwd)] : [];
+  const lines = typeof settings.cwd === "string" ? [requireUnsquattedCwd(settings.cwd)] : [];
   lines.push(...exports(settings.environment), ...exports(settings.secret_environment));
   lines.push(typeof settings.cwd === "string" ? `cd -- ${quote(settings.cwd)} || exit 126` : "cd || cd /");
   lines.push(text);
   const script = lines.join("\n");
   return typeof settings.user === "string" ? forUser(settings.user, script) : script;
 }
-
-/**
- * Exits with status 126 if the path leads through another user's entry in a directory such as `/tmp`: see `paths/squatted.ts`.
- * Like `cd`, it removes `..` lexically and then follows links. It runs as the command's user, and starts no program unless the
- * path contains a link or a directory with the sticky bit.
- */
-const requireUnsquatted = (cwd: string): string => `(entry= rest=${quote(`${posix.resolve(cwd).slice(1)}/`)}
-while [ -n "$rest" ]; do
-  parent=$entry/ entry=$entry/\${rest%%/*} rest=\${rest#*/}
-  if [ -k "$parent" ] && [ -n "$(find "$parent" -prune -perm -002)" ]; then
-    foreign=$(find "$entry" -prune ! -user 0 ! -user "$(id -u)") || exit
-    [ -z "$foreign" ] || { printf '%s %s\\n' "$entry" ${quote(squattedCwd)} >&2; exit 1; }
-  fi
-  [ -L "$entry" ] || continue
-  [ -e "$entry" ] || { printf '%s %s\\n' "$entry" 'is a broken symbolic link' >&2; exit 1; }
-  target=$(readlink "$entry") || exit
-  case $target in /*) entry= ;; *) entry=\${parent%/} ;; esac
-  rest=\${target#/}/$rest
-done) || exit 126`;
-
-const squattedCwd =
-  "is in a directory that every user can write to, and its owner may have created it in advance. Remove it, choose another cwd, or run the command as its owner. If tar gave it to that owner, remove it and add --no-same-owner.";
 
 /** The same, as a log may show it. */
 export function writtenInvocation(settings: PlainObject, text: string): string {

@@ -74,7 +74,8 @@ export const timerSchema: ResourceSchema = {
       }),
       cwd: string({
         optional: true,
-        describe: "Its working directory.",
+        describe:
+          "Its working directory. Below a directory such as `/tmp`, it must exist and belong to root or to `user`.",
         check: allOf(anyPath, unitValue),
       }),
       environment: stringMap({

@@ -10,7 +10,7 @@
  * Reported in voxpupuli/puppet-systemd#391.
  */
 
-import { script } from "../../script/script.ts";
+import { raw, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { needsNamed } from "../accounts/settings.ts";
 import type { StepKind } from "../kind.ts";
@@ -18,6 +18,7 @@ import { importName, nameId } from "../name-id.ts";
 import { obstacle } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { setting } from "../paths/settings.ts";
+import { requireUnsquattedCwd } from "../paths/squatted-cwd.ts";
 import { converging, quickScript, slowScript } from "../system/converge.ts";
 import { observeViews, wantedOf } from "../system/observe.ts";
 import { requireUser } from "../system/users.ts";
@@ -88,11 +89,24 @@ function operate(want: PlainObject, { files, unit }: UnitFacts, prior?: PlainObj
   ];
   const [install, run] = [enabled ? "enable" : "disable", running ? "restart" : "stop"];
   return [
-    ...(writes.length === 0 ? [] : [...checks, ...writes]),
+    ...(writes.length === 0 ? [] : checks),
+    ...(enabled || running ? checkCwd(want) : []),
+    ...writes,
     slowScript(
       `${install} ${timer}`,
       script`systemctl ${install} --no-reload -- ${timer} && systemctl daemon-reload && systemctl ${run} -- ${timer}`,
     ),
+  ];
+}
+
+/** In a directory such as `/tmp`, the working directory must exist, and belong to root or to the timer's user. */
+function checkCwd(want: PlainObject): readonly Operation[] {
+  const cwd = setting(want, "cwd");
+  if (cwd === undefined) return [];
+  return [
+    quickScript("check the timer's cwd", raw(requireUnsquattedCwd(cwd, setting(want, "user"))), {
+      advice: "Create the directory in an earlier step, preferably outside /tmp and /var/tmp.",
+    }),
   ];
 }
 

@@ -185,5 +185,18 @@ END`);
       expect(await applyText("timer", { ...settings, command: "true" })).toContain(text);
       await must(`! ls /etc/systemd/system/${settings.name}.*`);
     });
+
+    test("a timer runs in a user's directory in /var/tmp only as that user", async () => {
+      await must("install -d -o plain /var/tmp/job; ln -s /var/tmp/job /srv/job");
+      const timer = { name: "prepared", on_calendar: "yearly", command: "./run" };
+      for (const [settings, text] of [
+        [{ cwd: "/var/tmp/job" }, "may have created it in advance"],
+        [{ cwd: "/srv/job", user: "deploy" }, "may have created it in advance"],
+        [{ cwd: "/var/tmp/missing" }, "/var/tmp/missing"],
+      ] as const)
+        expect(await applyText("timer", { ...timer, ...settings })).toContain(text);
+      await must("! ls /etc/systemd/system/prepared.*");
+      await removed("timer", await settled("timer", { ...timer, cwd: "/srv/job", user: "plain" }));
+    });
   });
 });
