@@ -85,6 +85,8 @@ describe("a value with another meaning for the program that reads it", () => {
     ["container", "volumes", ["/a:/b "], ["/a:/b :rw"], quadlet],
     ["cron", "command", "echo a\\", "find / -exec true \\;"],
     ["cron", "environment", { A: `"a" 'b'` }, { A: `a "b" 'c'` }],
+    ["timer", "cwd", "/srv/cache/ ", "/srv/cache/ a"],
+    ["timer", "cwd", "/srv/cache/\t", "/srv/cache/ /"],
     ["mount", "options", ['comment="', "nosuid"], ['context="a,b"', "nosuid"]],
     ["mount", "options", ["comment=a\\", "nosuid"], ["user=a\\b", "nosuid"]],
     ["kernel_module", "options", { a: "$(id)" }, { a: "b=1; c=2" }],

@@ -76,7 +76,11 @@ export const timerSchema: ResourceSchema = {
         optional: true,
         describe:
           "Its working directory. Below a directory such as `/tmp`, it must exist and belong to root or to `user`.",
-        check: allOf(anyPath, unitValue),
+        check: allOf(
+          anyPath,
+          unitValue,
+          matching(/\S$/, "a path that does not end with white space, which systemd would drop"),
+        ),
       }),
       environment: stringMap({
         optional: true,
