@@ -12,7 +12,7 @@ export interface Cell {
   readonly attack: Attack;
   /** How the product works on the host. */
   readonly login: "root" | "sudo";
-  /** Directory of the attacker, that the object's directory is in. */
+  /** The parent of the object's directory. It belongs to the attacker, except in `/tmp`. */
   readonly home: string;
   /** Directory of the object: the attacker's. */
   readonly directory: string;

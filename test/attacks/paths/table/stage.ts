@@ -50,7 +50,11 @@ mkdir -p ${prizes}
 echo wanted >/srv/wanted
 ${cells.map(makePrize).join("\n")}
 ${cells
-  .map(({ home, directory }) => `rm -rf ${home}; mkdir -p ${directory}; chown -R ${attacker}: ${home}`)
+  .map(({ attack, home, directory }) => {
+    // Steps refuse a path below a user's directory in /tmp, and would never meet the attack itself.
+    const owned = attack.below === "/tmp" ? directory : home;
+    return `rm -rf ${home}; mkdir -p ${directory}; chown -R ${attacker}: ${owned}`;
+  })
   .join("\n")}
 chown ${attacker}: /home/${attacker}/at
 :`,
