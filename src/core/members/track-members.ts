@@ -81,11 +81,13 @@ export function recordPlannedMembers(
   }
 }
 
+/** Returns whether an instance other than the stored one declares a member. */
+const isShared = (scope: MemberScope, prior: PlainObject, member: string): boolean =>
+  registryFor(scope).otherLists(String(prior.revision), member).length > 0;
+
 /** Returns the stored object without the members that another instance declares. An update must not delete those. */
 export function withoutSharedMembers(scope: MemberScope, prior: PlainObject): PlainObject {
-  const isUnshared = (member: string) =>
-    registryFor(scope).otherLists(String(prior.revision), member).length === 0;
-  return scope.kind.members?.filter(prior, isUnshared) ?? prior;
+  return scope.kind.members?.filter(prior, (member) => !isShared(scope, prior, member)) ?? prior;
 }
 
 /** Returns the facts with the members that other instances declare: see `Members.withDeclared`. */
@@ -96,8 +98,7 @@ export function withDeclaredMembers(
 ): Found<unknown> {
   const withDeclared = scope.kind.members?.withDeclared;
   if (withDeclared === undefined || found.state !== "present") return found;
-  const isDeclared = (member: string) =>
-    registryFor(scope).otherLists(String(prior.revision), member).length > 0;
+  const isDeclared = (member: string) => isShared(scope, prior, member);
   return { ...found, facts: withDeclared(found.facts, isDeclared, prior) };
 }
 

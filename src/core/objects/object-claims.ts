@@ -98,10 +98,8 @@ function findPresumedHolder(
   const { name } = removed.type;
   const presumed = kinds.get(name)?.id?.presumed;
   if (presumed === undefined || !removalDeletesData(name, removed.planned)) return undefined;
-  const presumedKeys = (object: ManagedObject) => {
-    const id = stringValue(presumed(plainObject(object.planned)));
-    return identityKeys({ ...object, planned: setPath(object.planned, at("id"), () => id) });
-  };
+  const presumedKeys = (object: ManagedObject) =>
+    identityKeys(withId(object, presumed(plainObject(object.planned))));
   const keys = new Set(presumedKeys(removed));
   return declared.find(
     (one) =>
@@ -181,9 +179,13 @@ function equivalentIdentities(object: ManagedObject): readonly string[] {
   const equivalent = kinds.get(object.type.name)?.id?.equivalent;
   if (equivalent === undefined || typeof fieldsOf(object.planned)?.get("id")?.data !== "string") return [];
   const id = equivalent(plainObject(object.planned));
-  if (id === undefined) return [];
-  return possibleIdentities({ ...object, planned: setPath(object.planned, at("id"), () => stringValue(id)) });
+  return id === undefined ? [] : possibleIdentities(withId(object, id));
 }
+
+const withId = (object: ManagedObject, id: string): ManagedObject => ({
+  ...object,
+  planned: setPath(object.planned, at("id"), () => stringValue(id)),
+});
 
 const pathClaims = (object: ManagedObject): readonly Claim[] =>
   claimsOf({ ...object, marks: [], subject: object });
