@@ -7,9 +7,7 @@ import type { PathFacts } from "../paths/path-facts.ts";
 import { isPrincipal, parseMode, setting, simplePath } from "../paths/settings.ts";
 import type { Around } from "../plan-context.ts";
 import { lockoutWarning } from "./connection.ts";
-
-/** Returns the home that most hosts give to a user. */
-const conventionalHome = (user: string): string => (user === "root" ? "/root" : `/home/${user}`);
+import { conventionalHome } from "./settings.ts";
 
 /**
  * Returns a warning if the step changes the home, `.ssh` or `authorized_keys` of the run's user so that sshd rejects the file.

@@ -51,3 +51,6 @@ export const needsNamed = (
   wantsAbsent(object)
     ? []
     : stringsOf([object[attribute] ?? null].flat()).map((name) => ({ what, name, attribute }));
+
+/** Returns the home that most hosts give to a user. It serves where the host's own entry is not read. */
+export const conventionalHome = (user: string): string => (user === "root" ? "/root" : `/home/${user}`);

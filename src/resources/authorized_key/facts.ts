@@ -3,6 +3,7 @@
  */
 import { lines, script } from "../../script/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { conventionalHome } from "../accounts/settings.ts";
 import {
   askSshFile,
   inHome,
@@ -20,7 +21,7 @@ export const locate = locator("authorized_keys");
 
 /** Like {@link locate}, but a `path` in the user's conventional home has the same name as the default file. */
 export function keyFileName(object: PlainObject): string {
-  const home = object.user === "root" ? "/root" : `/home/${String(object.user)}`;
+  const home = conventionalHome(String(object.user));
   return locate(object.path === `${home}/.ssh/authorized_keys` ? { ...object, path: null } : object);
 }
 

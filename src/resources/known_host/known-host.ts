@@ -13,10 +13,10 @@ import { isLeftToOthers, needsNamed, wantsAbsent } from "../accounts/settings.ts
 import type { StepKind } from "../kind.ts";
 import { obstacle } from "../obstacles.ts";
 import {
-  conventionalPath,
   editSshFile,
   locator,
   type SshFile,
+  sshEntryId,
   sshFileFacts,
   sshFilesLock,
 } from "../openssh/ssh-file.ts";
@@ -44,11 +44,7 @@ export const knownHostKind: StepKind<SshFile> = {
   }
 }`,
   schema: knownHostSchema,
-  id: {
-    from: ["user", "path", "name"],
-    of: knownHostId,
-    equivalent: (object) => conventionalPath(knownHostId(object)),
-  },
+  id: sshEntryId(["name"], knownHostId),
   title: (object) => `${object.name} in ${locate(object)}`,
   importForm: "NAME or USER/NAME",
   imported(identity) {

@@ -7,8 +7,9 @@ import { type AttributeSchema, string } from "../../schema/schema.ts";
 import { lines, type Script, script } from "../../script/script.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { badAccountName, fileUnlessAbsent } from "../accounts/settings.ts";
+import { badAccountName, conventionalHome, fileUnlessAbsent } from "../accounts/settings.ts";
 import { goToHolder } from "../directory/enter.ts";
+import type { Identifier } from "../name-id.ts";
 import { asRefusal } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { printablePath } from "../paths/checks.ts";
@@ -81,9 +82,17 @@ const homeFunction = script`c3x_in_home() {
 export const inHome = (location: string): readonly string[] | undefined =>
   /^~([^/]+)(.*)$/.exec(location)?.slice(1);
 
-/** Returns the path of a location, assuming that the user's home is the conventional one. */
-export const conventionalPath = (location: string): string =>
-  location.replace(/^~root\//, "/root/").replace(/^~/, "/home/");
+/**
+ * Returns the identifier of an entry in a file that a step names by `user` or by `path`. Both name the same entry if the user has
+ * the conventional home.
+ *
+ * @param of returns the id, which starts with the file's location
+ */
+export const sshEntryId = (from: readonly string[], of: (object: PlainObject) => string): Identifier => ({
+  from: ["user", "path", ...from],
+  of,
+  equivalent: (object) => of(object).replace(/^~([^/]*)/, (_, user: string) => conventionalHome(user)),
+});
 
 /** The definitions that {@link askSshFile} needs. */
 export const sshFileFunctions: Script = lines([textFunction, homeFunction]);

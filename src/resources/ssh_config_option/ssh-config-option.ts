@@ -14,10 +14,10 @@ import type { StepKind } from "../kind.ts";
 import { asRefusal, lastingObstacle, obstacle, warningAt } from "../obstacles.ts";
 import { askVerdict, parseVerdict, valuesOf } from "../openssh/config-line.ts";
 import {
-  conventionalPath,
   editSshFile,
   locator,
   type SshFile,
+  sshEntryId,
   sshFileFacts,
   sshFilesLock,
 } from "../openssh/ssh-file.ts";
@@ -59,11 +59,7 @@ export const sshConfigOptionKind: StepKind<OptionFacts> = {
   }
 }`,
   schema: sshConfigOptionSchema,
-  id: {
-    from: ["user", "path", "host", "name"],
-    of: optionId,
-    equivalent: (object) => conventionalPath(optionId(object)),
-  },
+  id: sshEntryId(["host", "name"], optionId),
   title: (object) => `${object.name} for ${object.host} in ${locate(object)}`,
   importForm: "HOST/KEYWORD or USER/HOST/KEYWORD",
   imported(identity) {
