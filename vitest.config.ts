@@ -15,14 +15,16 @@ const engineTests = [
  */
 const pureTests = {
   include: [
-    "src/{compiler,diagnostics,engine,eval,hcl,inventory,login,resources,revision,schema,script,snapshot,values}/**/*.test.ts",
-    "src/{cli/render,cli/json,cli/reference,core,tofu/plan}/**/*.test.ts",
+    "src/{compiler,diagnostics,resources,revision,values,lang/eval,lang/hcl,host/inventory,host/login,host/shell}/**/*.test.ts",
+    "src/{cli/render,cli/json,cli/reference,core,engine/external/plan}/**/*.test.ts",
+    "src/engine/{apply,evaluate,graph,json,plan,saved,scenarios,select,state}/**/*.test.ts",
+    "src/engine/*.test.ts",
   ],
   exceptions: [
     "src/engine/scenarios/power-failure.test.ts",
     "src/engine/state/**/*.test.ts",
     "src/core/apply/wait-for.test.ts",
-    "src/eval/functions/table.test.ts",
+    "src/lang/eval/functions/table.test.ts",
   ],
 };
 

@@ -8,7 +8,7 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { providerSchema } from "../src/core/create-provider.ts";
-import { schemaType } from "../src/schema/schema.ts";
+import { schemaType } from "../src/values/schema/schema.ts";
 import { encodeMsgpack } from "../src/values/msgpack/msgpack.ts";
 import { fromPlain, type PlainObject } from "../src/values/plain.ts";
 import { dynamicType } from "../src/values/type.ts";

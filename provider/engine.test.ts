@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
-import { createSocketDirectory, type SocketDirectory } from "../src/grpc/socket.ts";
+import { createSocketDirectory, type SocketDirectory } from "../src/platform/grpc/socket.ts";
 import { findEngines, titled } from "../test/engines/engine.ts";
 import { actionOf, instanceOf } from "../test/engines/json.ts";
 import { openWorkspace, type Workspace } from "../test/engines/workspace.ts";

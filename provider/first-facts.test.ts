@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { PlanRequest, PlanResponse, Provider } from "../src/core/index.ts";
 import { factsSchema } from "../src/resources/facts/schema.ts";
 import { fieldsOf } from "../src/revision/proposal.ts";
-import { schemaType } from "../src/schema/schema.ts";
+import { schemaType } from "../src/values/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../src/values/plain.ts";
 import { isUnknown } from "../src/values/value.ts";
 import { deferringChangeableFacts } from "./first-facts.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { selfSignedCertificate } from "../src/grpc/certificate.ts";
+import { selfSignedCertificate } from "../src/platform/grpc/certificate.ts";
 import { handshakeLine, magicCookie, readHandshake } from "./handshake.ts";
 
 const started = { [magicCookie.name]: magicCookie.value, PLUGIN_PROTOCOL_VERSIONS: "5,6" };

@@ -2,7 +2,7 @@
  * @module How OpenTofu and a provider process find each other: environment variables in, one line on stdout out.
  * Source: the plugin protocol of OpenTofu and go-plugin's documentation of its handshake.
  */
-import type { Certificate } from "../src/grpc/certificate.ts";
+import type { Certificate } from "../src/platform/grpc/certificate.ts";
 
 /** Not a secret: it only shows that OpenTofu started this process, and not a person. */
 export const magicCookie = {

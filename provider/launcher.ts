@@ -3,8 +3,8 @@
  * starts its provider several times for each command. The cache cannot lie beside the program, since the lock file has a checksum
  * of that directory.
  */
-import { cacheOfUser } from "../src/v8/cache-file.ts";
-import { runCached } from "../src/v8/code-cache.ts";
+import { cacheOfUser } from "../src/platform/v8/cache-file.ts";
+import { runCached } from "../src/platform/v8/code-cache.ts";
 
 /** Defined by `scripts/bundle.mjs`. */
 declare const bundleSource: string;

@@ -2,7 +2,7 @@
  * @module The program `terraform-provider-conn3x`, which OpenTofu and Terraform start.
  */
 import { version } from "../src/core/index.ts";
-import { keepHeapSmallWhileWaiting } from "../src/v8/heap.ts";
+import { keepHeapSmallWhileWaiting } from "../src/platform/v8/heap.ts";
 import { runProviderProcess } from "./process.ts";
 
 keepHeapSmallWhileWaiting();
@@ -20,7 +20,7 @@ void runProviderProcess({
       { loadPlugins },
     ] = await Promise.all([
       import("../src/core/create-provider.ts"),
-      import("../src/ssh/session-pool.ts"),
+      import("../src/host/ssh/session-pool.ts"),
       import("./contradictions.ts"),
       import("./reported-besides.ts"),
       import("./taking-over.ts"),

@@ -4,7 +4,7 @@
  */
 import type { Server, ServerDuplexStream, ServerWritableStream, sendUnaryData } from "@grpc/grpc-js";
 import { status } from "@grpc/grpc-js";
-import { enumeration, field, message, string } from "../src/grpc/protobuf.ts";
+import { enumeration, field, message, string } from "../src/platform/grpc/protobuf.ts";
 import { method } from "./grpc-method.ts";
 
 const empty = Buffer.alloc(0);

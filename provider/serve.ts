@@ -10,7 +10,7 @@ import { createServer, type Socket } from "node:net";
 import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
 import type { Provider } from "../src/core/index.ts";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
-import type { Certificate } from "../src/grpc/certificate.ts";
+import type { Certificate } from "../src/platform/grpc/certificate.ts";
 import { createFaults, type Faults } from "./faults.ts";
 import { method } from "./grpc-method.ts";
 import type { Log } from "./log.ts";

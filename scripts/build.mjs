@@ -28,13 +28,13 @@ const { version } = JSON.parse(readFileSync(new URL("../package.json", import.me
 
 /** What programs import: package.json says by which name. Their types are made from the same sources. */
 const libraries = {
-  api: "src/api/index.ts",
-  constructs: "src/constructs/index.ts",
-  kind: "src/kind/index.ts",
+  api: "src/sdk/api/index.ts",
+  constructs: "src/sdk/constructs/index.ts",
+  kind: "src/sdk/kind/index.ts",
 };
 /** Imports vitest, which only a module can. What it bundles requires modules of Node all the same. */
 const testing = {
-  entryPoints: { "kind-testing": "src/kind/testing/index.ts" },
+  entryPoints: { "kind-testing": "src/sdk/testing/index.ts" },
   format: "esm",
   outExtension: { ".js": ".mjs" },
   banner: {
@@ -50,9 +50,9 @@ await Promise.all([
   buildProvider("provider/main.ts", resolve("dist/provider"), version),
   build({
     ...bundleOptions(version),
-    entryPoints: ["src/conformance/conformance.ts"],
+    entryPoints: ["src/sdk/conformance/conformance.ts"],
     outfile: "dist/conn3x-conformance.cjs",
-    alias: { vitest: "./src/conformance/runner.ts" },
+    alias: { vitest: "./src/sdk/conformance/runner.ts" },
   }),
   // The product builds without its tests.
   ...["lab", "bench"]
@@ -72,8 +72,8 @@ async function buildLibraries() {
     build({ ...common, entryPoints: libraries, external: [...common.external, "constructs"] }),
     build({ ...common, ...testing, external: [...common.external, "vitest"] }),
   ]);
-  await writeFile("dist/types/constructs/kinds.generated.d.ts", constructKinds("declarations"));
-  await writeFile("dist/types/constructs/circuits.generated.d.ts", await constructCircuits("declarations"));
+  await writeFile("dist/types/sdk/constructs/kinds.generated.d.ts", constructKinds("declarations"));
+  await writeFile("dist/types/sdk/constructs/circuits.generated.d.ts", await constructCircuits("declarations"));
   await writeFile("dist/conn3x.1", manPage(version));
 }
 

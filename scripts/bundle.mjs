@@ -10,7 +10,7 @@ import { shellStart } from "./shell-start.mjs";
 
 /**
  * gRPC's transport requires a parser of `.proto` files, and with it protobufjs, for two services that nothing here offers
- * (channelz, ORCA), when one of them is asked for. Messages have a codec of their own (`src/grpc`).
+ * (channelz, ORCA), when one of them is asked for. Messages have a codec of their own (`src/platform/grpc`).
  */
 const withoutProtoFiles = {
   name: "without-proto-files",

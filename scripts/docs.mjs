@@ -16,6 +16,6 @@ for (const [path, text] of pages) {
   await mkdir(dirname(join(target, path)), { recursive: true });
   await writeFile(join(target, path), text);
 }
-await writeFile(join(root, "src/constructs/kinds.generated.ts"), constructKinds("source"));
-await writeFile(join(root, "src/constructs/circuits.generated.ts"), await constructCircuits("source"));
+await writeFile(join(root, "src/sdk/constructs/kinds.generated.ts"), constructKinds("source"));
+await writeFile(join(root, "src/sdk/constructs/circuits.generated.ts"), await constructCircuits("source"));
 process.stdout.write(`${pages.size} pages in docs/reference\n`);

@@ -2,7 +2,7 @@
  * @module ApplyResourceChange: makes the host as planned.
  */
 
-import { bytes, field, message, string } from "../../src/grpc/protobuf.ts";
+import { bytes, field, message, string } from "../../src/platform/grpc/protobuf.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { diagnostics, value } from "../wire/messages.ts";
 import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";

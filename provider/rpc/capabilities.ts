@@ -2,7 +2,7 @@
  * @module What OpenTofu may ask of this provider beyond the protocol's first version.
  */
 
-import type { MessageOf } from "../../src/grpc/protobuf.ts";
+import type { MessageOf } from "../../src/platform/grpc/protobuf.ts";
 import type { serverCapabilities } from "../wire/messages.ts";
 
 export const capabilities: MessageOf<typeof serverCapabilities> = {

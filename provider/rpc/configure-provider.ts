@@ -2,7 +2,7 @@
  * @module ConfigureProvider: comes before every call that touches a host.
  */
 
-import { field, message, string } from "../../src/grpc/protobuf.ts";
+import { field, message, string } from "../../src/platform/grpc/protobuf.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { diagnostics, value } from "../wire/messages.ts";
 import { fromWireValue } from "../wire/values.ts";

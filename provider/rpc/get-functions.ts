@@ -2,7 +2,7 @@
  * @module GetFunctions: the signatures of `provider::conn3x::…`.
  */
 
-import { field, message } from "../../src/grpc/protobuf.ts";
+import { field, message } from "../../src/platform/grpc/protobuf.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { signatures, wireSignatures } from "../wire/functions.ts";
 import { diagnostics } from "../wire/messages.ts";

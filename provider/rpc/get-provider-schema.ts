@@ -2,8 +2,8 @@
  * @module GetProviderSchema: every setting of the provider and its resources.
  */
 
-import { field, mapOf, message, nested } from "../../src/grpc/protobuf.ts";
-import type { ResourceSchema } from "../../src/schema/schema.ts";
+import { field, mapOf, message, nested } from "../../src/platform/grpc/protobuf.ts";
+import type { ResourceSchema } from "../../src/values/schema/schema.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { signatures, wireSignatures } from "../wire/functions.ts";
 import { diagnostics, schema, serverCapabilities } from "../wire/messages.ts";

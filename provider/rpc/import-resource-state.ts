@@ -2,7 +2,7 @@
  * @module ImportResourceState: an object that is on a host already, by its id.
  */
 
-import { bytes, field, message, repeated, string } from "../../src/grpc/protobuf.ts";
+import { bytes, field, message, repeated, string } from "../../src/platform/grpc/protobuf.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { diagnostics, value } from "../wire/messages.ts";
 import { toWireValue } from "../wire/values.ts";

@@ -3,7 +3,7 @@
  * stand for the same thing on a host, so there is no such move yet.
  */
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
-import { field, message, string } from "../../src/grpc/protobuf.ts";
+import { field, message, string } from "../../src/platform/grpc/protobuf.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { diagnostics, value } from "../wire/messages.ts";
 import { rpc } from "./rpc.ts";

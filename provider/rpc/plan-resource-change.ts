@@ -2,7 +2,7 @@
  * @module PlanResourceChange: what an instance will be, decided from what it was and what is configured.
  */
 
-import { bytes, field, message, repeated, string } from "../../src/grpc/protobuf.ts";
+import { bytes, field, message, repeated, string } from "../../src/platform/grpc/protobuf.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
 import { attributePath, diagnostics, value } from "../wire/messages.ts";
 import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";

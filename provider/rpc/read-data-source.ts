@@ -2,7 +2,7 @@
  * @module ReadDataSource: what a `data` block finds on its host.
  */
 
-import { field, message, string } from "../../src/grpc/protobuf.ts";
+import { field, message, string } from "../../src/platform/grpc/protobuf.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { diagnostics, value } from "../wire/messages.ts";
 import { fromKnownWireValue, toWireValue } from "../wire/values.ts";

@@ -1,7 +1,7 @@
 /**
  * @module StopProvider: the user asked to stop. What is in flight ends cleanly and answers its own call.
  */
-import { field, message, string } from "../../src/grpc/protobuf.ts";
+import { field, message, string } from "../../src/platform/grpc/protobuf.ts";
 import { rpc } from "./rpc.ts";
 
 export const stopProvider = rpc({

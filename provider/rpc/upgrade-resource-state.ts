@@ -2,7 +2,7 @@
  * @module UpgradeResourceState: a stored object into today's schema. Comes for every instance in every plan.
  */
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
-import { field, int64, message, nested, string } from "../../src/grpc/protobuf.ts";
+import { field, int64, message, nested, string } from "../../src/platform/grpc/protobuf.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { diagnostics, rawState, value } from "../wire/messages.ts";
 import { toWireValue } from "../wire/values.ts";

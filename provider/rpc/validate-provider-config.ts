@@ -2,7 +2,7 @@
  * @module ValidateProviderConfig: the provider's configuration, perhaps with unknowns.
  */
 
-import { field, message } from "../../src/grpc/protobuf.ts";
+import { field, message } from "../../src/platform/grpc/protobuf.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { diagnostics, value } from "../wire/messages.ts";
 import { fromWireValue } from "../wire/values.ts";

@@ -2,9 +2,9 @@
  * @module ValidateResourceConfig: a resource's configuration, perhaps with unknowns.
  */
 import { type Diagnostic, errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
-import { field, message, nested, string } from "../../src/grpc/protobuf.ts";
-import type { BlockSchema } from "../../src/schema/schema.ts";
-import { writeOnlySettings } from "../../src/schema/write-only.ts";
+import { field, message, nested, string } from "../../src/platform/grpc/protobuf.ts";
+import type { BlockSchema } from "../../src/values/schema/schema.ts";
+import { writeOnlySettings } from "../../src/values/schema/write-only.ts";
 import { at } from "../../src/values/path.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { getPath } from "../../src/values/walk.ts";

@@ -4,7 +4,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { Client, credentials, type ServiceError } from "@grpc/grpc-js";
-import { type Certificate, selfSignedCertificate } from "../../src/grpc/certificate.ts";
+import { type Certificate, selfSignedCertificate } from "../../src/platform/grpc/certificate.ts";
 import { magicCookie } from "../handshake.ts";
 import type { Rpc } from "../rpc/rpc.ts";
 

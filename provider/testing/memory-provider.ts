@@ -15,7 +15,7 @@ import {
   string,
   stringList,
   stringMap,
-} from "../../src/schema/schema.ts";
+} from "../../src/values/schema/schema.ts";
 import { valuesEqual } from "../../src/values/equal.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../src/values/json/json.ts";
 import { at } from "../../src/values/path.ts";

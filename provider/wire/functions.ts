@@ -12,8 +12,8 @@ import {
   nested,
   repeated,
   string,
-} from "../../src/grpc/protobuf.ts";
-import { type ProviderParameter, providerFunctions } from "../../src/inventory/functions.ts";
+} from "../../src/platform/grpc/protobuf.ts";
+import { type ProviderParameter, providerFunctions } from "../../src/host/inventory/functions.ts";
 import { dynamicType } from "../../src/values/type.ts";
 import { markdownText } from "./messages.ts";
 import { toWireType } from "./schemas.ts";

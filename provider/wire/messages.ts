@@ -17,7 +17,7 @@ import {
   optional,
   repeated,
   string,
-} from "../../src/grpc/protobuf.ts";
+} from "../../src/platform/grpc/protobuf.ts";
 
 /** A value in one of two forms; core sends MessagePack. */
 export const dynamicValue = message({

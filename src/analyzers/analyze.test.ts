@@ -6,7 +6,7 @@ import { diagnosticJson } from "../diagnostics/json.ts";
 import { SourceFile } from "../diagnostics/source.ts";
 import type { Plan, PlannedChange } from "../engine/index.ts";
 import { kinds } from "../resources/index.ts";
-import { declarationsOf } from "../snapshot/declarations.ts";
+import { declarationsOf } from "../engine/json/declarations.ts";
 import { openAnalyzers } from "./analyze.ts";
 import { AnalyzerInput } from "./input/deployment.ts";
 import { analysisDiagnostics } from "./report/diagnostics.ts";

@@ -4,9 +4,9 @@
 import { basename, resolve } from "node:path";
 import type { AnalyzerBlock } from "../compiler/index.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
-import { readRegular } from "../files/read-regular.ts";
+import { readRegular } from "../platform/files/read-regular.ts";
 import { refusalOf } from "../plugins/permission.ts";
-import { mayStartPrograms } from "../programs/start.ts";
+import { mayStartPrograms } from "../platform/process/start.ts";
 import { openCel } from "./forms/cel.ts";
 import { openScript } from "./forms/script.ts";
 import { openShipped, shippedAnalyzers } from "./forms/shipped.ts";

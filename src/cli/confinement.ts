@@ -4,10 +4,10 @@
 import { dirname, join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
-import { type Access, confineFiles, grantAccess, isBoundaryError } from "../files/boundary.ts";
-import { findWorkingTree, isProtected } from "../files/checkout.ts";
-import { isInside, resolvePath } from "../files/resolve-path.ts";
-import { mayStartPrograms } from "../programs/start.ts";
+import { type Access, confineFiles, grantAccess, isBoundaryError } from "../platform/files/boundary.ts";
+import { findWorkingTree, isProtected } from "../platform/files/checkout.ts";
+import { isInside, resolvePath } from "../platform/files/resolve-path.ts";
+import { mayStartPrograms } from "../platform/process/start.ts";
 import type { Command } from "./command.ts";
 import { selectedAnalyzers } from "./command-line/analyzer-options.ts";
 import type { OptionSpec, Options } from "./command-line/option.ts";

@@ -20,7 +20,7 @@ async function main(argv: readonly string[]): Promise<void> {
     process.exit(1);
   });
   try {
-    const { requireCached } = await import("../v8/code-cache.ts");
+    const { requireCached } = await import("../platform/v8/code-cache.ts");
     const commands = requireCached<typeof import("./cli.ts")>(join(__dirname, "conn3x-commands.cjs"));
     process.exitCode = await commands.exports.runCli(argv);
     // Applies call most of the functions that any command calls.

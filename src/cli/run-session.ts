@@ -21,7 +21,7 @@ import {
   type VariableInput,
   withoutReads,
 } from "../engine/index.ts";
-import { chosenEngine } from "../tofu/program/program.ts";
+import { chosenEngine } from "../engine/external/program/program.ts";
 import type { Context, ExitCode } from "./command.ts";
 import { analyzingOptions } from "./command-line/analyzer-options.ts";
 import type { FlagSpec, Options } from "./command-line/option.ts";
@@ -217,10 +217,10 @@ async function externalRun(
   };
   const { savedFile } = given.planning;
   if (savedFile === undefined) {
-    const { startExternalRun } = await import("../tofu/run/external-run.ts");
+    const { startExternalRun } = await import("../engine/external/run/external-run.ts");
     return startExternalRun(run);
   }
-  const { startSavedRun } = await import("../tofu/run/start-saved-run.ts");
+  const { startSavedRun } = await import("../engine/external/run/start-saved-run.ts");
   return startSavedRun(run, savedFile);
 }
 

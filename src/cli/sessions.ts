@@ -4,7 +4,7 @@
  */
 import { createProvider, type Provider } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { createSessionPool, type SessionPool, type SessionPoolOptions } from "../ssh/index.ts";
+import { createSessionPool, type SessionPool, type SessionPoolOptions } from "../host/ssh/index.ts";
 import { sshWarnings } from "./configuration/ssh-warnings.ts";
 import { type Interrupts, listenForInterrupts } from "./terminal/interrupts.ts";
 import type { Terminal } from "./terminal/terminal.ts";

@@ -2,7 +2,7 @@
  * @module Addresses of resources, instances and modules, as written in `moved`, `removed` and `import` blocks.
  */
 
-import type { Expression } from "../hcl/tree.ts";
+import type { Expression } from "../lang/hcl/tree.ts";
 import type { InstanceKey } from "../values/address.ts";
 import { literalString } from "./hosts/literal.ts";
 import type { Address } from "./model.ts";

@@ -2,7 +2,7 @@
  * @module The parts of the model that only analyzers use.
  */
 import type { SourceRange } from "../diagnostics/source.ts";
-import type { Expression } from "../hcl/tree.ts";
+import type { Expression } from "../lang/hcl/tree.ts";
 
 /** An `analyzer` block. */
 export interface AnalyzerBlock {

@@ -2,7 +2,7 @@
  * @module Names for which HCL has no word: a step's instances by host and own key. They stand in the meaning of
  * {@link Meant} expressions, and an engine that evaluates the model resolves them.
  */
-import type { Expression } from "../hcl/tree.ts";
+import type { Expression } from "../lang/hcl/tree.ts";
 import type { Builder } from "./lower/build.ts";
 
 /** `instances on host["conn3x_package.web__tools"]["web1"]`: a map of the instances on a host by their own keys. */

@@ -4,8 +4,8 @@
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
-import type { Comment } from "../hcl/parse/parse.ts";
-import type { Attribute, Block, Body, Expression } from "../hcl/tree.ts";
+import type { Comment } from "../lang/hcl/parse/parse.ts";
+import type { Attribute, Block, Body, Expression } from "../lang/hcl/tree.ts";
 import type { Allowance, AnalyzerBlock, Annotated } from "./analyzer-model.ts";
 
 export type { Allowance, AnalyzerBlock, Annotated };

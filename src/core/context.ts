@@ -4,9 +4,9 @@
 import { defect } from "../diagnostics/defect.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import type { NoLogin } from "../login/index.ts";
+import type { NoLogin } from "../host/login/index.ts";
 import type { Kind } from "../resources/kind.ts";
-import { HostError, type Session, type SessionPool } from "../ssh/index.ts";
+import { HostError, type Session, type SessionPool } from "../host/ssh/index.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { FirstWrites } from "./apply/first-writes.ts";

@@ -31,7 +31,7 @@ export { createPlannedChanges } from "./plan/planned-changes.ts";
 export { hostChanged } from "./apply/as-planned.ts";
 export { failureReason } from "./hosts/failure-reason.ts";
 export { hostError, isAboutWholeHost } from "./hosts/host-diagnostics.ts";
-export type { NoLogin } from "../login/index.ts";
+export type { NoLogin } from "../host/login/index.ts";
 export { configuredLogin, type ProviderLogins } from "./hosts/configured-login.ts";
 export { settingsPutBack } from "./plan/put-back.ts";
 export { isUnreachable } from "./hosts/unreachable.ts";

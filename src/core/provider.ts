@@ -8,7 +8,7 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { RealNames } from "../resources/reading.ts";
 import type { Decision, DependencyChange, PropertyChange } from "../revision/decision.ts";
-import type { BlockSchema, ResourceSchema } from "../schema/schema.ts";
+import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import type { Path } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 

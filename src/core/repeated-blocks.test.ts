@@ -3,9 +3,9 @@
  */
 
 import { expect, test } from "vitest";
-import { sshBlock } from "../login/index.ts";
+import { sshBlock } from "../host/login/index.ts";
 import { hostResource } from "../resources/settings.ts";
-import { schemaType } from "../schema/schema.ts";
+import { schemaType } from "../values/schema/schema.ts";
 import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
 import { upgradeState } from "./stored/upgrade-state.ts";
 import { validateBlock } from "./validate/validate.ts";

@@ -2,10 +2,10 @@
  * @module What a configuration says by itself, without a state and without hosts: for analyzers.
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { evaluate } from "../eval/evaluate.ts";
-import type { Expression } from "../hcl/tree.ts";
+import { evaluate } from "../lang/eval/evaluate.ts";
+import type { Expression } from "../lang/hcl/tree.ts";
 import type { Decision } from "../revision/decision.ts";
-import { sensitiveIn } from "../schema/sensitive-parts.ts";
+import { sensitiveIn } from "../values/schema/sensitive-parts.ts";
 import { convert, isConversionError } from "../values/convert.ts";
 import { markPaths } from "../values/marks.ts";
 import { at } from "../values/path.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parsed } from "../eval/testing.ts";
+import { parsed } from "../lang/eval/testing.ts";
 import { typeQuestion } from "./console-type.ts";
 
 const asked = (text: string) => {

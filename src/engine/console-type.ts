@@ -3,7 +3,7 @@
  */
 import { visitExpression } from "../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import type { Expression, FunctionCall } from "../hcl/tree.ts";
+import type { Expression, FunctionCall } from "../lang/hcl/tree.ts";
 
 export interface TypeQuestion {
   /** What is evaluated. */

@@ -2,7 +2,7 @@
  * @module The id of an instance's object in events.
  */
 
-import { withFollowing } from "../schema/sensitive-parts.ts";
+import { withFollowing } from "../values/schema/sensitive-parts.ts";
 import type { MarkedPath } from "../values/marks.ts";
 import { at, within } from "../values/path.ts";
 import type { Value } from "../values/value.ts";

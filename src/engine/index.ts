@@ -1,5 +1,5 @@
 /**
- * @module The front of the embedded engine: its interface for the CLI, for `src/tofu` and for the API.
+ * @module The front of the embedded engine: its interface for the CLI, for `src/engine/external` and for the API.
  *
  * A run is `startRun` → its {@link Plan} → `apply`; what happens meanwhile is an {@link Event}, in order. Everything
  * here is data or a function over data: what the engine keeps for itself has no export.
@@ -28,14 +28,14 @@ export { type Console, openConsole } from "./console.ts";
 export { type CircuitHost, circuitHosts, type HostName, skippedHosts } from "./hosts.ts";
 export { checkConfigured, importInstance, importTarget } from "./import-instance.ts";
 export { driftPlan, look } from "./look.ts";
-export { withConfiguredDrift } from "./decide/stored/configured-drift.ts";
+export { withConfiguredDrift } from "./plan/stored/configured-drift.ts";
 export { configuredPlan, type EvaluateInRoot, rootEvaluator } from "./configured-plan.ts";
 export { type GraphNode, resourceGraph } from "./resource-graph.ts";
 export { validateConfiguration, validateHosts } from "./validate.ts";
 
 // Selecting hosts, steps and instances.
-export { unknownReplacements } from "./decide/replacements.ts";
-export { lostNotifications } from "./decide/left-out.ts";
+export { unknownReplacements } from "./plan/replacements.ts";
+export { lostNotifications } from "./plan/left-out.ts";
 export { Inventory, inventoryOf } from "./evaluate/hosts/inventory.ts";
 export type { StoredResources } from "./select/candidates.ts";
 export { isLeft } from "./evaluate/hosts/host-pattern.ts";
@@ -63,28 +63,28 @@ export { functionsFor } from "./evaluate/names/functions.ts";
 export { createWorld } from "./evaluate/names/world.ts";
 export { Problems } from "./evaluate/problems.ts";
 export { nothingKnown } from "./evaluate/resources/resource-values.ts";
-export { schemaMarks, sensitiveIn, withFollowing } from "../schema/sensitive-parts.ts";
+export { schemaMarks, sensitiveIn, withFollowing } from "../values/schema/sensitive-parts.ts";
 export { settingRange } from "./evaluate/resources/setting-range.ts";
-export { concerned } from "./decide/instance-reporter.ts";
+export { concerned } from "./plan/instance-reporter.ts";
 export { circuitNames, inAllModules, type Subject, subjectOf } from "./evaluate/resources/subject.ts";
 export { readConstraint } from "./evaluate/variables/constraint.ts";
 export type { VariableInput } from "./evaluate/variables/variable-input.ts";
 export { constraintOf, loadVariables } from "./evaluate/variables/variables.ts";
 
-// Decisions that `src/tofu` reuses, so that all engines behave alike.
+// Decisions that `src/engine/external` reuses, so that all engines behave alike.
 export { dependencyOrder } from "./graph/order.ts";
-export { withDueHandlers } from "./act/due-handlers.ts";
-export { withLateReads } from "./act/late-reads.ts";
-export { holdsSecrets } from "./act/secrets.ts";
-export { configuredLogins, type Logins } from "./decide/logins.ts";
-export { type StayingObject, staysOnHost } from "./decide/objects/stays-on-host.ts";
-export { loginKey, sharedValues } from "./decide/objects/shared-values.ts";
-export { aboutGoneHost, forgetsGoneHosts, goesWithItsHost } from "./decide/stored/deletes.ts";
-export { fromElsewhere, type ImportTarget, importLogin, importTargets } from "./decide/stored/imports.ts";
-export { lostHosts } from "./decide/stored/lost-hosts.ts";
-export { leftBehind, movedFrom } from "./decide/stored/moved-host.ts";
-export { followCounts, followMoves, movesOf } from "./decide/stored/moves.ts";
-export type { Refreshed } from "./decide/stored/refresh.ts";
+export { withDueHandlers } from "./apply/due-handlers.ts";
+export { withLateReads } from "./apply/late-reads.ts";
+export { holdsSecrets } from "./apply/secrets.ts";
+export { configuredLogins, type Logins } from "./plan/logins.ts";
+export { type StayingObject, staysOnHost } from "./plan/objects/stays-on-host.ts";
+export { loginKey, sharedValues } from "./plan/objects/shared-values.ts";
+export { aboutGoneHost, forgetsGoneHosts, goesWithItsHost } from "./plan/stored/deletes.ts";
+export { fromElsewhere, type ImportTarget, importLogin, importTargets } from "./plan/stored/imports.ts";
+export { lostHosts } from "./plan/stored/lost-hosts.ts";
+export { leftBehind, movedFrom } from "./plan/stored/moved-host.ts";
+export { followCounts, followMoves, movesOf } from "./plan/stored/moves.ts";
+export type { Refreshed } from "./plan/stored/refresh.ts";
 
 // Saved plans.
 export { type DecisionText, decisionText, textDecision } from "./saved/decision-text.ts";

@@ -2,8 +2,8 @@
  * @module Reasons to refuse a run although the configuration is valid.
  */
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { workOrder } from "./act/work-order.ts";
-import type { Decided } from "./decide/decided.ts";
+import { workOrder } from "./apply/work-order.ts";
+import type { Decided } from "./plan/decided.ts";
 import type { Loaded } from "./evaluate/load.ts";
 import type { Problems } from "./evaluate/problems.ts";
 import { dependencyOrder } from "./graph/order.ts";

@@ -3,12 +3,12 @@
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { resourceAddress } from "../values/address.ts";
-import { act } from "./act/act.ts";
+import { act } from "./apply/act.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
-import { decide } from "./decide/decide.ts";
-import type { Decided } from "./decide/decided.ts";
-import type { DecideOptions } from "./decide/planning.ts";
-import { importTargets, type StateWithImports, takeInImports } from "./decide/stored/imports.ts";
+import { decide } from "./plan/decide.ts";
+import type { Decided } from "./plan/decided.ts";
+import type { DecideOptions } from "./plan/planning.ts";
+import { importTargets, type StateWithImports, takeInImports } from "./plan/stored/imports.ts";
 import {
   followCounts,
   followMoves,
@@ -16,7 +16,7 @@ import {
   type MovedState,
   movesOf,
   onlyMoves,
-} from "./decide/stored/moves.ts";
+} from "./plan/stored/moves.ts";
 import { type Loaded, load } from "./evaluate/load.ts";
 import { functionsFor } from "./evaluate/names/functions.ts";
 import { Problems } from "./evaluate/problems.ts";

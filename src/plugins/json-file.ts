@@ -4,7 +4,7 @@
 import { basename } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
-import { readRegularSync } from "../files/read-regular.ts";
+import { readRegularSync } from "../platform/files/read-regular.ts";
 
 /** @returns `json` is undefined when there is no such file */
 export function readJsonFile(path: string): { readonly json: unknown } | Diagnostic {

@@ -1,7 +1,7 @@
 /**
  * @module How root runs something as another user on a host: by runuser(1), or by su(1) where that is missing.
  */
-import { raw, type Script, script } from "../script/script.ts";
+import { raw, type Script, script } from "../host/shell/script.ts";
 
 export interface AsUser {
   /** A name, or shell text for one word. */

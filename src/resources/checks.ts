@@ -1,7 +1,7 @@
 /**
  * @module Building blocks for the `check` of a setting.
  */
-import type { Show } from "../schema/schema.ts";
+import type { Show } from "../values/schema/schema.ts";
 
 /** Returns what is wrong with a value, as the rest of a sentence that starts with the setting's name. */
 export type Check<T> = (value: T, show: Show) => string | undefined;

@@ -1,7 +1,7 @@
 /**
  * @module One script for several sorts of hosts, with a body for each sort.
  */
-import { lines, raw, type Script, script } from "../script/script.ts";
+import { lines, raw, type Script, script } from "../host/shell/script.ts";
 
 /**
  * @param word shell text inside double quotes that gives the sort on the host

@@ -1,6 +1,6 @@
 /** Which settings have no effect on a host, and so neither on a revision nor on handlers: C3's list, for every kind. */
 import { describe, expect, test } from "vitest";
-import type { BlockSchema } from "../schema/schema.ts";
+import type { BlockSchema } from "../values/schema/schema.ts";
 import { kinds } from "./index.ts";
 
 /** Names of settings with an effect, `bastion.address` for one in a block. */

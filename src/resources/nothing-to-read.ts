@@ -1,7 +1,7 @@
 /**
  * @module Facts of kinds without anything to read on the host: the stored object counts.
  */
-import { raw } from "../script/script.ts";
+import { raw } from "../host/shell/script.ts";
 import type { Facts } from "./reading.ts";
 
 export const nothingToRead: Facts<null, null> = {

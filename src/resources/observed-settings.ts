@@ -2,7 +2,7 @@
  * @module Compares settings with a host's values by the rules of their schema: equivalent spellings, and defaults.
  */
 import { isDeepStrictEqual } from "node:util";
-import type { BlockSchema } from "../schema/schema.ts";
+import type { BlockSchema } from "../values/schema/schema.ts";
 import type { Plain, PlainObject } from "../values/plain.ts";
 import { hasUnknown } from "./plain-settings.ts";
 

@@ -1,8 +1,8 @@
 /**
- * @module The operations of kinds on a host, as plain data: `src/core` carries them out through `src/ssh`.
+ * @module The operations of kinds on a host, as plain data: `src/core` carries them out through `src/host/ssh`.
  */
-import type { PutRequest } from "../script/put-request.ts";
-import { type Script, script } from "../script/script.ts";
+import type { PutRequest } from "../host/shell/put-request.ts";
+import { type Script, script } from "../host/shell/script.ts";
 
 export type Operation =
   | PutOperation

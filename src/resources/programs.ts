@@ -2,7 +2,7 @@
  * @module Programs that a host may lack: the test in a script, and the error of a plan.
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { type Script, script } from "../script/script.ts";
+import { type Script, script } from "../host/shell/script.ts";
 import { obstacle } from "./obstacles.ts";
 
 /** @param from the package that usually has the program, where its name is another */

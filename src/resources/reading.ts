@@ -2,7 +2,7 @@
  * @module How a kind reads its objects: one query for all of them on a host, and what is found.
  */
 
-import type { Script } from "../script/script.ts";
+import type { Script } from "../host/shell/script.ts";
 import type { Plain, PlainObject } from "../values/plain.ts";
 import type { CommandAnswer, Question } from "./operation.ts";
 

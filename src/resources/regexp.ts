@@ -3,9 +3,9 @@
  * the same whatever tools a host has: RE2's, as in the language's `regex`.
  */
 
-import { globRegExp } from "../regexp/glob.ts";
-import { type GoMatch, type GoRegExp, goRegExp, groupNamed, isGoRegExp } from "../regexp/go-regexp.ts";
-import type { Show } from "../schema/schema.ts";
+import { globRegExp } from "../lang/regexp/glob.ts";
+import { type GoMatch, type GoRegExp, goRegExp, groupNamed, isGoRegExp } from "../lang/regexp/go-regexp.ts";
+import type { Show } from "../values/schema/schema.ts";
 
 /** @param source one that {@link badRegexp} finds nothing wrong with */
 export function compile(source: string): GoRegExp {

@@ -3,7 +3,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { ResourceDiff } from "../revision/resource-diff.ts";
-import { isConfigurable, type ResourceSchema } from "../schema/schema.ts";
+import { isConfigurable, type ResourceSchema } from "../values/schema/schema.ts";
 import type { PlainObject } from "../values/plain.ts";
 
 export interface RunCondition {

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { describe, expect, test } from "vitest";
 import { decide } from "../revision/decide.ts";
-import { absentBlock } from "../schema/schema.ts";
+import { absentBlock } from "../values/schema/schema.ts";
 import { at } from "../values/path.ts";
 import { fromPlain, type Plain } from "../values/plain.ts";
 import { isUnknown, nullValue, objectValue, stringValue, type Value } from "../values/value.ts";

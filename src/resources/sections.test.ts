@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { type Script, script } from "../script/script.ts";
+import { type Script, script } from "../host/shell/script.ts";
 import { AnswerError } from "./reading.ts";
 import { askRecords, askSections, parseRecords, parseSections } from "./sections.ts";
 

@@ -12,7 +12,7 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { lines, raw, type Script, script } from "../script/script.ts";
+import { lines, raw, type Script, script } from "../host/shell/script.ts";
 import { failures } from "./programs.ts";
 import { AnswerError } from "./reading.ts";
 

@@ -1,7 +1,7 @@
 /**
  * @module Settings of every resource on a host: its login, its id, its revision.
  */
-import { sshBlock } from "../login/index.ts";
+import { sshBlock } from "../host/login/index.ts";
 import {
   type AttributeSchema,
   type BlockSchema,
@@ -10,7 +10,7 @@ import {
   type ResourceSchema,
   string,
   stringList,
-} from "../schema/schema.ts";
+} from "../values/schema/schema.ts";
 
 /** Who owns what of an object; of kinds that read something from the host. */
 export const driftBlock: BlockSchema = {

@@ -2,7 +2,7 @@
  * @module `triggers`: values whose change makes something run again (C7, C9, C13).
  */
 import type { ResourceDiff } from "../revision/resource-diff.ts";
-import { dynamic, stringMap } from "../schema/schema.ts";
+import { dynamic, stringMap } from "../values/schema/schema.ts";
 import { storedHostKey } from "../values/host-key.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../values/plain.ts";
 import { Unknown } from "../values/value.ts";

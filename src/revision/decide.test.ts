@@ -7,7 +7,7 @@ import {
   schemaType,
   string,
   stringMap,
-} from "../schema/schema.ts";
+} from "../values/schema/schema.ts";
 import { formatPath } from "../values/path.ts";
 import { fromPlain, type PlainObject } from "../values/plain.ts";
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";

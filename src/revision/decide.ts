@@ -4,7 +4,7 @@
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { hasErrors } from "../diagnostics/diagnostic.ts";
-import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../schema/schema.ts";
+import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../values/schema/schema.ts";
 import { at, type Path, pathEquals } from "../values/path.ts";
 import { type Plain, toPlain } from "../values/plain.ts";
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";

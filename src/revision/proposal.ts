@@ -3,7 +3,7 @@
  * object where the provider fills it.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type AttributeSchema, attributesOf, type BlockSchema } from "../schema/schema.ts";
+import { type AttributeSchema, attributesOf, type BlockSchema } from "../values/schema/schema.ts";
 import { toPlain } from "../values/plain.ts";
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Why an instance changes, as data.
  */
-import type { BlockSchema } from "../schema/schema.ts";
+import type { BlockSchema } from "../values/schema/schema.ts";
 import type { Path } from "../values/path.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import { type Comparison, topName } from "./comparison.ts";

@@ -3,7 +3,7 @@
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { type BlockSchema, isConfigurable } from "../schema/schema.ts";
+import { type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { valuesEqual } from "../values/equal.ts";
 import { at, formatPath, type Path } from "../values/path.ts";
 import { fromPlain, type Plain, toPlain } from "../values/plain.ts";

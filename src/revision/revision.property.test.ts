@@ -12,7 +12,7 @@ import {
   schemaType,
   string,
   stringMap,
-} from "../schema/schema.ts";
+} from "../values/schema/schema.ts";
 import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
 import { type DecidingKind, decide } from "./decide.ts";

@@ -3,7 +3,7 @@
  * from everything that prints, logs or serialises it.
  */
 import { inspect } from "node:util";
-import type { BlockSchema } from "../schema/schema.ts";
+import type { BlockSchema } from "../values/schema/schema.ts";
 import { formatPath, type Path, within } from "../values/path.ts";
 import { type Plain, toPlain } from "../values/plain.ts";
 import { isWhollyKnown } from "../values/walk.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type BlockSchema, string, stringList } from "../schema/schema.ts";
+import { type BlockSchema, string, stringList } from "../values/schema/schema.ts";
 import { listOf, stringType } from "../values/type.ts";
 import { listValue, nullValue, objectValue, stringValue, unknownValue, type Value } from "../values/value.ts";
 import type { Fields } from "./proposal.ts";

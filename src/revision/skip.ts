@@ -1,7 +1,7 @@
 /**
  * @module Instances that a `when` leaves out: they are in the state, and nothing is read or changed on their host.
  */
-import { attributesOf, type BlockSchema } from "../schema/schema.ts";
+import { attributesOf, type BlockSchema } from "../values/schema/schema.ts";
 import { valuesEqual } from "../values/equal.ts";
 import { at } from "../values/path.ts";
 import { boolType } from "../values/type.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { hostResource } from "../resources/settings.ts";
-import { bool, schemaType, string } from "../schema/schema.ts";
+import { bool, schemaType, string } from "../values/schema/schema.ts";
 import { fromPlain } from "../values/plain.ts";
 import { settingsOfOthers } from "./ownership.ts";
 import { fieldsOf } from "./proposal.ts";

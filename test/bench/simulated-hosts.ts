@@ -3,9 +3,9 @@
  * the kinds, without a network. They know files only, and only what the file kind asks about them.
  */
 import { createHash } from "node:crypto";
-import type { Login } from "../../src/ssh/login/login.ts";
-import type { Answer, Session, SessionPool } from "../../src/ssh/session.ts";
-import { noAccess } from "../../src/ssh/testing/no-access.ts";
+import type { Login } from "../../src/host/ssh/login/login.ts";
+import type { Answer, Session, SessionPool } from "../../src/host/ssh/session.ts";
+import { noAccess } from "../../src/host/ssh/testing/no-access.ts";
 
 interface SimulatedFile {
   readonly sha256: string;

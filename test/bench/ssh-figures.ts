@@ -6,12 +6,12 @@ import { fork } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { startDemoHost } from "../../src/demo/host/demo-host.ts";
-import { script } from "../../src/script/script.ts";
-import type { Login } from "../../src/ssh/login/login.ts";
-import { resolveLogin } from "../../src/ssh/login/resolve-login.ts";
-import type { Session } from "../../src/ssh/session.ts";
-import { createSessionPool } from "../../src/ssh/session-pool.ts";
+import { startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { script } from "../../src/host/shell/script.ts";
+import type { Login } from "../../src/host/ssh/login/login.ts";
+import { resolveLogin } from "../../src/host/ssh/login/resolve-login.ts";
+import type { Session } from "../../src/host/ssh/session.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import type { LabHost } from "../lab/host.ts";
 import { openLab } from "../lab/lab.ts";
 

@@ -15,7 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach } from "vitest";
-import { type DemoHost, startDemoHost } from "../../src/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { bundleProgram, type Program } from "./program.ts";
 
 /** File contents, or targets of symbolic links, by path relative to the checkout. */

@@ -5,8 +5,8 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type DemoHost, startDemoHost } from "../../src/demo/host/demo-host.ts";
-import { generateKeyPair } from "../../src/demo/host/key-pair.ts";
+import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { generateKeyPair } from "../../src/cli/demo/host/key-pair.ts";
 
 export interface Trouble {
   /** Settings in place of good ones. */

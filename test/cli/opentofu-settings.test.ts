@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { openPlan } from "../../src/api/index.ts";
+import { openPlan } from "../../src/sdk/api/index.ts";
 import { bundleProgram, type Program } from "./program.ts";
 
 const root = join(import.meta.dirname, "../..");

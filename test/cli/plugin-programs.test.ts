@@ -76,7 +76,7 @@ test("under the API it ends with the last run that uses it, and each later run c
   timeout: 120_000,
 }, async () => {
   const cwd = await configure("answer([])");
-  await buildProgram("src/api/index.ts", join(cwd, "api.cjs"), "1.2.3");
+  await buildProgram("src/sdk/api/index.ts", join(cwd, "api.cjs"), "1.2.3");
   writeFileSync(join(cwd, "main.circuit.hcl"), 'output "a" { value = 1 }');
   const script = `
     import fs from "node:fs";

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { kinds } from "../../src/resources/index.ts";
-import { type BlockSchema, schemaType } from "../../src/schema/schema.ts";
+import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import { formatPath } from "../../src/values/path.ts";
 import { fromPlain, isPlainObject, type Plain, type PlainObject, toPlain } from "../../src/values/plain.ts";
 import { Unknown } from "../../src/values/value.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Scripts and rows that the contracts of the kinds for databases share.
  */
-import { quote } from "../../src/script/script.ts";
+import { quote } from "../../src/host/shell/script.ts";
 import type { PlainObject } from "../../src/values/plain.ts";
 
 export const psql = (sql: string, database = "postgres"): string =>

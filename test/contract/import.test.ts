@@ -8,11 +8,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
-import { type DemoHost, startDemoHost } from "../../src/demo/host/demo-host.ts";
-import { createDriver } from "../../src/kind/testing/harness.ts";
-import { sshBlock } from "../../src/login/index.ts";
-import { schemaType } from "../../src/schema/schema.ts";
-import { createSessionPool } from "../../src/ssh/session-pool.ts";
+import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { createDriver } from "../../src/sdk/testing/harness.ts";
+import { sshBlock } from "../../src/host/login/index.ts";
+import { schemaType } from "../../src/values/schema/schema.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain.ts";
 import { isWhollyKnown } from "../../src/values/walk.ts";
 

@@ -2,7 +2,7 @@
  * The contract suite on a host of this process: needs no root and no network but loopback.
  */
 
-import { demoStage } from "../../src/kind/testing/demo-stage.ts";
+import { demoStage } from "../../src/sdk/testing/demo-stage.ts";
 import { lifeCases } from "./kinds.ts";
 import { adoptionSuite } from "./suites/adoption-suite.ts";
 import { fullSuite } from "./suites/full-suite.ts";

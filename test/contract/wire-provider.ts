@@ -15,10 +15,10 @@ import { fromWireValue, toWireValue } from "../../provider/wire/values.ts";
 import { providerSchema } from "../../src/core/create-provider.ts";
 import type { PlanRequest } from "../../src/core/provider.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
-import { bool, bytes, field, message } from "../../src/grpc/protobuf.ts";
-import type { ContractProvider } from "../../src/kind/testing/harness.ts";
-import { actionOf } from "../../src/kind/testing/rules.ts";
-import { schemaType } from "../../src/schema/schema.ts";
+import { bool, bytes, field, message } from "../../src/platform/grpc/protobuf.ts";
+import type { ContractProvider } from "../../src/sdk/testing/harness.ts";
+import { actionOf } from "../../src/sdk/testing/rules.ts";
+import { schemaType } from "../../src/values/schema/schema.ts";
 import type { Path } from "../../src/values/path.ts";
 import { nullValue, type Value } from "../../src/values/value.ts";
 

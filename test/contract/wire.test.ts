@@ -4,8 +4,8 @@
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
-import { demoStage } from "../../src/kind/testing/demo-stage.ts";
-import { lifecycleSuite } from "../../src/kind/testing/lifecycle.ts";
+import { demoStage } from "../../src/sdk/testing/demo-stage.ts";
+import { lifecycleSuite } from "../../src/sdk/testing/lifecycle.ts";
 import { lifeCases } from "./kinds.ts";
 import { openWireProvider } from "./wire-provider.ts";
 

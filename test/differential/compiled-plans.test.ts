@@ -10,7 +10,7 @@ import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { emitHcl } from "../../src/compiler/emit/hcl.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { startRun } from "../../src/engine/run.ts";
-import { createSessionPool } from "../../src/ssh/session-pool.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { unmarkDeep } from "../../src/values/marks.ts";
 import { isPlainObject, type Plain, toPlain } from "../../src/values/plain.ts";
 import { Unknown, type Value } from "../../src/values/value.ts";

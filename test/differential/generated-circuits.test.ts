@@ -15,7 +15,7 @@ import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { validateConfiguration } from "../../src/engine/validate.ts";
 import { kinds } from "../../src/resources/index.ts";
-import { createSessionPool } from "../../src/ssh/session-pool.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { findEngines, titled } from "../engines/engine.ts";
 import { providerWorkspaces } from "../engines/provider-workspaces.ts";
 import type { Workspace } from "../engines/workspace.ts";

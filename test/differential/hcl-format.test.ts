@@ -7,9 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { formatText } from "../../src/hcl/format/format.ts";
-import { printBody } from "../../src/hcl/print/print.ts";
-import type { Body } from "../../src/hcl/tree.ts";
+import { formatText } from "../../src/lang/hcl/format/format.ts";
+import { printBody } from "../../src/lang/hcl/print/print.ts";
+import type { Body } from "../../src/lang/hcl/tree.ts";
 import { bodies } from "./hcl-trees.ts";
 
 const environment = { ...process.env, TF_CLI_CONFIG_FILE: "/dev/null", CHECKPOINT_DISABLE: "1" };

@@ -2,7 +2,7 @@
  * @module Our tree in the JSON form that `hcl2json` made common: what is constant as a value, everything else as its
  * source text in `${…}`, blocks nested by their labels.
  */
-import type { Body, Expression, TemplatePart } from "../../src/hcl/tree.ts";
+import type { Body, Expression, TemplatePart } from "../../src/lang/hcl/tree.ts";
 
 type Json = null | boolean | number | string | Json[] | { [key: string]: Json };
 

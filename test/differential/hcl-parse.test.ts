@@ -7,9 +7,9 @@ import fc from "fast-check";
 import { parseToObject } from "hcl2-parser";
 import { describe, expect, test } from "vitest";
 import { SourceFile } from "../../src/diagnostics/source.ts";
-import { parseFile } from "../../src/hcl/parse/parse.ts";
-import { printBody } from "../../src/hcl/print/print.ts";
-import type { Body, Expression } from "../../src/hcl/tree.ts";
+import { parseFile } from "../../src/lang/hcl/parse/parse.ts";
+import { printBody } from "../../src/lang/hcl/print/print.ts";
+import type { Body, Expression } from "../../src/lang/hcl/tree.ts";
 import { bodyToJson } from "./hcl-json.ts";
 import { bodies } from "./hcl-trees.ts";
 

@@ -14,7 +14,7 @@ import type {
   Expression,
   Splat,
   TemplatePart,
-} from "../../src/hcl/tree.ts";
+} from "../../src/lang/hcl/tree.ts";
 
 const place = { file: new SourceFile("", ""), start: 0, end: 0 } as const;
 

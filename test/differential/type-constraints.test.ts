@@ -4,12 +4,12 @@
 import { describe, expect, it } from "vitest";
 import { hasErrors } from "../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
-import { applyDefaults } from "../../src/eval/defaults.ts";
-import { evaluate } from "../../src/eval/evaluate.ts";
-import { scopeOf } from "../../src/eval/scope.ts";
-import { typeConstraint } from "../../src/eval/type-constraint.ts";
-import { parseExpression } from "../../src/hcl/parse/parse.ts";
-import type { Expression } from "../../src/hcl/tree.ts";
+import { applyDefaults } from "../../src/lang/eval/defaults.ts";
+import { evaluate } from "../../src/lang/eval/evaluate.ts";
+import { scopeOf } from "../../src/lang/eval/scope.ts";
+import { typeConstraint } from "../../src/lang/eval/type-constraint.ts";
+import { parseExpression } from "../../src/lang/hcl/parse/parse.ts";
+import type { Expression } from "../../src/lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../src/values/convert.ts";
 import { showValue } from "../../src/values/show.ts";
 import { findEngine } from "./console.ts";

@@ -3,7 +3,7 @@
  */
 import { join } from "node:path";
 import { describe } from "vitest";
-import { lifecycleSuite } from "../../src/kind/testing/lifecycle.ts";
+import { lifecycleSuite } from "../../src/sdk/testing/lifecycle.ts";
 import { labCases } from "../contract/kinds.ts";
 import { openWireProvider } from "../contract/wire-provider.ts";
 import { describeLab, labHosts } from "../lab/for-tests.ts";

@@ -3,7 +3,7 @@
  */
 import { relative } from "node:path";
 import { describe } from "vitest";
-import type { Stage } from "../../src/kind/testing/fixture.ts";
+import type { Stage } from "../../src/sdk/testing/fixture.ts";
 import { contracts, labCases, lifeCases, ownedCases } from "../contract/kinds.ts";
 import { ownershipSuite } from "../contract/ownership-suite.ts";
 import { adoptionSuite } from "../contract/suites/adoption-suite.ts";

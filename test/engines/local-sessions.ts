@@ -3,9 +3,9 @@
  * session is with makes no difference, so that each has to be given paths of its own.
  */
 import { spawn } from "node:child_process";
-import type { Session, SessionPool } from "../../src/ssh/session.ts";
-import { createSessionPool } from "../../src/ssh/session-pool.ts";
-import type { Connection, Transport } from "../../src/ssh/transport/transport.ts";
+import type { Session, SessionPool } from "../../src/host/ssh/session.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import type { Connection, Transport } from "../../src/host/ssh/transport/transport.ts";
 
 export interface LocalSessions extends SessionPool {
   /** Times that questions were sent, over all hosts: each is a round trip. */

@@ -17,7 +17,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { type DemoHost, startDemoHost } from "../../src/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { findEngines, titled } from "./engine.ts";
 import { openWorkspace } from "./workspace.ts";
 

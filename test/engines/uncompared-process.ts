@@ -4,7 +4,7 @@
  */
 import { runProviderProcess } from "../../provider/process.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
-import { createSessionPool } from "../../src/ssh/session-pool.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 
 void runProviderProcess({
   openProvider: () => createProvider({ sessions: createSessionPool() }),

@@ -10,7 +10,7 @@ import { loadConfiguration } from "../../src/compiler/index.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { startRun } from "../../src/engine/run.ts";
 import { kinds } from "../../src/resources/index.ts";
-import { effectOf } from "../../src/snapshot/effect.ts";
+import { effectOf } from "../../src/engine/json/effect.ts";
 import { unmarkDeep } from "../../src/values/marks.ts";
 import { type PlainObject, toPlain } from "../../src/values/plain.ts";
 import { localSessions } from "../engines/local-sessions.ts";

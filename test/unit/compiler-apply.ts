@@ -7,7 +7,7 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { startRun } from "../../src/engine/run.ts";
 import { kinds } from "../../src/resources/index.ts";
-import { createSessionPool } from "../../src/ssh/session-pool.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 
 /** @returns what was planned and done, without complaints: `create conn3x_file.web__note["web1"]` */
 export async function applyText(text: string, statePath: string): Promise<readonly string[]> {

@@ -7,7 +7,7 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { validateConfiguration } from "../../src/engine/validate.ts";
 import { kinds } from "../../src/resources/index.ts";
-import { createSessionPool } from "../../src/ssh/session-pool.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 
 const variable = 'variable "e" {\n  type      = string\n  ephemeral = true\n}\n';
 const circuit = (body: string, more = ""): string =>

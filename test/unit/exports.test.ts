@@ -27,7 +27,7 @@ const files = ["src", "provider", "test/bench", "test/lab", "scripts"].flatMap((
     .filter(
       (name) =>
         /\.(ts|mjs)$/.test(name) &&
-        !/\.test(-helper)?\.ts$|testing\/|^(compiler|core|engine|ssh)\/index\.ts$/.test(name),
+        !/\.test(-helper)?\.ts$|testing\/|^(compiler|core|engine|host\/ssh)\/index\.ts$/.test(name),
     )
     .map((name) => ({ name: join(folder, name), text: readFileSync(join(root, folder, name), "utf8") })),
 );
@@ -39,7 +39,7 @@ test("every exported value is used by another file", () => {
       users.set(word, (users.get(word) ?? new Set()).add(name));
   const exported = files
     .filter(
-      ({ name }) => name.startsWith("src/") && !/^src\/(api|kind)\/index\.ts$|\.generated\.ts$/.test(name),
+      ({ name }) => name.startsWith("src/") && !/^src\/sdk\/(api|kind)\/index\.ts$|\.generated\.ts$/.test(name),
     )
     .flatMap(({ name, text }) =>
       [...text.matchAll(/^export (?:async )?(?:const|function\*?|class|let) (\w+)/gm)].map(

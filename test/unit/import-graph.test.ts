@@ -207,7 +207,7 @@ const harmless = [
   ...["constants", "closeSync", "fdatasync", "fstatSync", "fsyncSync", "ftruncateSync", "writeSync"],
 ];
 const reading = ["createReadStream", "readFile", "readFileSync"];
-const readGate = "src/files/read-regular.ts";
+const readGate = "src/platform/files/read-regular.ts";
 
 /** These read standard input, system files or Conn3x's own files, or they do not run with `-untrusted`. */
 const ungatedReaders = [
@@ -215,16 +215,16 @@ const ungatedReaders = [
   "src/cli/commands/fmt.ts",
   "src/cli/commands/state-push.ts",
   "src/cli/plugins/new.ts",
-  "src/constructs/write.ts",
-  "src/demo/demo.ts",
+  "src/sdk/constructs/write.ts",
+  "src/cli/demo/demo.ts",
   "src/engine/state/backend/pg-connection.ts",
-  "src/files/process-identity.ts",
-  "src/files/run-directory.ts",
+  "src/platform/files/process-identity.ts",
+  "src/platform/files/run-directory.ts",
   "src/plugins/program/discovery.ts",
   "src/plugins/program/private-group.ts",
-  "src/ssh/transport/sparing-transport.ts",
-  "src/v8/cache-file.ts",
-  "src/v8/code-cache.ts",
+  "src/host/ssh/transport/sparing-transport.ts",
+  "src/platform/v8/cache-file.ts",
+  "src/platform/v8/code-cache.ts",
 ];
 
 /** Returns the values that a file imports from `node:fs`. Any form other than named imports counts as `*`. */
@@ -244,7 +244,7 @@ describe("import graph", () => {
         readFileSync(join(root, file), "utf8"),
       ),
     );
-    expect(starting).toEqual(["src/programs/start.ts"]);
+    expect(starting).toEqual(["src/platform/process/start.ts"]);
   });
 
   test("files are written in one place", () => {
@@ -257,7 +257,7 @@ describe("import graph", () => {
     const writing = sources.filter((file) =>
       fileSystemImports(file).some((name) => !allowed(file).includes(name)),
     );
-    expect(writing).toEqual(["src/files/write.ts"]);
+    expect(writing).toEqual(["src/platform/files/write.ts"]);
   });
 
   test("file contents are read in one place, apart from paths that an untrusted checkout cannot choose", () => {

@@ -9,7 +9,7 @@ import { loadConfiguration } from "../../src/compiler/source/load.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { startRun } from "../../src/engine/run.ts";
 import { kinds } from "../../src/resources/index.ts";
-import { createSessionPool } from "../../src/ssh/session-pool.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-places-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -8,12 +8,12 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { loadConfiguration } from "../../src/compiler/source/load.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
-import { type DemoHost, startDemoHost } from "../../src/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { startRun } from "../../src/engine/run.ts";
 import { kinds } from "../../src/resources/index.ts";
-import type { Login } from "../../src/ssh/login/login.ts";
-import type { Session } from "../../src/ssh/session.ts";
-import { createSessionPool } from "../../src/ssh/session-pool.ts";
+import type { Login } from "../../src/host/ssh/login/login.ts";
+import type { Session } from "../../src/host/ssh/session.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 
 let host: DemoHost;
 let directory: string;

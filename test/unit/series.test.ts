@@ -21,7 +21,7 @@ import { journalPath } from "../../src/engine/state/store.ts";
 import { kinds } from "../../src/resources/index.ts";
 import type { Kind } from "../../src/resources/kind.ts";
 import { linkKind } from "../../src/resources/link/link.ts";
-import { HostError, type Login, type Session } from "../../src/ssh/index.ts";
+import { HostError, type Login, type Session } from "../../src/host/ssh/index.ts";
 import { localSessions } from "../engines/local-sessions.ts";
 
 let directory: string;

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { restoreFlags } from "../../src/v8/flags.ts";
+import { restoreFlags } from "../../src/platform/v8/flags.ts";
 import { runEngine, simulatedCircuit, stateBudget } from "../bench/engine.ts";
 
 test("the state of 40 files on 5 hosts is within its budget, and plans no change", async () => {

@@ -9,7 +9,7 @@ import { SourceFile } from "../../src/diagnostics/source.ts";
 import type { VariableInput } from "../../src/engine/evaluate/variables/variable-input.ts";
 import { validateConfiguration } from "../../src/engine/validate.ts";
 import { kinds } from "../../src/resources/index.ts";
-import { createSessionPool } from "../../src/ssh/session-pool.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 
 interface Found {
   readonly text: readonly Diagnostic[];

@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { validateResource } from "../../src/core/validate/validate.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { formatOptionsFile } from "../../src/resources/kernel_module/files.ts";
-import { type AttributeSchema, schemaType, showValues } from "../../src/schema/schema.ts";
+import { type AttributeSchema, schemaType, showValues } from "../../src/values/schema/schema.ts";
 import { formatPath } from "../../src/values/path.ts";
 import { fromPlain, type Plain, type PlainObject } from "../../src/values/plain.ts";
 import { contracts } from "../contract/kinds.ts";

@@ -6,8 +6,8 @@
 import type { ChildProcess } from "node:child_process";
 import { join, resolve } from "node:path";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { startProgram } from "../../programs/start.ts";
-import { watchGroup } from "../../programs/watchdog.ts";
+import { startProgram } from "../../platform/process/start.ts";
+import { watchGroup } from "../../platform/process/watchdog.ts";
 import {
   AnalyzerError,
   type DescribedRule,

@@ -9,7 +9,7 @@ import {
   repeated,
   string,
   strings,
-} from "../../grpc/protobuf.ts";
+} from "../../platform/grpc/protobuf.ts";
 
 const rule = message({
   id: field(1, string),

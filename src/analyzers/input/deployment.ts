@@ -18,13 +18,13 @@ import {
   rootEvaluator,
   type VariableInput,
 } from "../../engine/index.ts";
-import { type Declarations, declarationsOf, providerLogin } from "../../snapshot/declarations.ts";
-import { exactJson } from "../../snapshot/exact-json.ts";
-import { inOrder } from "../../snapshot/modules-json.ts";
-import { changeJson, planJson } from "../../snapshot/plan-json.ts";
-import { outputChanges } from "../../snapshot/plan-outputs-json.ts";
-import { runData } from "../../snapshot/run-data.ts";
-import { type UrnOf, urnsIn } from "../../snapshot/urn-of.ts";
+import { type Declarations, declarationsOf, providerLogin } from "../../engine/json/declarations.ts";
+import { exactJson } from "../../engine/json/exact-json.ts";
+import { inOrder } from "../../engine/json/modules-json.ts";
+import { changeJson, planJson } from "../../engine/json/plan-json.ts";
+import { outputChanges } from "../../engine/json/plan-outputs-json.ts";
+import { runData } from "../../engine/json/run-data.ts";
+import { type UrnOf, urnsIn } from "../../engine/json/urn-of.ts";
 import type { ResourceChange, Snapshot } from "../analyzer.ts";
 import { sensitiveValue } from "../json.ts";
 import { secretsIn } from "../secret-patterns.ts";

@@ -4,7 +4,7 @@
 import { expect } from "vitest";
 import { createProvider } from "../../core/index.ts";
 import { configuredPlan, type Plan } from "../../engine/index.ts";
-import { createSessionPool } from "../../ssh/index.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
 import { AnalyzerInput } from "../input/deployment.ts";
 import { sourceOf } from "./lint-text.ts";
 

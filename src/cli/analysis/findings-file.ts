@@ -10,7 +10,7 @@ import type { Configuration } from "../../compiler/index.ts";
 import { version } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { replaceFile } from "../../files/replace-file.ts";
+import { replaceFile } from "../../platform/files/replace-file.ts";
 
 export function findingsText(
   analysis: Analysis,

@@ -10,7 +10,7 @@ import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { configuredPlan } from "../../engine/index.ts";
-import { createSessionPool } from "../../ssh/index.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
 import type { ReadConfiguration } from "../configuration/configuration.ts";
 
 /** @param selection analyzers besides the shipped ones and those of the configuration */

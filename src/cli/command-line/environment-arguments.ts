@@ -3,7 +3,7 @@
  * Source: https://opentofu.org/docs/cli/config/environment-variables/#tf_cli_args-and-tf_cli_args_name
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { chosenEngine } from "../../tofu/program/program.ts";
+import { chosenEngine } from "../../engine/external/program/program.ts";
 import type { Command } from "../command.ts";
 import type { Options } from "./option.ts";
 import type { EngineOption } from "./shared-options.ts";

@@ -12,9 +12,9 @@ import {
 } from "../../compiler/index.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { makeDirectory } from "../../files/make-directory.ts";
-import { readRegular } from "../../files/read-regular.ts";
-import { writeFile } from "../../files/write.ts";
+import { makeDirectory } from "../../platform/files/make-directory.ts";
+import { readRegular } from "../../platform/files/read-regular.ts";
+import { writeFile } from "../../platform/files/write.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { circuitList, circuitText } from "../reference/circuit-text.ts";

@@ -2,7 +2,7 @@
  * @module `conn3x demo`
  */
 
-import { playDemo } from "../../demo/demo.ts";
+import { playDemo } from "../demo/demo.ts";
 import { runCli } from "../cli.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { GlobalOption } from "../command-line/shared-options.ts";

@@ -5,9 +5,9 @@
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
 import { defaultParallelism, look, type Plan } from "../../engine/index.ts";
-import { type UrnOf, urnsIn } from "../../snapshot/urn-of.ts";
-import { chosenEngine } from "../../tofu/program/program.ts";
-import { externalLook } from "../../tofu/state/external-look.ts";
+import { type UrnOf, urnsIn } from "../../engine/json/urn-of.ts";
+import { chosenEngine } from "../../engine/external/program/program.ts";
+import { externalLook } from "../../engine/external/state/external-look.ts";
 import { formatPath } from "../../values/path.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { poolOptions } from "../command-line/pool-options.ts";

@@ -6,7 +6,7 @@ import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import { visible } from "../../diagnostics/visible.ts";
 import { outputValue, outputValues, type StateOutput } from "../../engine/index.ts";
-import { compactJson, outputsJson } from "../../snapshot/output-json.ts";
+import { compactJson, outputsJson } from "../../engine/json/output-json.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { showValue } from "../../values/show.ts";

@@ -15,7 +15,7 @@ import {
   limitProblems,
   patternsIn,
 } from "../../engine/index.ts";
-import { createSessionPool, HostError, type SessionPool } from "../../ssh/index.ts";
+import { createSessionPool, HostError, type SessionPool } from "../../host/ssh/index.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, ListSpec, ValueSpec } from "../command-line/option.ts";
 import { poolOptions } from "../command-line/pool-options.ts";

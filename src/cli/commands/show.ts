@@ -4,15 +4,15 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { outputValues, readSavedPlan, type StateFile, subjectOf } from "../../engine/index.ts";
-import { planJson } from "../../snapshot/plan-json.ts";
-import { stateJson } from "../../snapshot/state-json.ts";
+import { planJson } from "../../engine/json/plan-json.ts";
+import { stateJson } from "../../engine/json/state-json.ts";
 import {
   isProblem,
   type StoredInstance,
   storedInstances,
   storedValue,
-} from "../../snapshot/stored-instances.ts";
-import { chosenEngine } from "../../tofu/program/program.ts";
+} from "../../engine/json/stored-instances.ts";
+import { chosenEngine } from "../../engine/external/program/program.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options } from "../command-line/option.ts";
 import type {

@@ -2,7 +2,7 @@
  * @module `conn3x state list`
  */
 
-import { storedInstances } from "../../snapshot/stored-instances.ts";
+import { storedInstances } from "../../engine/json/stored-instances.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";
 import { readStored } from "../state/state-backend.ts";

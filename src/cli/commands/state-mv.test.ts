@@ -1,6 +1,6 @@
 /** Where `state mv` puts what is in modules. */
 import { describe, expect, test } from "vitest";
-import type { StoredInstance } from "../../snapshot/stored-instances.ts";
+import type { StoredInstance } from "../../engine/json/stored-instances.ts";
 import { parseAddress } from "../../values/address.ts";
 import { planMoves } from "./state-mv.ts";
 

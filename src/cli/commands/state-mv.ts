@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { StoredInstance } from "../../snapshot/stored-instances.ts";
+import type { StoredInstance } from "../../engine/json/stored-instances.ts";
 import {
   formatAddress,
   type InstanceAddress,

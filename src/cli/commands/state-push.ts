@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { pushState } from "../../engine/index.ts";
-import { readRegularSync } from "../../files/read-regular.ts";
+import { readRegularSync } from "../../platform/files/read-regular.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
 import type { EngineOption, LockOption, StateOption } from "../command-line/shared-options.ts";

@@ -2,7 +2,7 @@
  * @module `conn3x state rm`
  */
 
-import type { StoredInstance } from "../../snapshot/stored-instances.ts";
+import type { StoredInstance } from "../../engine/json/stored-instances.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { StateEditOption } from "../state/edit-stored.ts";
 import { editStored } from "../state/edit-stored.ts";

@@ -15,9 +15,9 @@ import {
   validateHosts,
 } from "../../engine/index.ts";
 import { kinds } from "../../resources/index.ts";
-import { createSessionPool } from "../../ssh/index.ts";
-import { validateWithEngine } from "../../tofu/program/engine-commands.ts";
-import { chosenEngine } from "../../tofu/program/program.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
+import { validateWithEngine } from "../../engine/external/program/engine-commands.ts";
+import { chosenEngine } from "../../engine/external/program/program.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, GivenLists } from "../command-line/option.ts";
 import type { EngineOption } from "../command-line/shared-options.ts";

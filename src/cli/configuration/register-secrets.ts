@@ -4,7 +4,7 @@
 import { allDirectories, type Configuration } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { type VariableInput, validateConfiguration } from "../../engine/index.ts";
-import { createSessionPool } from "../../ssh/index.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
 import { markPaths } from "../../values/marks.ts";
 import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
 

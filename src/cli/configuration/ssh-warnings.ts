@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { LoginWarning } from "../../ssh/index.ts";
+import type { LoginWarning } from "../../host/ssh/index.ts";
 
 /** @returns for `createSessionPool` */
 export function sshWarnings(report: (diagnostics: readonly Diagnostic[]) => void): {

@@ -2,9 +2,9 @@
  * @module What happens to instances as lines of OpenTofu's machine-readable UI.
  */
 import type { Event, EventSubject } from "../../engine/index.ts";
-import type { reasonData } from "../../snapshot/action-words.ts";
-import { plainText } from "../../snapshot/json-object.ts";
-import type { UrnOf } from "../../snapshot/urn-of.ts";
+import type { reasonData } from "../../engine/json/action-words.ts";
+import { plainText } from "../../engine/json/json-object.ts";
+import type { UrnOf } from "../../engine/json/urn-of.ts";
 import { type Line, resourceData } from "./ui-line.ts";
 
 export type Acting = Extract<Event, { kind: "apply_start" }>["action"];

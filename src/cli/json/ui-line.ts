@@ -2,8 +2,8 @@
  * @module One line of OpenTofu's machine-readable UI: the frame that all have, and how an instance is named in it.
  */
 import type { EventSubject } from "../../engine/index.ts";
-import { objectText, plainText } from "../../snapshot/json-object.ts";
-import type { UrnOf } from "../../snapshot/urn-of.ts";
+import { objectText, plainText } from "../../engine/json/json-object.ts";
+import type { UrnOf } from "../../engine/json/urn-of.ts";
 import { formatAddress, moduleText, parseAddress, withoutDeposedKey } from "../../values/address.ts";
 
 type Level = "info" | "warn" | "error";

@@ -6,9 +6,9 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson } from "../../diagnostics/json.ts";
 import type { ApplyOutcome, Plan } from "../../engine/index.ts";
-import { reasonData } from "../../snapshot/action-words.ts";
-import { plainText } from "../../snapshot/json-object.ts";
-import type { UrnOf } from "../../snapshot/urn-of.ts";
+import { reasonData } from "../../engine/json/action-words.ts";
+import { plainText } from "../../engine/json/json-object.ts";
+import type { UrnOf } from "../../engine/json/urn-of.ts";
 import { type EventLines, eventLines } from "./ui-event-lines.ts";
 import { lineAt } from "./ui-line.ts";
 import { outcomeLines } from "./ui-outcome-lines.ts";

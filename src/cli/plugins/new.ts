@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { mkdirSync, writeFileSync } from "../../files/write.ts";
+import { mkdirSync, writeFileSync } from "../../platform/files/write.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { kindNameOf } from "../../plugins/resource/kind-name.ts";
 import { resourcePrefix } from "../../plugins/settings-file.ts";

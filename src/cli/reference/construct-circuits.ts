@@ -8,7 +8,7 @@ import {
   readyMadeNames,
   type Variable,
 } from "../../compiler/index.ts";
-import { typeConstraint } from "../../eval/type-constraint.ts";
+import { typeConstraint } from "../../lang/eval/type-constraint.ts";
 import { kinds } from "../../resources/index.ts";
 import { comment, type Form, inForm, objectType, typeText } from "./type-text.ts";
 

@@ -2,7 +2,7 @@
  * @module The page of the data sources.
  */
 import { dataSources } from "../../resources/data/sources.ts";
-import { isConfigurable } from "../../schema/schema.ts";
+import { isConfigurable } from "../../values/schema/schema.ts";
 import { code, fenced, page } from "./markdown.ts";
 import { attributesTable, settingsTable } from "./settings.ts";
 

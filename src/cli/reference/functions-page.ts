@@ -1,7 +1,7 @@
 /**
  * @module The page of the provider's functions.
  */
-import { type ProviderFunction, providerFunctions } from "../../inventory/functions.ts";
+import { type ProviderFunction, providerFunctions } from "../../host/inventory/functions.ts";
 import { code, fenced, page, table } from "./markdown.ts";
 
 export const functionsPage = (): string =>

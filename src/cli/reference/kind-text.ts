@@ -4,8 +4,8 @@
 
 import { displayWidth, wrap } from "../../diagnostics/visible.ts";
 import type { KindReference } from "../../resources/kind.ts";
-import { whyNotOwnable } from "../../schema/ownable.ts";
-import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../schema/schema.ts";
+import { whyNotOwnable } from "../../values/schema/ownable.ts";
+import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
 import { friendlyConstraint } from "../../values/type-text.ts";
 import { firstSentence, handlerBlock, isFacts } from "./kind-page.ts";
 

@@ -1,7 +1,7 @@
 /**
  * @module The reference of step kinds and commands, made from the definitions that the program itself uses.
  */
-import { sshBlock } from "../../login/index.ts";
+import { sshBlock } from "../../host/login/index.ts";
 import { documentedKinds } from "../../resources/index.ts";
 import type { KindReference } from "../../resources/kind.ts";
 import { driftBlock } from "../../resources/settings.ts";

@@ -5,9 +5,9 @@ import { describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../compiler/source/load.ts";
 import { createProvider } from "../../core/create-provider.ts";
 import { validateConfiguration } from "../../engine/validate.ts";
-import { formatText } from "../../hcl/format/format.ts";
+import { formatText } from "../../lang/hcl/format/format.ts";
 import { kinds } from "../../resources/index.ts";
-import { createSessionPool } from "../../ssh/session-pool.ts";
+import { createSessionPool } from "../../host/ssh/session-pool.ts";
 import { constructCircuits } from "./construct-circuits.ts";
 import { constructKinds } from "./construct-kinds.ts";
 import { referencePages } from "./pages.ts";
@@ -26,13 +26,13 @@ test("what is written is up to date: npm run docs", () => {
 });
 
 test("the kinds of conn3x/constructs are up to date: npm run docs", () => {
-  expect(readFileSync(join(root, "../../src/constructs/kinds.generated.ts"), "utf8")).toBe(
+  expect(readFileSync(join(root, "../../src/sdk/constructs/kinds.generated.ts"), "utf8")).toBe(
     constructKinds("source"),
   );
 });
 
 test("the ready-made circuits of conn3x/constructs are up to date: npm run docs", async () => {
-  expect(readFileSync(join(root, "../../src/constructs/circuits.generated.ts"), "utf8")).toBe(
+  expect(readFileSync(join(root, "../../src/sdk/constructs/circuits.generated.ts"), "utf8")).toBe(
     await constructCircuits("source"),
   );
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { HostEvent } from "../../ssh/trace/host-event.ts";
+import type { HostEvent } from "../../host/ssh/trace/host-event.ts";
 import { hostEventLine, hostEventText } from "./host-event.ts";
 
 const at = new Date("2026-01-02T03:04:05.678Z");

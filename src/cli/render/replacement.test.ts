@@ -2,8 +2,8 @@
 import pico from "picocolors";
 import { describe, expect, it } from "vitest";
 import { configurationOf } from "../../engine/testing/configuration.ts";
-import { planJson } from "../../snapshot/plan-json.ts";
-import { urnsIn } from "../../snapshot/urn-of.ts";
+import { planJson } from "../../engine/json/plan-json.ts";
+import { urnsIn } from "../../engine/json/urn-of.ts";
 import { at } from "../../values/path.ts";
 import { stringType } from "../../values/type.ts";
 import { unknownValue } from "../../values/value.ts";

@@ -3,8 +3,8 @@
  */
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import { kinds } from "../../resources/index.ts";
-import { isObservable } from "../../schema/schema.ts";
-import { changesHost } from "../../snapshot/effect.ts";
+import { isObservable } from "../../values/schema/schema.ts";
+import { changesHost } from "../../engine/json/effect.ts";
 import { compareText } from "../../values/set-order.ts";
 import { isNull } from "../../values/value.ts";
 import { listed } from "./reason.ts";

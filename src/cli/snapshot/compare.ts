@@ -3,7 +3,7 @@
  */
 import { providerSchema } from "../../core/index.ts";
 import { type Plan, schemaMarks, sensitiveIn, withFollowing } from "../../engine/index.ts";
-import { exactJson } from "../../snapshot/exact-json.ts";
+import { exactJson } from "../../engine/json/exact-json.ts";
 import { markPaths, unmarkDeep } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
 import { isNull, isUnknown, objectValue, type Value } from "../../values/value.ts";

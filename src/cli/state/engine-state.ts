@@ -8,9 +8,9 @@ import {
   type EngineOutput,
   type StateCommand,
   unlockEngineState,
-} from "../../tofu/program/engine-commands.ts";
-import { chosenEngine } from "../../tofu/program/program.ts";
-import type { SessionOptions } from "../../tofu/program/session.ts";
+} from "../../engine/external/program/engine-commands.ts";
+import { chosenEngine } from "../../engine/external/program/program.ts";
+import type { SessionOptions } from "../../engine/external/program/session.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { Options } from "../command-line/option.ts";
 import type { EngineOption, LockOption, StateOption } from "../command-line/shared-options.ts";

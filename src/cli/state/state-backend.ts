@@ -4,7 +4,7 @@
 
 import type { Configuration } from "../../compiler/index.ts";
 import { type Peeked, peekState, type StateBackend, usableBackend } from "../../engine/index.ts";
-import { chosenEngine } from "../../tofu/program/program.ts";
+import { chosenEngine } from "../../engine/external/program/program.ts";
 import { type Options, parseDuration } from "../command-line/option.ts";
 import type { EngineOption, LockOption, StateOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
@@ -32,6 +32,6 @@ export async function readStored(options: Options<StateOption | EngineOption>): 
   const engine = chosenEngine(options.value("engine"), process.env);
   const fromEngine = engine !== undefined && options.value("state") === undefined;
   if (!fromEngine) return peekState(await stateBackendOf(options));
-  const { pullState } = await import("../../tofu/state/external-state.ts");
+  const { pullState } = await import("../../engine/external/state/external-state.ts");
   return pullState(engine);
 }

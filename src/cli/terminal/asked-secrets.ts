@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { SessionPoolOptions } from "../../ssh/index.ts";
+import type { SessionPoolOptions } from "../../host/ssh/index.ts";
 import type { Options } from "../command-line/option.ts";
 import type { InputOption, LoginOption } from "../command-line/shared-options.ts";
 import { askHidden, canAskHidden } from "./hidden-input.ts";

@@ -6,7 +6,7 @@ import { dirname } from "node:path";
 import { escapeCiCommands } from "../../diagnostics/ci-commands.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { replaceFile } from "../../files/replace-file.ts";
+import { replaceFile } from "../../platform/files/replace-file.ts";
 import type { ExitCode } from "../command.ts";
 import type { FlagSpec, Options, ValueSpec } from "../command-line/option.ts";
 import { reportMarkdown } from "../render/markdown/report-markdown.ts";

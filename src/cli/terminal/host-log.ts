@@ -15,7 +15,7 @@ import {
   Problems,
   type VariableInput,
 } from "../../engine/index.ts";
-import { createSessionPool, type SessionPool, type Tracing } from "../../ssh/index.ts";
+import { createSessionPool, type SessionPool, type Tracing } from "../../host/ssh/index.ts";
 import { textsOf } from "../../values/secrets/texts.ts";
 import type { Options } from "../command-line/option.ts";
 import type { HostLogOption } from "../command-line/shared-options.ts";

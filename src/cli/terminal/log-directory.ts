@@ -3,8 +3,8 @@
  */
 import { constants } from "node:fs";
 import { join } from "node:path";
-import { makeDirectory } from "../../files/make-directory.ts";
-import { appendFileSync, chmodSync } from "../../files/write.ts";
+import { makeDirectory } from "../../platform/files/make-directory.ts";
+import { appendFileSync, chmodSync } from "../../platform/files/write.ts";
 
 export interface LogDirectory {
   /** @throws Error of the system when it cannot be written */

@@ -11,7 +11,7 @@ import {
   type Plan,
   planHasChanges,
 } from "../../engine/index.ts";
-import { type Effect, effectOf } from "../../snapshot/effect.ts";
+import { type Effect, effectOf } from "../../engine/json/effect.ts";
 import type { Context } from "../command.ts";
 import type { Options } from "../command-line/option.ts";
 import type { SessionOption } from "../command-line/shared-options.ts";

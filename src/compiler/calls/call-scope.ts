@@ -4,7 +4,7 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CallDeclaration, CircuitDeclaration } from "../declare/declaration.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import { resolveExpression } from "../lower/resolve.ts";

@@ -2,7 +2,7 @@
  * @module `notify` of a module: the revisions of all steps in it on one host, as one flat list (C7). It has no names in it,
  * so that renaming a host, a step or a module runs no handler.
  */
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CallDeclaration, CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import type { Builder } from "../lower/build.ts";
 import { instancesOnHost } from "../lower/step-instances.ts";

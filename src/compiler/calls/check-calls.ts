@@ -6,7 +6,7 @@ import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Attribute } from "../../hcl/tree.ts";
+import type { Attribute } from "../../lang/hcl/tree.ts";
 import { fileAndLine } from "../declare/labels.ts";
 import { literalText } from "../declare/literal-arguments.ts";
 import { allDirectories } from "../emit/tree.ts";

@@ -3,7 +3,7 @@
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute, Block } from "../../hcl/tree.ts";
+import type { Attribute, Block } from "../../lang/hcl/tree.ts";
 import { checkFlag } from "../check/literal-values.ts";
 import { declareAllowances } from "../declare/allowances.ts";
 import type { CallDeclaration } from "../declare/declaration.ts";

@@ -4,7 +4,7 @@
  * A module is compiled without knowing its callers, so that one directory serves any number of configurations, and can be
  * published with its compiled files. These names and shapes are all that the two sides share.
  */
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import type { Builder } from "../lower/build.ts";
 import { givenHostsLocalName, hostsLocalName } from "../names.ts";

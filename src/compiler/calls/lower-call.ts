@@ -1,8 +1,8 @@
 /**
  * @module Lowers a module in a circuit to a plain module call that is handed the circuit's hosts.
  */
-import { references } from "../../eval/references.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import { references } from "../../lang/eval/references.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CallDeclaration } from "../declare/declaration.ts";
 import { hostLogin, loginObject, outsideLogin } from "../hosts/login.ts";
 import { type Builder, buildAt } from "../lower/build.ts";

@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { referencePath } from "../declare/reference-list.ts";
 

@@ -3,7 +3,7 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { expressionsOf } from "../lower/expressions.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 import type { NamedExpression, Resource } from "../model.ts";

@@ -5,7 +5,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { isNullLiteral, literalString } from "../hosts/literal.ts";
 
 /** What a literal is, for messages: `null`, `a string`; undefined for other expressions. */

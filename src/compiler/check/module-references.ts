@@ -4,7 +4,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
-import type { AttributeAccess, Expression } from "../../hcl/tree.ts";
+import type { AttributeAccess, Expression } from "../../lang/hcl/tree.ts";
 import { isGenerated } from "../calls/interface.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 import type { ModuleCall } from "../model.ts";

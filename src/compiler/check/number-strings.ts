@@ -3,7 +3,7 @@
  */
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { hasRedundantZeros } from "../../values/redundant-zeros.ts";
 import type { Type } from "../../values/type.ts";

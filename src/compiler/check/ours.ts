@@ -2,7 +2,7 @@
  * @module Whether an expression depends on a resource, data source or function of Conn3x, directly or through local values. The
  * provider's configuration must not: OpenTofu configures a provider before it uses any of the three.
  */
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 
 /** The expressions of local values, by name. */

@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { AttributeAccess, IndexAccess } from "../../hcl/tree.ts";
+import type { AttributeAccess, IndexAccess } from "../../lang/hcl/tree.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { literalKey } from "../hosts/literal.ts";
 import { literalKeys } from "../hosts/literal-keys.ts";

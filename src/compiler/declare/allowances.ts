@@ -4,8 +4,8 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { isBroken } from "../../hcl/parse/broken.ts";
-import type { Attribute } from "../../hcl/tree.ts";
+import { isBroken } from "../../lang/hcl/parse/broken.ts";
+import type { Attribute } from "../../lang/hcl/tree.ts";
 import { literalKey, literalString } from "../hosts/literal.ts";
 import type { Allowance } from "../model.ts";
 

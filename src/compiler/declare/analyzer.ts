@@ -3,7 +3,7 @@
  */
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Block, Expression } from "../../hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { AnalyzerBlock } from "../model.ts";
 import { readBody } from "./body-reader.ts";

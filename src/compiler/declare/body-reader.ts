@@ -8,7 +8,7 @@ import { notYet } from "../../diagnostics/not-yet.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Attribute, Block, Body } from "../../hcl/tree.ts";
+import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
 import { isNullLiteral } from "../hosts/literal.ts";
 import { checkNoLabels } from "./labels.ts";
 

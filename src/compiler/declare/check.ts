@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Block } from "../../hcl/tree.ts";
+import type { Block } from "../../lang/hcl/tree.ts";
 import type { Check } from "../model.ts";
 import { readBody } from "./body-reader.ts";
 import { declareCondition } from "./conditions.ts";

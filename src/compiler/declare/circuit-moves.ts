@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute, Block, Expression } from "../../hcl/tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import { mayHave } from "../source/gaps.ts";
 import { readBody } from "./body-reader.ts";

@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Block } from "../../hcl/tree.ts";
+import type { Block } from "../../lang/hcl/tree.ts";
 import { declareCall } from "../calls/declare-call.ts";
 import type { Configuration } from "../model.ts";
 import { declareAllowances } from "./allowances.ts";

@@ -2,7 +2,7 @@
  * @module A circuit as written: its parts found and named, nothing rewritten yet.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Attribute, Block, Expression } from "../../hcl/tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import type { Kind } from "../../resources/kind.ts";
 import type { Annotated, Circuit, ModuleCall, Retries } from "../model.ts";
 

@@ -5,7 +5,7 @@
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Block, Expression } from "../../hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { iteratorName } from "../lower/expressions.ts";
 import { readBody } from "./body-reader.ts";
 import { checkNoLabels } from "./labels.ts";

@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute, Block } from "../../hcl/tree.ts";
+import type { Attribute, Block } from "../../lang/hcl/tree.ts";
 import { checkAmount, checkDuration } from "../check/literal-values.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { Rollout } from "../model.ts";

@@ -6,7 +6,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Block } from "../../hcl/tree.ts";
+import type { Block } from "../../lang/hcl/tree.ts";
 import { templateStep } from "../../resources/template/template.ts";
 import { factsType } from "../names.ts";
 import type { KindDeclaration, KindRegistry } from "./declaration.ts";

@@ -6,7 +6,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Block, Label } from "../../hcl/tree.ts";
+import type { Block, Label } from "../../lang/hcl/tree.ts";
 import { isIdentifier } from "../../values/identifier.ts";
 import { nameProblem } from "../names.ts";
 

@@ -2,7 +2,7 @@
  * @module `lifecycle` blocks: their names. What they mean is OpenTofu's.
  */
 import type { Report } from "../../diagnostics/report.ts";
-import type { Block } from "../../hcl/tree.ts";
+import type { Block } from "../../lang/hcl/tree.ts";
 import { readBody } from "./body-reader.ts";
 import { declareCondition } from "./conditions.ts";
 

@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute } from "../../hcl/tree.ts";
+import type { Attribute } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 
 /** The string of an argument; empty without one, and for anything else, which is reported. */

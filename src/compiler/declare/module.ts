@@ -6,7 +6,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute, Block, Expression } from "../../hcl/tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { isGenerated } from "../calls/interface.ts";
 import { checkInputAttributes } from "../check/input-attributes.ts";
 import { literalKind } from "../check/literal-values.ts";

@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Block, Expression } from "../../hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { readAddress } from "../address.ts";
 import type { Address, Import, Moved, Removed } from "../model.ts";
 import { type BodyContent, onlyOne, readBody } from "./body-reader.ts";

@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute, Expression } from "../../hcl/tree.ts";
+import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
 
 /** The names of a reference without its indices: `["aws_instance", "web"]`. */
 export type ReferencePath = readonly string[];

@@ -6,7 +6,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { allHosts } from "../calls/interface.ts";
 import { literalKind } from "../check/literal-values.ts";
 import { readHostObject } from "../hosts/host-text.ts";

@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute, Block, Expression, ObjectExpression } from "../../hcl/tree.ts";
+import type { Attribute, Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
 import {
   adviceOf,
   checkJumpHosts,
@@ -13,7 +13,7 @@ import {
   laterSettings,
   sharedSshSettings,
   warnOfRepeatedJumpHosts,
-} from "../../login/index.ts";
+} from "../../host/login/index.ts";
 import { givenSettings, givenText } from "../hosts/given-text.ts";
 import { literalKey } from "../hosts/literal.ts";
 import { jumpHostsOfBlocks } from "./bastions.ts";

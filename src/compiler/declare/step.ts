@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute, Block, Expression } from "../../hcl/tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { checkAttempts, checkDuration, checkFlag } from "../check/literal-values.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { Retries } from "../model.ts";

@@ -4,8 +4,8 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import { isBroken } from "../../hcl/parse/broken.ts";
-import type { Attribute, Expression } from "../../hcl/tree.ts";
+import { isBroken } from "../../lang/hcl/parse/broken.ts";
+import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 
 /** The tags of a step or module, each once; none without the argument. Wrong ones are reported and left out. */

@@ -5,7 +5,7 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Block } from "../../hcl/tree.ts";
+import type { Block } from "../../lang/hcl/tree.ts";
 import type { NamedExpression, Output } from "../model.ts";
 import { readBody } from "./body-reader.ts";
 import { declareCondition, required } from "./conditions.ts";

@@ -5,7 +5,7 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Block, Expression } from "../../hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 import type { Condition, Variable } from "../model.ts";

@@ -3,7 +3,7 @@
  */
 import { basename } from "node:path";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Block } from "../../hcl/tree.ts";
+import type { Block } from "../../lang/hcl/tree.ts";
 import { isGenerated } from "../calls/interface.ts";
 import type { Circuit, Configuration, ParsedFile } from "../model.ts";
 import { givenHostsLocalName, hostsLocalName } from "../names.ts";

@@ -2,9 +2,9 @@
  * @module Configuration → equivalent OpenTofu files in HCL.
  */
 import { basename } from "node:path";
-import { formatText } from "../../hcl/format/format.ts";
-import { printBody } from "../../hcl/print/print.ts";
-import type { Block } from "../../hcl/tree.ts";
+import { formatText } from "../../lang/hcl/format/format.ts";
+import { printBody } from "../../lang/hcl/print/print.ts";
+import type { Block } from "../../lang/hcl/tree.ts";
 import { buildAt } from "../lower/build.ts";
 import { providerBlock } from "../lower/provider-logins.ts";
 import type { Configuration, ParsedFile } from "../model.ts";

@@ -3,7 +3,7 @@
  *
  * Source: HCL JSON Syntax Specification, "Structural Elements"; OpenTofu's "JSON Configuration Syntax".
  */
-import type { Attribute, Block, Body } from "../../hcl/tree.ts";
+import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
 import { attributeForm } from "../json/forms.ts";
 import { expressionJson, type Json, sourceJson, staticJson } from "./json-expression.ts";
 

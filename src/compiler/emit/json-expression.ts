@@ -3,8 +3,8 @@
  *
  * Source: HCL JSON Syntax Specification, "Expressions".
  */
-import { printExpression } from "../../hcl/print/print.ts";
-import type { Expression, ObjectExpression, Template, TemplatePart } from "../../hcl/tree.ts";
+import { printExpression } from "../../lang/hcl/print/print.ts";
+import type { Expression, ObjectExpression, Template, TemplatePart } from "../../lang/hcl/tree.ts";
 import { literalKey, literalString } from "../hosts/literal.ts";
 
 export type Json = string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };

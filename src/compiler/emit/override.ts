@@ -2,7 +2,7 @@
  * @module Whether a directory needs the file that is merged into the user's own blocks: engines look for the provider of
  * `conn3x_…` at its address only where `required_providers` has it.
  */
-import type { Block } from "../../hcl/tree.ts";
+import type { Block } from "../../lang/hcl/tree.ts";
 import type { Configuration } from "../model.ts";
 import { sourceOfOverride } from "../outputs/generated.ts";
 import { circuitFiles } from "./circuit-parts.ts";

@@ -1,7 +1,7 @@
 /**
  * @module What a circuit compiles to, as the blocks that are written for it.
  */
-import type { Attribute, Block, Body, Expression, Label } from "../../hcl/tree.ts";
+import type { Attribute, Block, Body, Expression, Label } from "../../lang/hcl/tree.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import type { Address, ModuleCall, Moved, NamedExpression, Output, Resource, Variable } from "../model.ts";
 import { compiledSource } from "../source/ready-made.ts";

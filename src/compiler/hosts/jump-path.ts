@@ -3,14 +3,14 @@
  * block that sets any of them. Settings further out are another jump path, not a part of this one.
  */
 
-import type { Attribute, Block, Expression } from "../../hcl/tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import {
   type JumpPathSetting,
   jumpHostSecretName,
   jumpHostSecrets,
   jumpHostSettingNames,
   jumpPathSettings,
-} from "../../login/index.ts";
+} from "../../host/login/index.ts";
 import { literalJumpHosts } from "../declare/bastions.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import { isNullLiteral, literalKey } from "./literal.ts";

@@ -1,7 +1,7 @@
 /**
  * @module The keys of a `for_each`, if they are written out.
  */
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { literalKey, literalString } from "./literal.ts";
 
 /** The keys of `toset(["a", "b"])`, `["a"]` or `{ a = … }`; undefined for other expressions. */

@@ -1,7 +1,7 @@
 /**
  * @module What the text of an expression shows without evaluating it.
  */
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { BigFloat } from "../../values/big-float.ts";
 
 /** The value of a string without interpolations; undefined for other expressions. */

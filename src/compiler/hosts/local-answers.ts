@@ -1,7 +1,7 @@
 /**
  * @module Questions about the text of local values, answered once for each value.
  */
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import type { LocalValues } from "../check/ours.ts";
 
 /** How long a chain of local values may be: a longer one could overflow the stack. */

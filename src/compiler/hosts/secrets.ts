@@ -8,7 +8,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import {
   entryMember,
   entryName,
@@ -17,7 +17,7 @@ import {
   refusedEntry,
   secretInModule,
   secretSettings,
-} from "../../login/index.ts";
+} from "../../host/login/index.ts";
 import { isOurs, type LocalValues } from "../check/ours.ts";
 import { jumpHostSecretsIn, jumpHostSettingsIn } from "../declare/bastions.ts";
 import type {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { parseExpression } from "../../hcl/parse/parse.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import { parseExpression } from "../../lang/hcl/parse/parse.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { elementShape, shapeOf } from "./shapes.ts";
 
 const parse = (text: string): Expression => {

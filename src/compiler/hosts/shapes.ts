@@ -3,7 +3,7 @@
  * which attributes such objects may have. This keeps the compiled form short, and free of secrets that cannot
  * be there.
  */
-import type { Expression, For } from "../../hcl/tree.ts";
+import type { Expression, For } from "../../lang/hcl/tree.ts";
 import type { LocalValues } from "../check/ours.ts";
 import type { Variable } from "../model.ts";
 import { isCertainString, literalKey } from "./literal.ts";

@@ -1,7 +1,7 @@
 /**
  * @module What a type constraint shows of the values of hosts and logins.
  */
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { literalKey } from "./literal.ts";
 
 /** The forms that a value may have. */

@@ -7,8 +7,8 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import { SourceFile, type SourceRange } from "../../diagnostics/source.ts";
-import { parseExpression, parseTemplate } from "../../hcl/parse/parse.ts";
-import type { Expression, ObjectItem, Template } from "../../hcl/tree.ts";
+import { parseExpression, parseTemplate } from "../../lang/hcl/parse/parse.ts";
+import type { Expression, ObjectItem, Template } from "../../lang/hcl/tree.ts";
 import { isIdentifier } from "../../values/identifier.ts";
 import { buildAt } from "../lower/build.ts";
 import type { AttributeForm } from "./forms.ts";

@@ -1,7 +1,7 @@
 /**
  * @module JSON values as HCL writes them.
  */
-import { quote } from "../../hcl/print/quote.ts";
+import { quote } from "../../lang/hcl/print/quote.ts";
 import type { JsonNode } from "./tree.ts";
 
 /** Numbers keep all their digits, and nothing in a string is a template. */

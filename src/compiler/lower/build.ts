@@ -3,7 +3,7 @@
  * about a generated node points to what the user wrote.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { brokenAt } from "../../hcl/parse/broken.ts";
+import { brokenAt } from "../../lang/hcl/parse/broken.ts";
 import type {
   Attribute,
   Block,
@@ -13,7 +13,7 @@ import type {
   ObjectExpression,
   Template,
   TemplatePart,
-} from "../../hcl/tree.ts";
+} from "../../lang/hcl/tree.ts";
 
 const noStrip = { left: false, right: false };
 

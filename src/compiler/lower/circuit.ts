@@ -6,8 +6,8 @@ import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import { isBroken } from "../../hcl/parse/broken.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import { isBroken } from "../../lang/hcl/parse/broken.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { calledHosts } from "../calls/called-side.ts";
 import { lowerCall } from "../calls/lower-call.ts";
 import { checkNoLists } from "../check/lists.ts";

@@ -1,7 +1,7 @@
 /**
  * @module The expressions in a resource.
  */
-import type { Attribute, Body, Expression } from "../../hcl/tree.ts";
+import type { Attribute, Body, Expression } from "../../lang/hcl/tree.ts";
 import type { Resource } from "../model.ts";
 
 /** Every expression that the engine evaluates for a resource, with the conditions of its `lifecycle`. */

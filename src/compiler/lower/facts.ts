@@ -2,7 +2,7 @@
  * @module `host.facts`: one resource for each circuit some member of which asks what is found on its hosts.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration, KindRegistry } from "../declare/declaration.ts";
 import { hostLogin, loginBlock } from "../hosts/login.ts";
 import type { Resource } from "../model.ts";

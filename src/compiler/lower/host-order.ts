@@ -2,7 +2,7 @@
  * @module The order of a circuit's hosts, as expressions. What runs once does so on the host that a rollout takes first: on any
  * other, the canary would go through the later steps without it.
  */
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { callVariable } from "../calls/interface.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName } from "../names.ts";

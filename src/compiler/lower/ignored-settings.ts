@@ -2,9 +2,9 @@
  * @module A setting that a step's `ignore_changes` names is also put into its `drift { ignore }`. An engine hands the provider
  * the host's value as if it were configured: without this, a change by hand would look like an edit, and handlers would run.
  */
-import type { Attribute, Block, Expression } from "../../hcl/tree.ts";
-import { ownableSettings } from "../../schema/ownable.ts";
-import type { BlockSchema } from "../../schema/schema.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
+import { ownableSettings } from "../../values/schema/ownable.ts";
+import type { BlockSchema } from "../../values/schema/schema.ts";
 import { buildAt } from "./build.ts";
 
 /** @returns the step's `drift` block with these settings; `drift` itself where there are none */

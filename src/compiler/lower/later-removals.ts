@@ -5,7 +5,7 @@
  * As with paths that a purge spares ({@link managedPaths}), only the compiler sees all steps. What a later step says with
  * something that is not there yet for the earlier one is left out: it then has to be named.
  */
-import type { Attribute, Expression } from "../../hcl/tree.ts";
+import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal.ts";
 import { type Builder, buildAt } from "./build.ts";

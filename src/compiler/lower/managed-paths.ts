@@ -9,9 +9,9 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute, Expression } from "../../hcl/tree.ts";
-import { allBelow, fillPath } from "../../schema/derived-path.ts";
-import type { Occupies } from "../../schema/schema.ts";
+import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
+import { allBelow, fillPath } from "../../values/schema/derived-path.ts";
+import type { Occupies } from "../../values/schema/schema.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal.ts";
 import { hostsLocalName } from "../names.ts";

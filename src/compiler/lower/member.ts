@@ -4,7 +4,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute, Block, Body, Expression } from "../../hcl/tree.ts";
+import type { Attribute, Block, Body, Expression } from "../../lang/hcl/tree.ts";
 import { withinCaller } from "../calls/interface.ts";
 import { checkSettings } from "../check/settings.ts";
 import {

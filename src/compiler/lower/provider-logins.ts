@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute, Block, Expression } from "../../hcl/tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { buildAt } from "./build.ts";
 
 /** @param maps expressions that each give a map of entries */

@@ -6,7 +6,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { suggestion } from "../../diagnostics/nearest.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { AttributeAccess, Body, Expression, IndexAccess } from "../../hcl/tree.ts";
+import type { AttributeAccess, Body, Expression, IndexAccess } from "../../lang/hcl/tree.ts";
 import { wrongKey } from "../check/step-keys.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal.ts";

@@ -1,8 +1,8 @@
 /**
  * @module Replaces or visits the nodes of an expression, with the names that enclosing `for` expressions bind.
  */
-import { type BoundNames, eachPart, noNames, withNames } from "../../hcl/parts.ts";
-import type { Block, Body, Expression, For, ObjectItem, SplatStep, TemplatePart } from "../../hcl/tree.ts";
+import { type BoundNames, eachPart, noNames, withNames } from "../../lang/hcl/parts.ts";
+import type { Block, Body, Expression, For, ObjectItem, SplatStep, TemplatePart } from "../../lang/hcl/tree.ts";
 
 /**
  * Called for every expression, outermost first.

@@ -1,7 +1,7 @@
 /**
  * @module The meaning of names in the different parts of a circuit, as expressions of plain OpenTofu.
  */
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import {
   type CircuitDeclaration,
   type StepDeclaration,

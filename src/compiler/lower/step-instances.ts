@@ -4,7 +4,7 @@
  * For a step with keys of its own the model says which they are, and how that is written for engines that read HCL: as a
  * `for` over the instances of all hosts.
  */
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { instancesMeant, onlyInstancesMeant } from "../host-instances.ts";
 import { resourceName } from "../names.ts";

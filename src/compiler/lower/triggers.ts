@@ -2,7 +2,7 @@
  * @module What a handler watches (C7): the revisions of the steps that notify it on the same host,
  * and whether any of them is there.
  */
-import type { Expression } from "../../hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { callChanges } from "../calls/changes.ts";
 import { withinCaller } from "../calls/interface.ts";
 import type { CircuitDeclaration, HandlerDeclaration, StepOrCall } from "../declare/declaration.ts";

@@ -4,7 +4,7 @@
  */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { readRegular } from "../../files/read-regular.ts";
+import { readRegular } from "../../platform/files/read-regular.ts";
 import { sourceForm } from "../source/source-set.ts";
 import { readHeader, sourceOfOverride } from "./generated.ts";
 import { type FileAction, mayBeOutput, type OutputPlan, planOutputs } from "./outputs.ts";

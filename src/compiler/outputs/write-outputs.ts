@@ -5,10 +5,10 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { makeDirectory } from "../../files/make-directory.ts";
-import { readRegular } from "../../files/read-regular.ts";
-import { replaceFile } from "../../files/replace-file.ts";
-import { rm } from "../../files/write.ts";
+import { makeDirectory } from "../../platform/files/make-directory.ts";
+import { readRegular } from "../../platform/files/read-regular.ts";
+import { replaceFile } from "../../platform/files/replace-file.ts";
+import { rm } from "../../platform/files/write.ts";
 import { type FileAction, mayBeOutput, type OutputPlan, planOutputs } from "./outputs.ts";
 
 /** What {@link writeOutputs} would do. Reads only. */

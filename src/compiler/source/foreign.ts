@@ -1,7 +1,7 @@
 /**
  * @module Blocks of OpenTofu's language that the embedded engine does not support, and why. Other engines do.
  */
-import type { Block, Expression } from "../../hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalKind } from "../check/literal-values.ts";
 import { isLocalSource, moduleSource, sourceOf } from "./module-source.ts";
 import { requiredVersionProblem } from "./required-version.ts";

@@ -1,7 +1,7 @@
 /**
  * @module The source of a `module` block.
  */
-import type { Block, Expression } from "../../hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import { compiledSource } from "./ready-made.ts";
 

@@ -2,7 +2,7 @@
  * @module For tests: a few kinds that do not change when the real ones do.
  */
 import { hostResource, onRemove } from "../../resources/settings.ts";
-import { dynamic, string } from "../../schema/schema.ts";
+import { dynamic, string } from "../../values/schema/schema.ts";
 import type { KindDeclaration, KindRegistry } from "../declare/declaration.ts";
 
 const file: KindDeclaration = {

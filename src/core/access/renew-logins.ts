@@ -4,7 +4,7 @@
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { RenewLogins } from "../../resources/operation.ts";
-import { type Access, HostError, type Session } from "../../ssh/index.ts";
+import { type Access, HostError, type Session } from "../../host/ssh/index.ts";
 
 export type Note = Report | undefined;
 

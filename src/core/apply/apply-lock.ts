@@ -2,8 +2,8 @@
  * @module Serialises applies that must not run at the same time on one host.
  */
 
-import { hostOf } from "../../login/index.ts";
-import type { Session } from "../../ssh/index.ts";
+import { hostOf } from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Context } from "../context.ts";

@@ -2,7 +2,7 @@
  * @module Applies one instance of any kind: create, update or delete.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../login/index.ts";
+import { hostOf } from "../../host/login/index.ts";
 import type { ActionKind } from "../../resources/kind.ts";
 import { runsLast } from "../../resources/triggers.ts";
 import { fieldsOf } from "../../revision/proposal.ts";

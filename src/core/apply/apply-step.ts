@@ -2,7 +2,7 @@
  * @module Applies a step to its host: converge from the observed state, read again, and record the result.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf, isElsewhere } from "../../login/index.ts";
+import { hostOf, isElsewhere } from "../../host/login/index.ts";
 import type { Found } from "../../resources/reading.ts";
 import { ownershipOf, settingsOfOthers } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";

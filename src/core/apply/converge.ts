@@ -2,15 +2,15 @@
  * @module Brings one object from what was found to what is wanted, and reads it again.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../login/index.ts";
+import { hostOf } from "../../host/login/index.ts";
 import type { Effect } from "../../resources/kind.ts";
 import type { CommandAnswer, Operation } from "../../resources/operation.ts";
 import type { Found } from "../../resources/reading.ts";
 import { settingsOfOthers } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
-import { hideValues, showValues } from "../../schema/schema.ts";
-import type { Session } from "../../ssh/index.ts";
+import { hideValues, showValues } from "../../values/schema/schema.ts";
+import type { Session } from "../../host/ssh/index.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull } from "../../values/value.ts";
 import type { Context } from "../context.ts";

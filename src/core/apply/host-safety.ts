@@ -3,7 +3,7 @@
  */
 import { ForeignFault } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { HostError } from "../../ssh/index.ts";
+import { HostError } from "../../host/ssh/index.ts";
 import { diagnosticOf } from "../context.ts";
 import type { AnyStep } from "../read/ours.ts";
 

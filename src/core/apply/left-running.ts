@@ -4,7 +4,7 @@
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { Operation } from "../../resources/operation.ts";
-import type { Runner, RunRequest, Session } from "../../ssh/index.ts";
+import type { Runner, RunRequest, Session } from "../../host/ssh/index.ts";
 import { Failure } from "../context.ts";
 import { pause as standardPause } from "./pause.ts";
 import { requestOf } from "./perform.ts";

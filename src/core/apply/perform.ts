@@ -10,7 +10,7 @@ import type {
   Operation,
   ScriptOperation,
 } from "../../resources/operation.ts";
-import { type Chain, newChain, type RunRequest, type Session } from "../../ssh/index.ts";
+import { type Chain, newChain, type RunRequest, type Session } from "../../host/ssh/index.ts";
 import { renewLogins } from "../access/renew-logins.ts";
 import { runTrial } from "../access/trial.ts";
 import { Failure } from "../context.ts";

@@ -9,7 +9,7 @@ import {
   type NewFilePut,
   notWritten,
   type Session,
-} from "../../ssh/index.ts";
+} from "../../host/ssh/index.ts";
 import { localContent } from "./local-content.ts";
 
 /** How an operation is ordered with other requests to the fact shell. */

@@ -2,11 +2,11 @@
  * @module Removes the object of an instance from its host.
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../login/index.ts";
+import { hostOf } from "../../host/login/index.ts";
 import { keptAnswer } from "../../resources/operation.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
-import type { Session } from "../../ssh/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type Context, sessionFor } from "../context.ts";
 import { recordRemovedMembers, withDeclaredMembers, withRemovableMembers } from "../members/track-members.ts";

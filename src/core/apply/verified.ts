@@ -4,7 +4,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Found } from "../../resources/reading.ts";
-import { attributesOf, hideValues, type Show } from "../../schema/schema.ts";
+import { attributesOf, hideValues, type Show } from "../../values/schema/schema.ts";
 import { at, formatPath } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { Failure } from "../context.ts";

@@ -3,7 +3,7 @@
  * and URLs from here.
  */
 import type { CommandAnswer, Question } from "../../resources/operation.ts";
-import { notWritten, type Session, type Written } from "../../ssh/index.ts";
+import { notWritten, type Session, type Written } from "../../host/ssh/index.ts";
 import { askUrl } from "./ask-url.ts";
 
 export interface Asking {

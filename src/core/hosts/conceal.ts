@@ -4,8 +4,8 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { BlockSchema } from "../../schema/schema.ts";
-import { createConcealer, type SessionPool } from "../../ssh/index.ts";
+import type { BlockSchema } from "../../values/schema/schema.ts";
+import { createConcealer, type SessionPool } from "../../host/ssh/index.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at, type Path, within } from "../../values/path.ts";
 import { registerSensitiveSettings, secretParts } from "../../values/secrets/secret-registry.ts";

@@ -2,8 +2,8 @@
  * @module How a host is logged in to: the one module that joins an `ssh` block with the provider's configuration.
  */
 
-import { circuitLogin, loginSettings, missingEntryAdvice, type NoLogin } from "../../login/index.ts";
-import { type Login, resolveLogin } from "../../ssh/index.ts";
+import { circuitLogin, loginSettings, missingEntryAdvice, type NoLogin } from "../../host/login/index.ts";
+import { type Login, resolveLogin } from "../../host/ssh/index.ts";
 import type { Value } from "../../values/value.ts";
 
 /** What the provider's configuration says about logins. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { HostError } from "../../ssh/host-error.ts";
+import { HostError } from "../../host/ssh/host-error.ts";
 import { hostError, hostWarning, isAboutWholeHost } from "./host-diagnostics.ts";
 
 describe("what is said about a host", () => {

@@ -2,7 +2,7 @@
  * @module Diagnostics about what could not be done on a host.
  */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { HostError, HostErrorCode } from "../../ssh/index.ts";
+import type { HostError, HostErrorCode } from "../../host/ssh/index.ts";
 import { isNotPermitted, notPermitted } from "./not-permitted.ts";
 
 const summaries: Readonly<Record<HostErrorCode, string>> = {

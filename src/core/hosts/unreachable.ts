@@ -1,8 +1,8 @@
 /**
  * @module Probes whether a host can be reached at all.
  */
-import { raw } from "../../script/script.ts";
-import { HostError, type Login, type SessionPool } from "../../ssh/index.ts";
+import { raw } from "../../host/shell/script.ts";
+import { HostError, type Login, type SessionPool } from "../../host/ssh/index.ts";
 
 /** A host that refuses the login, or shows another key, is there: that is never taken for an absence. */
 export async function isUnreachable(sessions: SessionPool, login: Login): Promise<boolean> {

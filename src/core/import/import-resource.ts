@@ -4,10 +4,10 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isCheckoutUntrusted } from "../../files/boundary.ts";
-import { circuitLogin, sshBlock } from "../../login/index.ts";
+import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
+import { circuitLogin, sshBlock } from "../../host/login/index.ts";
 import type { StepKind } from "../../resources/kind.ts";
-import { type BlockSchema, schemaType, showValues } from "../../schema/schema.ts";
+import { type BlockSchema, schemaType, showValues } from "../../values/schema/schema.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { objectValue, type Value } from "../../values/value.ts";

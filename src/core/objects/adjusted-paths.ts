@@ -2,7 +2,7 @@
  * @module Reports an instance that sets the mode or owner of a path for which one of another kind wants something else.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { endpointText } from "../../login/index.ts";
+import { endpointText } from "../../host/login/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { named, pointing } from "./holder.ts";

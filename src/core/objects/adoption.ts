@@ -3,7 +3,7 @@
  * existing one would hide the loss of its data.
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { jumpPathOf } from "../../login/index.ts";
+import { jumpPathOf } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Found } from "../../resources/reading.ts";
 import type { Decision } from "../../revision/decision.ts";

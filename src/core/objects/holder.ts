@@ -5,7 +5,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { RealNames } from "../../resources/reading.ts";
 import { ownershipOf } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
-import { attributesOf, type ResourceSchema } from "../../schema/schema.ts";
+import { attributesOf, type ResourceSchema } from "../../values/schema/schema.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
 import { isNull, type Value } from "../../values/value.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
-import { schemaType } from "../../schema/schema.ts";
+import { schemaType } from "../../values/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { withHostIds } from "./host-ids.ts";
 import { findRetentions, type ManagedObject } from "./object-claims.ts";

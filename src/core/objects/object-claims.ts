@@ -5,11 +5,11 @@
  * An instance claims keys for the objects that it declares. A removal has keys for the objects that it would delete. The two
  * overlap if they have a key in common.
  */
-import { jumpPathOf } from "../../login/index.ts";
+import { jumpPathOf } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { KeptBecause } from "../../revision/decision.ts";
 import { fieldsOf, sameOnHost } from "../../revision/proposal.ts";
-import { attributesOf } from "../../schema/schema.ts";
+import { attributesOf } from "../../values/schema/schema.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";

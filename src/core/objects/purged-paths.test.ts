@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
-import { schemaType } from "../../schema/schema.ts";
+import { schemaType } from "../../values/schema/schema.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import type { Holder } from "./holder.ts";

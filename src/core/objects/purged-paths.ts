@@ -4,10 +4,10 @@
  * are only known here.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { endpointText } from "../../login/index.ts";
+import { endpointText } from "../../host/login/index.ts";
 import { excludedBy } from "../../resources/local-tree.ts";
 import { badGlob } from "../../resources/regexp.ts";
-import { hideValues } from "../../schema/schema.ts";
+import { hideValues } from "../../values/schema/schema.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { at } from "../../values/path.ts";

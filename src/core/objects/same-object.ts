@@ -3,11 +3,11 @@
  * one.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { endpointOf, endpointText, jumpPathOf } from "../../login/index.ts";
+import { endpointOf, endpointText, jumpPathOf } from "../../host/login/index.ts";
 import type { RealNames } from "../../resources/reading.ts";
 import { fieldsOf, sameMeaning } from "../../revision/proposal.ts";
-import type { AttributeSchema, ResourceSchema } from "../../schema/schema.ts";
-import { withFollowing } from "../../schema/sensitive-parts.ts";
+import type { AttributeSchema, ResourceSchema } from "../../values/schema/schema.ts";
+import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { MarkedPath } from "../../values/marks.ts";

@@ -4,11 +4,11 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { type Endpoint, endpointOf, endpointText, jumpPathOf } from "../../login/index.ts";
+import { type Endpoint, endpointOf, endpointText, jumpPathOf } from "../../host/login/index.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
-import { fillPath, settingsOfPath } from "../../schema/derived-path.ts";
-import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../schema/schema.ts";
-import { withFollowing } from "../../schema/sensitive-parts.ts";
+import { fillPath, settingsOfPath } from "../../values/schema/derived-path.ts";
+import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
+import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";

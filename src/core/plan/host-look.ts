@@ -2,9 +2,9 @@
  * @module Runs a `HostLook`: a plan check that reads another kind's object, such as the service that a handler restarts.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../login/index.ts";
+import { hostOf } from "../../host/login/index.ts";
 import type { HostLook } from "../../resources/kind.ts";
-import type { Session } from "../../ssh/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
 import type { Context } from "../context.ts";
 
 /** @throws HostError when the host cannot be asked */

@@ -8,7 +8,7 @@
 
 import { createHash } from "node:crypto";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../login/index.ts";
+import { hostOf } from "../../host/login/index.ts";
 import type { HostLook, Kind, LocalFiles, Need } from "../../resources/kind.ts";
 import { type NeedFacts, needFacts } from "../../resources/needs/facts.ts";
 import { unmet } from "../../resources/needs/need.ts";
@@ -17,8 +17,8 @@ import type { Found } from "../../resources/reading.ts";
 import type { Outcome } from "../../revision/decide.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
-import { raw } from "../../script/script.ts";
-import { HostError, type Session } from "../../ssh/index.ts";
+import { raw } from "../../host/shell/script.ts";
+import { HostError, type Session } from "../../host/ssh/index.ts";
 import { containsHidden, withMark } from "../../values/marks.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { isNull, isUnknown, Unknown, type Value } from "../../values/value.ts";

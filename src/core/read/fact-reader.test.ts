@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import type { StepKind } from "../../resources/kind.ts";
 import { AnswerError, type Closer } from "../../resources/reading.ts";
 import { hostResource } from "../../resources/settings.ts";
-import { raw, script } from "../../script/script.ts";
-import { HostError } from "../../ssh/host-error.ts";
+import { raw, script } from "../../host/shell/script.ts";
+import { HostError } from "../../host/ssh/host-error.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createFactReader } from "./fact-reader.ts";
 

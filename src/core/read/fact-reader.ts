@@ -5,7 +5,7 @@
  * in one question for all of them.
  */
 
-import { hostOf } from "../../login/index.ts";
+import { hostOf } from "../../host/login/index.ts";
 import type { StepKind } from "../../resources/kind.ts";
 import {
   AnswerError,
@@ -18,7 +18,7 @@ import {
   type SplitQuery,
 } from "../../resources/reading.ts";
 import { lookup } from "../../resources/split-query.ts";
-import { HostError, type Session } from "../../ssh/index.ts";
+import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { askHost, withoutAnswer, writtenUnless } from "../hosts/ask-host.ts";
 import { withHostIds } from "../objects/host-ids.ts";

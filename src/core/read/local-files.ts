@@ -4,8 +4,8 @@
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
-import { checkConfiguredPath } from "../../files/boundary.ts";
-import { readRegular, sizeOfRegular, streamFile } from "../../files/read-regular.ts";
+import { checkConfiguredPath } from "../../platform/files/boundary.ts";
+import { readRegular, sizeOfRegular, streamFile } from "../../platform/files/read-regular.ts";
 import type { Kind, LocalFile, LocalFiles } from "../../resources/kind.ts";
 import { largestCompared } from "../../resources/shown.ts";
 import { fieldsOf } from "../../revision/proposal.ts";

@@ -5,7 +5,7 @@
 import { lstat, readdir, readlink } from "node:fs/promises";
 import { join } from "node:path";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
-import { checkConfiguredPath } from "../../files/boundary.ts";
+import { checkConfiguredPath } from "../../platform/files/boundary.ts";
 import type { Kind } from "../../resources/kind.ts";
 import type { LocalEntry, LocalTree, LocalTreeRequest } from "../../resources/local-tree.ts";
 import { excludedBy } from "../../resources/local-tree.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { resolveLogin } from "../../ssh/login/resolve-login.ts";
-import type { Session } from "../../ssh/session.ts";
+import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
+import type { Session } from "../../host/ssh/session.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createMachines } from "./machines.ts";
 

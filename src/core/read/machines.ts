@@ -4,9 +4,9 @@
  */
 import { createHmac } from "node:crypto";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../login/index.ts";
-import { script, tidy } from "../../script/script.ts";
-import { HostError, type Session } from "../../ssh/index.ts";
+import { hostOf } from "../../host/login/index.ts";
+import { script, tidy } from "../../host/shell/script.ts";
+import { HostError, type Session } from "../../host/ssh/index.ts";
 
 export interface Machines {
   /**

@@ -2,7 +2,7 @@
  * @module Reads one instance of a data source. Nothing is stored to fall back on, so a host that does not answer is an error.
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isCheckoutUntrusted } from "../../files/boundary.ts";
+import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import type { DataSource } from "../../resources/data/data-source.ts";
 import { factsData } from "../../resources/data/facts.ts";
 import { nullValue } from "../../values/value.ts";

@@ -5,7 +5,7 @@
  * A refresh reads objects from the state, which the operator supplies. All other reads use settings from the checkout.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isCheckoutUntrusted } from "../../files/boundary.ts";
+import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import type { Besides } from "../../resources/kind.ts";
 import type { Found } from "../../resources/reading.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";

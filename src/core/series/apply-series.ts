@@ -3,7 +3,7 @@
  * verifies. Each has the response that it would have by itself.
  */
 
-import { hostOf } from "../../login/index.ts";
+import { hostOf } from "../../host/login/index.ts";
 import { lockKey } from "../apply/apply-lock.ts";
 import { failedStep, reportBegin, respond } from "../apply/apply-step.ts";
 import { beginWriting } from "../apply/as-planned.ts";

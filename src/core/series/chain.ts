@@ -2,7 +2,7 @@
  * @module Operations that are sent without waiting for each other. The host runs each only if all before it have succeeded.
  */
 import type { Operation, PutOperation } from "../../resources/operation.ts";
-import { travelsInline } from "../../ssh/index.ts";
+import { travelsInline } from "../../host/ssh/index.ts";
 import { smallLocalContent } from "../apply/local-content.ts";
 
 /**

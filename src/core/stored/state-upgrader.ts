@@ -3,7 +3,7 @@
  * that is read and checked once.
  */
 import { fieldsOf } from "../../revision/proposal.ts";
-import type { BlockSchema } from "../../schema/schema.ts";
+import type { BlockSchema } from "../../values/schema/schema.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
 import { type JsonObject, newJsonObject, nextJson } from "../../values/json/json-text.ts";

@@ -2,7 +2,7 @@
  * @module Stored objects, of whatever version, as values of today's schema.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { attributesOf, type BlockSchema, type ResourceSchema, schemaType } from "../../schema/schema.ts";
+import { attributesOf, type BlockSchema, type ResourceSchema, schemaType } from "../../values/schema/schema.ts";
 import { fromJson, type Json, parseJson } from "../../values/json/json.ts";
 import { isJsonObject } from "../../values/json/json-text.ts";
 import { formatPath } from "../../values/path.ts";

@@ -1,9 +1,9 @@
 /**
  * @module A session that answers from a list, for tests of what is asked and done.
  */
-import { resolveLogin } from "../../ssh/login/resolve-login.ts";
-import type { Answer, FilePut, Session } from "../../ssh/session.ts";
-import { noAccess } from "../../ssh/testing/no-access.ts";
+import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
+import type { Answer, FilePut, Session } from "../../host/ssh/session.ts";
+import { noAccess } from "../../host/ssh/testing/no-access.ts";
 
 export type Reply = Partial<{ status: number; stdout: string; stderr: string }> | Error;
 

@@ -4,7 +4,7 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
-import { type AttributeSchema, attributesOf, type BlockSchema, isConfigurable } from "../../schema/schema.ts";
+import { type AttributeSchema, attributesOf, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import { toPlain } from "../../values/plain.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { sshBlock } from "../../login/index.ts";
-import { schemaType } from "../../schema/schema.ts";
+import { sshBlock } from "../../host/login/index.ts";
+import { schemaType } from "../../values/schema/schema.ts";
 import { fromPlain } from "../../values/plain.ts";
 import { stringType } from "../../values/type.ts";
 import { nullValue, objectValue, stringValue, unknownValue, type Value } from "../../values/value.ts";

@@ -4,7 +4,7 @@
 
 import { defect } from "../../diagnostics/defect.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { refusedEntry, secretInModule } from "../../login/index.ts";
+import { refusedEntry, secretInModule } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/kind.ts";
 import { checkIgnored } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -14,7 +14,7 @@ import {
   type BlockSchema,
   hideValues,
   showValues,
-} from "../../schema/schema.ts";
+} from "../../values/schema/schema.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";

@@ -4,9 +4,9 @@
 
 import { isHostsLocalName } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { evaluate } from "../../eval/evaluate.ts";
-import type { Scope } from "../../eval/scope.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import { evaluate } from "../../lang/eval/evaluate.ts";
+import type { Scope } from "../../lang/eval/scope.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { compareText } from "../../values/set-order.ts";
 import { objectValue, type Value } from "../../values/value.ts";

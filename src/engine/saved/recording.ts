@@ -11,7 +11,7 @@ import type {
   ReadRequest,
   ReadResponse,
 } from "../../core/index.ts";
-import { withoutWriteOnly } from "../../schema/write-only.ts";
+import { withoutWriteOnly } from "../../values/schema/write-only.ts";
 import { decisionText, textDecision, textValue, valueText } from "./decision-text.ts";
 import { stale } from "./stale.ts";
 

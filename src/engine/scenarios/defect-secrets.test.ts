@@ -12,7 +12,7 @@ import { traceOf } from "../../diagnostics/defect.ts";
 import type { Kind, StepKind } from "../../resources/kind.ts";
 import { nothingToRead } from "../../resources/nothing-to-read.ts";
 import { hostResource, onRemove } from "../../resources/settings.ts";
-import { string } from "../../schema/schema.ts";
+import { string } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Event } from "../event.ts";
 import { startRun } from "../run.ts";

@@ -13,7 +13,7 @@ import { nothingToRead } from "../../resources/nothing-to-read.ts";
 import { hostResource } from "../../resources/settings.ts";
 import type { Changing } from "../../revision/decide.ts";
 import type { ChangeAnswer } from "../../revision/decision.ts";
-import { string } from "../../schema/schema.ts";
+import { string } from "../../values/schema/schema.ts";
 import { formatPath } from "../../values/path.ts";
 import { startRun } from "../run.ts";
 import { configurationOf } from "../testing/configuration.ts";

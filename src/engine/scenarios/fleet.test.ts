@@ -2,8 +2,8 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Circuit, Configuration } from "../../compiler/model.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { parseExpression } from "../../hcl/parse/parse.ts";
-import type { Expression } from "../../hcl/tree.ts";
+import { parseExpression } from "../../lang/hcl/parse/parse.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import type { RunOptions } from "../run-options.ts";
 import { configurationOf } from "../testing/configuration.ts";
 import { actionsOf, type TestEngine, testEngine } from "../testing/engine.ts";

@@ -4,8 +4,8 @@
  */
 import { hostsLocalName } from "../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { evaluate } from "../../eval/evaluate.ts";
-import type { Attribute } from "../../hcl/tree.ts";
+import { evaluate } from "../../lang/eval/evaluate.ts";
+import type { Attribute } from "../../lang/hcl/tree.ts";
 import { instanceAddress } from "../../values/address.ts";
 import { stringValue } from "../../values/value.ts";
 import { isEntries } from "../../values/walk.ts";

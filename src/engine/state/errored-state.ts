@@ -4,8 +4,8 @@
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { readRegular } from "../../files/read-regular.ts";
-import { replaceFile } from "../../files/replace-file.ts";
+import { readRegular } from "../../platform/files/read-regular.ts";
+import { replaceFile } from "../../platform/files/replace-file.ts";
 import { readState } from "./read-state.ts";
 import type { StateIdentity } from "./store.ts";
 

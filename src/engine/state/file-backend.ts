@@ -3,7 +3,7 @@
  * OpenTofu's is not: it holds secrets. Who shares it gives it another mode, which is kept.
  */
 import { createHash } from "node:crypto";
-import { replaceFile } from "../../files/replace-file.ts";
+import { replaceFile } from "../../platform/files/replace-file.ts";
 import { backUp } from "./backup.ts";
 import { encoded } from "./encoded.ts";
 import { forceUnlockFile, lockState } from "./lock.ts";

@@ -3,10 +3,10 @@
  */
 import { readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { type ProcessIdentity, processIsGone } from "../../files/process-identity.ts";
-import { readRegular } from "../../files/read-regular.ts";
-import { temporaryNamesOf } from "../../files/replace-file.ts";
-import { rm } from "../../files/write.ts";
+import { type ProcessIdentity, processIsGone } from "../../platform/files/process-identity.ts";
+import { readRegular } from "../../platform/files/read-regular.ts";
+import { temporaryNamesOf } from "../../platform/files/replace-file.ts";
+import { rm } from "../../platform/files/write.ts";
 
 /** Milliseconds after which half a lock file is certainly not being written any more. */
 const longEnough = 60_000;

@@ -5,7 +5,7 @@ import { randomUUID } from "node:crypto";
 import { hostname, userInfo } from "node:os";
 import { version } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { ProcessIdentity } from "../../files/process-identity.ts";
+import type { ProcessIdentity } from "../../platform/files/process-identity.ts";
 
 /** Content of the lock file: OpenTofu's members, and the process for our own. */
 export interface LockInfo {

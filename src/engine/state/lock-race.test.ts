@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { processIdentity } from "../../files/process-identity.ts";
+import { processIdentity } from "../../platform/files/process-identity.ts";
 import { type Lock, lockPath, lockState } from "./lock.ts";
 
 /** Called before each operation on files. */

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { type ProcessIdentity, processIdentity } from "../../files/process-identity.ts";
+import { type ProcessIdentity, processIdentity } from "../../platform/files/process-identity.ts";
 import { lockPath, lockState } from "./lock.ts";
 import type { LockInfo } from "./lock-info.ts";
 

@@ -17,9 +17,9 @@ import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { processIdentity, processIsGone } from "../../files/process-identity.ts";
-import { readRegular } from "../../files/read-regular.ts";
-import { link, open, rename, rm } from "../../files/write.ts";
+import { processIdentity, processIsGone } from "../../platform/files/process-identity.ts";
+import { readRegular } from "../../platform/files/read-regular.ts";
+import { link, open, rename, rm } from "../../platform/files/write.ts";
 import { removeLeftBehind } from "./left-behind.ts";
 import { type LockInfo, lockedProblem, lockInfo, lockInfoIn, lockLines } from "./lock-info.ts";
 

@@ -2,7 +2,7 @@
  * @module Opens the state on disk: reads it, and takes in what an interrupted run left in its journal.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { truncate } from "../../files/write.ts";
+import { truncate } from "../../platform/files/write.ts";
 import { Begun } from "./begun.ts";
 import { neededNoMore } from "./errored-state.ts";
 import { backendAt } from "./file-backend.ts";

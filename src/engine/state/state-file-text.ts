@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { readRegular, streamFile } from "../../files/read-regular.ts";
+import { readRegular, streamFile } from "../../platform/files/read-regular.ts";
 
 export type StateFileText =
   | { readonly text: string | undefined; readonly problem?: undefined }

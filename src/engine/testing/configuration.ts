@@ -12,8 +12,8 @@ import type { Configuration, Resource, Variable } from "../../compiler/model.ts"
 import { moduleSource } from "../../compiler/source/module-source.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { parseFile } from "../../hcl/parse/parse.ts";
-import type { Attribute, Block, Expression } from "../../hcl/tree.ts";
+import { parseFile } from "../../lang/hcl/parse/parse.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 
 /**
  * @param modules texts of the modules that it calls, and of those that these call, by `source`

@@ -14,7 +14,7 @@ import type {
 } from "../../core/provider.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Decision, ReasonKind } from "../../revision/decision.ts";
-import { type BlockSchema, dynamic, type ResourceSchema, schemaType, string } from "../../schema/schema.ts";
+import { type BlockSchema, dynamic, type ResourceSchema, schemaType, string } from "../../values/schema/schema.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import type { Path } from "../../values/path.ts";

@@ -12,13 +12,13 @@ import { nothingToRead } from "../../resources/nothing-to-read.ts";
 import { serviceActionKind } from "../../resources/service_action/service-action.ts";
 import { hostResource, onRemove } from "../../resources/settings.ts";
 import { stepTriggers } from "../../resources/triggers.ts";
-import { string } from "../../schema/schema.ts";
-import { script } from "../../script/script.ts";
-import { HostError } from "../../ssh/host-error.ts";
-import type { Login } from "../../ssh/login/login.ts";
-import { resolveLogin } from "../../ssh/login/resolve-login.ts";
-import type { Answer, Session } from "../../ssh/session.ts";
-import { noAccess } from "../../ssh/testing/no-access.ts";
+import { string } from "../../values/schema/schema.ts";
+import { script } from "../../host/shell/script.ts";
+import { HostError } from "../../host/ssh/host-error.ts";
+import type { Login } from "../../host/ssh/login/login.ts";
+import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
+import type { Answer, Session } from "../../host/ssh/session.ts";
+import { noAccess } from "../../host/ssh/testing/no-access.ts";
 
 const text = { describe: "" };
 

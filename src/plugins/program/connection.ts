@@ -5,8 +5,8 @@
 import type { ClientHttp2Session } from "node:http2";
 import { connect } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
-import type { Certificate } from "../../grpc/certificate.ts";
-import { connectOver } from "../../grpc/client.ts";
+import type { Certificate } from "../../platform/grpc/certificate.ts";
+import { connectOver } from "../../platform/grpc/client.ts";
 import type { Address } from "./handshake.ts";
 import { protocolError } from "./plugin-error.ts";
 

@@ -4,7 +4,7 @@
 import { resolve } from "node:path";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { replaceFile } from "../../files/replace-file.ts";
+import { replaceFile } from "../../platform/files/replace-file.ts";
 import { isJsonObject, isListOf, readJsonFile } from "../json-file.ts";
 import { PluginError } from "./plugin-error.ts";
 

@@ -2,7 +2,7 @@
  * @module A unary method of a plug-in's gRPC service.
  */
 import { PlainError } from "../../diagnostics/unexpected-error.ts";
-import type { Message } from "../../grpc/protobuf.ts";
+import type { Message } from "../../platform/grpc/protobuf.ts";
 import { protocolError } from "./plugin-error.ts";
 
 export interface Method<Request, Response> {

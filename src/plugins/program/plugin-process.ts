@@ -2,8 +2,8 @@
  * @module A running plug-in, whatever its role: the handshake, and calls with limits of time and size.
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import { selfSignedCertificate } from "../../grpc/certificate.ts";
-import { type CallResult, unaryCall } from "../../grpc/client.ts";
+import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
+import { type CallResult, unaryCall } from "../../platform/grpc/client.ts";
 import { type Child, startChild } from "./child.ts";
 import { connectTo } from "./connection.ts";
 import { type Handshake, parseHandshake, protocolVersion } from "./handshake.ts";

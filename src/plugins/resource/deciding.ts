@@ -4,11 +4,11 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { visible, visibleLine } from "../../diagnostics/visible.ts";
-import type { MessageOf } from "../../grpc/protobuf.ts";
+import type { MessageOf } from "../../platform/grpc/protobuf.ts";
 import type { ChangeQuestion } from "../../revision/decide.ts";
 import type { ChangeAnswer } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import type { BlockSchema } from "../../schema/schema.ts";
+import type { BlockSchema } from "../../values/schema/schema.ts";
 import { at } from "../../values/path.ts";
 import { type OwnAttributes, ownAttribute, settingsIn } from "./answers.ts";
 import { BadAnswer, type Call } from "./client.ts";

@@ -6,7 +6,7 @@ import { quoted } from "../../diagnostics/quoted.ts";
 import { visibleLine } from "../../diagnostics/visible.ts";
 import type { StepKind } from "../../resources/kind.ts";
 import { AnswerError, type Facts, type Found } from "../../resources/reading.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type OwnAttributes, settingsIn, shellText } from "./answers.ts";
 import { BadAnswer, type Call } from "./client.ts";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import protobuf from "protobufjs";
 import { expect, test, vi } from "vitest";
-import type { Message } from "../../grpc/protobuf.ts";
+import type { Message } from "../../platform/grpc/protobuf.ts";
 import { cachingAnswers } from "./answer-cache.ts";
 import { service } from "./service.ts";
 import { protoFile } from "./testing/fake-kind.ts";

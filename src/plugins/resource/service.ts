@@ -15,7 +15,7 @@ import {
   repeated,
   string,
   strings,
-} from "../../grpc/protobuf.ts";
+} from "../../platform/grpc/protobuf.ts";
 import type { Method } from "../program/method.ts";
 
 const one = <T>(number: number, type: Message<T>) =>

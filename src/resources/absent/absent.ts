@@ -6,7 +6,7 @@
  * user may not see; a user's link on the way makes root delete elsewhere.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { lines, raw } from "../../script/script.ts";
+import { lines, raw } from "../../host/shell/script.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { goToHolder } from "../directory/enter.ts";

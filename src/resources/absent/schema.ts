@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_absent`.
  */
-import { bool } from "../../schema/schema.ts";
+import { bool } from "../../values/schema/schema.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource } from "../settings.ts";
 

@@ -2,8 +2,8 @@
  * @module Users and groups on hosts without shadow-utils, such as Alpine. BusyBox has no usermod or groupmod, so the files are
  * edited, by BusyBox's own protocol: `FILE+` is created exclusively as the lock, filled, and renamed.
  */
-import { cloneFile } from "../../script/preserve-attributes.ts";
-import { lines, type Script, script } from "../../script/script.ts";
+import { cloneFile } from "../../host/shell/preserve-attributes.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import { goToHolder, into } from "../directory/enter.ts";
 import { beingWritten } from "../directory/inside.ts";
 import { toEachHeld } from "../directory/one-by-one.ts";

@@ -1,8 +1,8 @@
 /**
  * @module What a read does about a change that a killed run has left on trial.
  */
-import { type Script, script } from "../../script/script.ts";
-import { abortLeftTrial, isOnTrial } from "../../script/trial.ts";
+import { type Script, script } from "../../host/shell/script.ts";
+import { abortLeftTrial, isOnTrial } from "../../host/shell/trial.ts";
 import type { Sections } from "../sections.ts";
 
 /** A part of `askSections`, before what the trial may have changed. Only an apply undoes it; other reads report it. */

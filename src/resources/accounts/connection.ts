@@ -3,8 +3,8 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { type Script, script } from "../../script/script.ts";
-import { trialDirectory } from "../../script/trial.ts";
+import { type Script, script } from "../../host/shell/script.ts";
+import { trialDirectory } from "../../host/shell/trial.ts";
 import { warningAt } from "../obstacles.ts";
 import type { Sections } from "../sections.ts";
 

@@ -2,7 +2,7 @@
  * @module The users and groups of a host: passwd(5) and group(5), and a directory service for the names that these lack.
  */
 
-import { lines, type Script, script } from "../../script/script.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { AnswerError } from "../reading.ts";
 import type { Sections } from "../sections.ts";

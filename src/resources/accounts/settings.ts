@@ -1,7 +1,7 @@
 /**
  * @module Settings and small readers that the kinds about accounts and access share.
  */
-import type { Occupant, Occupies, Show } from "../../schema/schema.ts";
+import type { Occupant, Occupies, Show } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { Unknown } from "../../values/value.ts";
 import type { NamedNeed } from "../kind.ts";

@@ -2,8 +2,8 @@
  * @module Users and groups with useradd(8) and its relatives.
  */
 import { posix } from "node:path";
-import { lines, type Script, script } from "../../script/script.ts";
-import { walk } from "../../script/walk/go.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
+import { walk } from "../../host/shell/walk/go.ts";
 import { mounts } from "../directory/mounts.ts";
 import { requireTrustedLocation } from "../paths/trusted.ts";
 import type { AccountTools, UserFields } from "./tools.ts";

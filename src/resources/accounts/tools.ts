@@ -1,7 +1,7 @@
 /**
  * @module What changes users and groups on a host: shadow-utils where it has them, else edits of the files.
  */
-import { lines, type Script, script } from "../../script/script.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import type { ScriptOperation } from "../operation.ts";
 import type { Database, Group, User } from "./database.ts";
 

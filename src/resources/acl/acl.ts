@@ -9,7 +9,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { asAbsent, isLeftToOthers, wantsAbsent } from "../accounts/settings.ts";
 import { enter } from "../directory/enter.ts";

@@ -4,7 +4,7 @@
  * The mask limits all named entries and the owning group (acl(5)). setfacl(1) recalculates it as the union of those entries, which
  * reactivates permissions that a chmod had masked. The new lists are therefore computed here, on the host, for each file.
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 
 /** A change to one entry. */
 export interface AclEdit {

@@ -2,7 +2,7 @@
  * @module The access control lists of files, with one getfacl(1) for all; and whether a whole tree has an entry.
  */
 
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { askDatabase, type Database, parseDatabase } from "../accounts/database.ts";
 import { wantsAbsent } from "../accounts/settings.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_acl`.
  */
-import { bool, string, stringMap } from "../../schema/schema.ts";
+import { bool, string, stringMap } from "../../values/schema/schema.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";
 import { entryText, parseEntry, permissionsText } from "./entry.ts";

@@ -3,7 +3,7 @@
  * two print differs, and would take a process for each name.
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { setting } from "../paths/settings.ts";
 import type { Facts } from "../reading.ts";
 import { askRecords, parseRecords } from "../sections.ts";

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_alternatives`.
  */
 
-import { number, string, stringMap } from "../../schema/schema.ts";
+import { number, string, stringMap } from "../../values/schema/schema.ts";
 import { entries, matching, wholeNumber } from "../checks.ts";
 import { hostPath } from "../paths/checks.ts";
 import { hostResource, onRemove } from "../settings.ts";

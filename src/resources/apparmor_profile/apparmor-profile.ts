@@ -11,7 +11,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
-import { lines, script } from "../../script/script.ts";
+import { lines, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { importName, nameId } from "../name-id.ts";

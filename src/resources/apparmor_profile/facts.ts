@@ -2,7 +2,7 @@
  * @module A policy file of AppArmor, the links that choose its mode at boot, and its profiles in the kernel: apparmor(7).
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { Sections } from "../sections.ts";
 import { parsedOnce, systemFacts } from "../system/facts.ts";
 import type { TextFile } from "../text/text-file.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_apparmor_profile`.
  */
-import { bool, oneOf, type ResourceSchema, string } from "../../schema/schema.ts";
+import { bool, oneOf, type ResourceSchema, string } from "../../values/schema/schema.ts";
 import { matching } from "../checks.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { sharedFile } from "../system/config-files.ts";

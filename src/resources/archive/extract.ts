@@ -4,7 +4,7 @@
  * What tar and unzip do with hostile names differs between implementations and versions, so the listing is checked first.
  */
 
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { stringsOf } from "../plain-settings.ts";
 

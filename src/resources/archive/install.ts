@@ -5,10 +5,10 @@
 
 import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
-import { renameOver } from "../../script/rename-over.ts";
-import { raw, type Script, script } from "../../script/script.ts";
-import { held } from "../../script/walk/held.ts";
-import { squattedReason, squattedTest } from "../../script/walk/squatted-test.ts";
+import { renameOver } from "../../host/shell/rename-over.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
+import { held } from "../../host/shell/walk/held.ts";
+import { squattedReason, squattedTest } from "../../host/shell/walk/squatted-test.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { enter } from "../directory/enter.ts";
 import { fetchTo, verifyChecksum } from "../download/fetch.ts";

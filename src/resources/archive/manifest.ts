@@ -8,8 +8,8 @@
  */
 
 import { createHash } from "node:crypto";
-import { lines, type Script, script } from "../../script/script.ts";
-import { reportSlowRead } from "../../script/slowly.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
+import { reportSlowRead } from "../../host/shell/slowly.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { toEach } from "../directory/one-by-one.ts";

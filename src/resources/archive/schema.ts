@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_archive`.
  */
 
-import { bool, number, string, stringList } from "../../schema/schema.ts";
+import { bool, number, string, stringList } from "../../values/schema/schema.ts";
 import { each, matching, wholeNumber } from "../checks.ts";
 import { checkUrl, fetchSettings } from "../download/fetch.ts";
 import { hostPath } from "../paths/checks.ts";

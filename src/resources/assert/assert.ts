@@ -6,7 +6,7 @@
  *
  * Reported in grafana/grafana-ansible-collection#398.
  */
-import { bool, string } from "../../schema/schema.ts";
+import { bool, string } from "../../values/schema/schema.ts";
 import type { Plain } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { nothingToRead } from "../nothing-to-read.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Reads the file that an `authorized_key` step writes, and the other files that sshd reads for the same user.
  */
-import { lines, script } from "../../script/script.ts";
+import { lines, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { conventionalHome } from "../accounts/settings.ts";
 import {

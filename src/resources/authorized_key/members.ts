@@ -2,7 +2,7 @@
  * @module The keys of a step as members that are tracked one by one. A member's name is `FILE FINGERPRINT`.
  */
 
-import type { Members } from "../../schema/members.ts";
+import type { Members } from "../../values/schema/members.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { wantsAbsent } from "../accounts/settings.ts";
 import { fingerprintOf, formatKeyLine, type KeyLine } from "../openssh/public-key.ts";

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_authorized_key`.
  */
 
-import { bool, string } from "../../schema/schema.ts";
+import { bool, string } from "../../values/schema/schema.ts";
 import { badAccountName, fileUnlessAbsent } from "../accounts/settings.ts";
 import { badKeys, formatKeyLine, hasControlCharacter, parseKeyLines } from "../openssh/public-key.ts";
 import { printablePath } from "../paths/checks.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_block`.
  */
-import { string } from "../../schema/schema.ts";
+import { string } from "../../values/schema/schema.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";
 import { anchorSettings, badName, createSettings, writeSettings } from "../text/edit-settings.ts";

@@ -7,7 +7,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { goToHolder } from "../directory/enter.ts";
 import type { StepKind } from "../kind.ts";

@@ -2,7 +2,7 @@
  * @module The capabilities of files, with one getcap(8) for all.
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { pathId } from "../paths/settings.ts";
 import type { Facts } from "../reading.ts";
 import { askSections, parseSections } from "../sections.ts";

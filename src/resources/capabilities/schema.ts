@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_capabilities`.
  */
 import { nearest } from "../../diagnostics/nearest.ts";
-import { type Show, string, stringList } from "../../schema/schema.ts";
+import { type Show, string, stringList } from "../../values/schema/schema.ts";
 import { each } from "../checks.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove } from "../settings.ts";

@@ -10,7 +10,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import type { Script } from "../../script/script.ts";
+import type { Script } from "../../host/shell/script.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { Unknown } from "../../values/value.ts";
 import type { StepKind } from "../kind.ts";

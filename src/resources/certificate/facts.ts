@@ -2,7 +2,7 @@
  * @module Facts about a certificate, its key and its authority. Of a private key only the hash of its file and its public half
  * leave the host.
  */
-import { lines, type Script, script } from "../../script/script.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import { printHeld } from "../paths/held.ts";
 import { askPaths, type DanglingLink, type PathFacts, takePaths } from "../paths/path-facts.ts";
 import { setting } from "../paths/settings.ts";

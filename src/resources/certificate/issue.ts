@@ -2,8 +2,8 @@
  * @module The scripts that make keys, requests and certificates: openssl-req(1), openssl-x509(1), x509v3_config(5). Private keys
  * reach openssl by pipes, and the host's `openssl.cnf` adds nothing.
  */
-import { produceFile } from "../../script/put-script.ts";
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { produceFile } from "../../host/shell/put-script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { checkAuthorityFiles } from "../paths/owned-inputs.ts";
 import { setting } from "../paths/settings.ts";

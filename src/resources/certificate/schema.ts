@@ -3,7 +3,7 @@
  */
 
 import { isIP } from "node:net";
-import { bool, number, oneOf, string, stringList, stringMap } from "../../schema/schema.ts";
+import { bool, number, oneOf, string, stringList, stringMap } from "../../values/schema/schema.ts";
 import { each, entries, matching, wholeNumber } from "../checks.ts";
 import { hostPath } from "../paths/checks.ts";
 import { absolutePath, ambiguousModeProblem } from "../paths/settings.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { showValues } from "../../schema/schema.ts";
+import { showValues } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { CommandAnswer } from "../operation.ts";
 import { AnswerError, type Found } from "../reading.ts";

@@ -2,7 +2,7 @@
  * @module Whether a command has to run: `creates`, `unless` and `only_if`.
  */
 
-import { quote, raw } from "../../script/script.ts";
+import { quote, raw } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { askPaths, type DanglingLink, type PathFacts, parsePaths } from "../paths/path-facts.ts";
 import { setting } from "../paths/settings.ts";

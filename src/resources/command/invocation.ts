@@ -4,7 +4,7 @@
  * Neither the text nor a variable's value is ever an argument of a process, where others could see it.
  */
 
-import { quote, raw } from "../../script/script.ts";
+import { quote, raw } from "../../host/shell/script.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
 import { asUser } from "../as-user.ts";
 import { requireUnsquattedCwd } from "../paths/squatted-cwd.ts";

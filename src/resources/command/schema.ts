@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_command`.
  */
 
-import { bool, number, string } from "../../schema/schema.ts";
+import { bool, number, string } from "../../values/schema/schema.ts";
 import { anyPath } from "../paths/checks.ts";
 import { badRegexp } from "../regexp.ts";
 import { hostResource } from "../settings.ts";

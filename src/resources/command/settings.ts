@@ -11,7 +11,7 @@ import {
   string,
   stringList,
   stringMap,
-} from "../../schema/schema.ts";
+} from "../../values/schema/schema.ts";
 import { anyPath } from "../paths/checks.ts";
 
 import { simplePath } from "../paths/settings.ts";

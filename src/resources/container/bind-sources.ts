@@ -3,9 +3,9 @@
  * after a reboot, so a user who can replace such a path can redirect it.
  */
 import { posix } from "node:path";
-import { bool } from "../../schema/schema.ts";
-import { lines, script } from "../../script/script.ts";
-import { walk } from "../../script/walk/go.ts";
+import { bool } from "../../values/schema/schema.ts";
+import { lines, script } from "../../host/shell/script.ts";
+import { walk } from "../../host/shell/walk/go.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { pathsInOptions } from "../mount/options.ts";
 import type { Operation } from "../operation.ts";

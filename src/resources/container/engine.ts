@@ -3,8 +3,8 @@
  * objects of a kind with one run of it.
  */
 
-import { oneOf, string } from "../../schema/schema.ts";
-import { type Script, script } from "../../script/script.ts";
+import { oneOf, string } from "../../values/schema/schema.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { guarded } from "../obstacles.ts";

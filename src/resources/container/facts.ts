@@ -1,7 +1,7 @@
 /**
  * @module Reads all containers of a host with their images, in two runs of the engine, and the files of quadlets.
  */
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { stringsOf } from "../plain-settings.ts";
 import type { Closer } from "../reading.ts";
 import { textFacts } from "../text/read.ts";

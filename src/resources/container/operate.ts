@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { topName } from "../../revision/comparison.ts";
 import type { Changing } from "../../revision/decide.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { unmetSettings } from "../observed-settings.ts";
 import { obstacle, unknownNames } from "../obstacles.ts";

@@ -2,7 +2,7 @@
  * @module A container that systemd runs, from a file as podman-systemd.unit(5) describes it. Only keys of Podman 4.4 are used.
  */
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Operation } from "../operation.ts";
 import { stringsOf } from "../plain-settings.ts";

@@ -3,9 +3,9 @@
  * where that costs nothing.
  */
 
-import { ownableSettings } from "../../schema/ownable.ts";
-import { type ResourceSchema, stringMap } from "../../schema/schema.ts";
-import { lines, type Script, script } from "../../script/script.ts";
+import { ownableSettings } from "../../values/schema/ownable.ts";
+import { type ResourceSchema, stringMap } from "../../values/schema/schema.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { nameId } from "../name-id.ts";

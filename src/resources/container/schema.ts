@@ -3,7 +3,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { bool, oneOf, string, stringList, stringMap } from "../../schema/schema.ts";
+import { bool, oneOf, string, stringList, stringMap } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { allOf } from "../checks.ts";
 import { obstacle } from "../obstacles.ts";

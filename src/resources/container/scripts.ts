@@ -1,7 +1,7 @@
 /**
  * @module Scripts that create, start, stop and remove a container.
  */
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { assignments } from "./engine.ts";

@@ -2,7 +2,7 @@
  * @module The forms of images, ports and volumes in docker-run(1) and podman-run(1), and which of them mean the same.
  */
 
-import type { Show } from "../../schema/schema.ts";
+import type { Show } from "../../values/schema/schema.ts";
 import { hasLineBreak } from "../checks.ts";
 import { simplePath } from "../paths/settings.ts";
 

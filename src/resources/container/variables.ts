@@ -2,7 +2,7 @@
  * @module Passes environment variables to a new container. `--env-file` holds one line per variable, so a multi-line value needs
  * another way: an argument, or for a secret the environment of the engine's own process.
  */
-import { lines, type Script, script } from "../../script/script.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { entriesOf } from "../plain-settings.ts";
 

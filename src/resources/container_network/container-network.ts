@@ -7,7 +7,7 @@
  * Reported in containers/ansible-podman-collections#483, #1006.
  */
 import { isIP, isIPv4, isIPv6 } from "node:net";
-import { bool, string, stringList } from "../../schema/schema.ts";
+import { bool, string, stringList } from "../../values/schema/schema.ts";
 import { canonicalIPv6 } from "../../values/ip-address.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type EngineSubject, engineSettings } from "../container/engine.ts";

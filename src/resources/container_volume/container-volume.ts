@@ -6,8 +6,8 @@
  *
  * Reported in ansible/ansible#33534, #50663.
  */
-import { string } from "../../schema/schema.ts";
-import { script } from "../../script/script.ts";
+import { string } from "../../values/schema/schema.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { allowReplaceablePaths } from "../container/bind-sources.ts";
 import { type EngineSubject, engineSettings } from "../container/engine.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { showValues } from "../../schema/schema.ts";
+import { showValues } from "../../values/schema/schema.ts";
 import { cronKind } from "./cron.ts";
 import { parseCronFile, parseCrontab, withoutHeader } from "./job.ts";
 import { checkSchedule } from "./schedule.ts";

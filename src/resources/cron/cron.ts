@@ -9,7 +9,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { raw, script } from "../../script/script.ts";
+import { raw, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { needsNamed } from "../accounts/settings.ts";
 import type { StepKind } from "../kind.ts";

@@ -3,7 +3,7 @@
  * and under which header, differs between crons.
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { View } from "../observed-settings.ts";
 import { setting } from "../paths/settings.ts";
 import { AnswerError } from "../reading.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_cron`.
  */
-import { bool, type ResourceSchema, string, stringMap } from "../../schema/schema.ts";
+import { bool, type ResourceSchema, string, stringMap } from "../../values/schema/schema.ts";
 import { allOf, type Check, matching, singleLine } from "../checks.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { wholeFile } from "../system/config-files.ts";

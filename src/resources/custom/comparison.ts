@@ -2,7 +2,7 @@
  * @module Compares a wanted state with a present one, as text or as JSON. Numbers keep all of their digits.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { oneOf, stringList } from "../../schema/schema.ts";
+import { oneOf, stringList } from "../../values/schema/schema.ts";
 import { isJsonArray, isJsonObject, type Json, jsonText, tryParseJson } from "../../values/json/json-text.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { obstacle } from "../obstacles.ts";

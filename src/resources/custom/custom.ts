@@ -9,7 +9,7 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Show } from "../../schema/schema.ts";
+import type { Show } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { needsNamed } from "../accounts/settings.ts";
 import { invocation } from "../command/invocation.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Paths into JSON documents: `spec.ports[0].name`, `labels["app.example/tier"]`, `items[*].id`.
  */
-import type { Show } from "../../schema/schema.ts";
+import type { Show } from "../../values/schema/schema.ts";
 import { isJsonArray, isJsonObject, type Json, tryParseJson } from "../../values/json/json-text.ts";
 
 /** Stands for every element of an array, and every member of an object. */

@@ -2,7 +2,7 @@
  * @module Runs the reading scripts of all objects of a kind in one request, each in a subshell, and separates their answers.
  */
 
-import { raw, type Script, script } from "../../script/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { masker } from "../command/secrets.ts";
 import { notKnownYet } from "../obstacles.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_custom`.
  */
-import { bool, string } from "../../schema/schema.ts";
+import { bool, string } from "../../values/schema/schema.ts";
 import { commandSettings, notEmpty } from "../command/settings.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { comparisonSettings } from "./comparison.ts";

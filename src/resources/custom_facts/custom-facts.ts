@@ -6,7 +6,7 @@
  *
  * Reported in ansible/ansible#41609.
  */
-import { dynamic, string } from "../../schema/schema.ts";
+import { dynamic, string } from "../../values/schema/schema.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { isJsonArray, isJsonObject, type Json, jsonText, tryParseJson } from "../../values/json/json-text.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain.ts";

@@ -2,8 +2,8 @@
  * @module The interface of a data source. Like a kind it is pure: `src/core/read/read-data.ts` talks to the host.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { sshBlock } from "../../login/index.ts";
-import type { ResourceSchema } from "../../schema/schema.ts";
+import { sshBlock } from "../../host/login/index.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { CommandAnswer, Operation } from "../operation.ts";
 import type { Facts } from "../reading.ts";

@@ -1,7 +1,7 @@
 /**
  * @module `data "conn3x_facts"`: facts about a host, outside of circuits.
  */
-import { isConfigurable } from "../../schema/schema.ts";
+import { isConfigurable } from "../../values/schema/schema.ts";
 import { factsKind } from "../facts/facts.ts";
 import { dataSchema, dataSource } from "./data-source.ts";
 

@@ -3,7 +3,7 @@
  */
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
-import { bool, number, string } from "../../schema/schema.ts";
+import { bool, number, string } from "../../values/schema/schema.ts";
 import { absolutePath, observeMetadata } from "../paths/settings.ts";
 import { findSquatted } from "../paths/squatted.ts";
 import { textFileFacts } from "../text/read.ts";

@@ -2,7 +2,7 @@
  * @module Queries and statements through a database's own client on the host. SQL goes to its standard input, never into an
  * argument, and one run of it reads all objects of a kind on a server.
  */
-import { lines, type Script } from "../../script/script.ts";
+import { lines, type Script } from "../../host/shell/script.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { notKnownYet } from "../obstacles.ts";

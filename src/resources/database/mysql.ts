@@ -2,8 +2,8 @@
  * @module MySQL (5.7 and newer) and MariaDB (10.4 and newer) through their client: logging in, quoting, and rows.
  */
 
-import { string } from "../../schema/schema.ts";
-import { raw, script } from "../../script/script.ts";
+import { string } from "../../values/schema/schema.ts";
+import { raw, script } from "../../host/shell/script.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { Client } from "./client.ts";

@@ -3,7 +3,7 @@
  */
 import { topName } from "../../revision/comparison.ts";
 import type { Changing } from "../../revision/decide.ts";
-import { bool, string } from "../../schema/schema.ts";
+import { bool, string } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 
 export const passwordSettings = (describe: string, check?: (password: string) => string | undefined) => ({

@@ -3,7 +3,7 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
-import { bool, stringList } from "../../schema/schema.ts";
+import { bool, stringList } from "../../values/schema/schema.ts";
 import type { Plain } from "../../values/plain.ts";
 import { obstacle } from "../obstacles.ts";
 import { sameNames } from "../package/names.ts";

@@ -2,7 +2,7 @@
  * @module PostgreSQL through psql(1): logging in, quoting, and queries whose rows are JSON.
  */
 
-import { lines, raw, script } from "../../script/script.ts";
+import { lines, raw, script } from "../../host/shell/script.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { asUser } from "../as-user.ts";
 import { AnswerError } from "../reading.ts";

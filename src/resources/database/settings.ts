@@ -2,7 +2,7 @@
  * @module Settings that the kinds for PostgreSQL and MySQL share: how the server is reached, and names in it.
  */
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { type BlockSchema, number, string } from "../../schema/schema.ts";
+import { type BlockSchema, number, string } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Identifier } from "../kind.ts";
 import { lastingObstacle } from "../obstacles.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Refuses a database socket that any user could have created. Its owner would receive the password and could forge results.
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import { checkServerSocket } from "../paths/owned-inputs.ts";
 
 /**

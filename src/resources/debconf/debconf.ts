@@ -9,7 +9,7 @@
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean, suggestion } from "../../diagnostics/nearest.ts";
 import type { Changing } from "../../revision/decide.ts";
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { at, pathEquals } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";

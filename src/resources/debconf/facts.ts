@@ -3,7 +3,7 @@
  * Passwords never leave the host.
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { setting } from "../paths/settings.ts";
 import { type Closer, type Facts, isOfPlan } from "../reading.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_debconf`.
  */
-import { bool, oneOf, string } from "../../schema/schema.ts";
+import { bool, oneOf, string } from "../../values/schema/schema.ts";
 import { hasLineBreak, matching } from "../checks.ts";
 import { hostResource, onRemove } from "../settings.ts";
 

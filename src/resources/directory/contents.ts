@@ -4,7 +4,7 @@
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { lines, raw, script } from "../../script/script.ts";
+import { lines, raw, script } from "../../host/shell/script.ts";
 import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { Unknown } from "../../values/value.ts";

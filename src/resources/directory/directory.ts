@@ -6,8 +6,8 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { lines, raw, type Script } from "../../script/script.ts";
-import { sweepIn } from "../../script/temporary-files.ts";
+import { lines, raw, type Script } from "../../host/shell/script.ts";
+import { sweepIn } from "../../host/shell/temporary-files.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";

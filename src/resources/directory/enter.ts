@@ -1,8 +1,8 @@
 /**
  * @module Into a directory that a step manages: everything is done from inside, by names relative to it.
  */
-import { lines, raw, type Script, script } from "../../script/script.ts";
-import { goTo, walk } from "../../script/walk/go.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { goTo, walk } from "../../host/shell/walk/go.ts";
 
 /**
  * The text begins a script, or a subshell of one: the working directory is then the managed one, which `$PWD` names. Where

@@ -4,8 +4,8 @@
  * Spared is what steps put there, by whatever path they name it, with its backups; what `keep` has; and what is mounted
  * there.
  */
-import { allBelow } from "../../schema/derived-path.ts";
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { allBelow } from "../../values/schema/derived-path.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { slices } from "../paths/at-once.ts";

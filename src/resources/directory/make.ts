@@ -1,9 +1,9 @@
 /**
  * @module Makes a directory, and sets owner and mode of one: from inside, so that nothing else can replace it meanwhile.
  */
-import { lines, raw, type Script, script } from "../../script/script.ts";
-import { held } from "../../script/walk/held.ts";
-import { requireNoSquattedParent } from "../../script/walk/squatted-test.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { held } from "../../host/shell/walk/held.ts";
+import { requireNoSquattedParent } from "../../host/shell/walk/squatted-test.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { ScriptOperation } from "../operation.ts";
 import { changeMode, changeOwner, type MetadataChange, setting } from "../paths/settings.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Mount points on a host at or below a directory.
  */
-import { raw } from "../../script/script.ts";
+import { raw } from "../../host/shell/script.ts";
 
 /**
  * `c3x_mounts DIR` prints the mount points at or below a directory, each on a line; DIR is without links and without a

@@ -2,7 +2,7 @@
  * @module Guards removals against a user who moves somebody else's directory into the managed path: it would look like the
  * step's own, and root would delete content that this user could not.
  */
-import { raw, type Script, script } from "../../script/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import { toEach } from "./one-by-one.ts";
 
 /**

@@ -2,10 +2,10 @@
  * @module Does something to objects of a tree that other people may be changing: each by its name in the directory that it
  * is in, from inside that.
  */
-import { lines, raw, type Script, script } from "../../script/script.ts";
-import { temporaryName } from "../../script/temporary-files.ts";
-import { walk } from "../../script/walk/go.ts";
-import { held } from "../../script/walk/held.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { temporaryName } from "../../host/shell/temporary-files.ts";
+import { walk } from "../../host/shell/walk/go.ts";
+import { held } from "../../host/shell/walk/held.ts";
 
 /**
  * Shell text that reads names as find(1) prints them from inside the tree (`./a/b`, each before a NUL) and does something to

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { quote } from "../../script/script.ts";
+import { quote } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { AnswerError } from "../reading.ts";
 import { willBeRemoved } from "./contents.ts";

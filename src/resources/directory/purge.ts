@@ -5,7 +5,7 @@
  * elsewhere meanwhile. Spared is what steps put there, by whatever path they name it, what `keep` has, and what is
  * mounted there.
  */
-import { raw, type Script, script } from "../../script/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { enter } from "./enter.ts";
 import { inside } from "./inside.ts";

@@ -2,8 +2,8 @@
  * @module `recurse`: owner, group and mode of everything in a directory. Links are set themselves and not followed, and what
  * is mounted there is left alone, as is what other steps manage.
  */
-import { raw, type Script, script } from "../../script/script.ts";
-import { sweepFunction, temporaryFamily } from "../../script/temporary-files.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
+import { sweepFunction, temporaryFamily } from "../../host/shell/temporary-files.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { deedOf, formatMode, parseMode, setting } from "../paths/settings.ts";
 import { beingWritten, inside } from "./inside.ts";

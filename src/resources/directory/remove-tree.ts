@@ -1,7 +1,7 @@
 /**
  * @module Removes a directory with everything in it, unless something is mounted there.
  */
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { goToHolder } from "./enter.ts";
 import { mounts } from "./mounts.ts";
 import { noneMovedBelow, notMovedHere } from "./not-moved.ts";

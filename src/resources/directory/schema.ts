@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_directory`.
  */
 
-import { bool, type Show, stringList } from "../../schema/schema.ts";
+import { bool, type Show, stringList } from "../../values/schema/schema.ts";
 import { sameNames } from "../package/names.ts";
 import { absolutePath, fileMode, group, owner } from "../paths/settings.ts";
 import { follow } from "../paths/writing.ts";

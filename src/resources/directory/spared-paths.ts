@@ -5,7 +5,7 @@
  * Paths and not files: another circuit may be writing there just now, and what it writes is put in place by a rename. A
  * purge spares the directories above, too, so that none goes just before something is written into it.
  */
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 

@@ -9,7 +9,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { lines, type Script, script } from "../../script/script.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { guarded, lastingObstacle, obstacle } from "../obstacles.ts";

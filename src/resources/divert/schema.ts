@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_divert`.
  */
 
-import { bool, string } from "../../schema/schema.ts";
+import { bool, string } from "../../values/schema/schema.ts";
 import { hostPath } from "../paths/checks.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove } from "../settings.ts";

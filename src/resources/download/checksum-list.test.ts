@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { raw, script } from "../../script/script.ts";
+import { raw, script } from "../../host/shell/script.ts";
 import { lookUp } from "./checksum-list.ts";
 
 test.for([

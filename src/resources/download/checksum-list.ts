@@ -3,7 +3,7 @@
  * `SHA256 (NAME) = HEX`; or of openssl-dgst(1): `SHA256(NAME)= HEX`. A first line without a name stands for any file.
  */
 import { unescape as percentDecode } from "node:querystring";
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 
 /** A list may have one file name in several directories: the line counts that has most of the end of the URL's path. */
 const bestLine = String.raw`BEGIN { depth = split(ENVIRON["c3x_path"], wanted, "/") }

@@ -9,8 +9,8 @@
  */
 
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { produceFile } from "../../script/put-script.ts";
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { produceFile } from "../../host/shell/put-script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type FileFacts, fileFacts, isFile } from "../file/facts.ts";
 import { checkFilePlan, otherThing, removeFile } from "../file/operate.ts";

@@ -3,8 +3,8 @@
  * downloads.
  */
 
-import { bool, number, type Show, string, stringMap } from "../../schema/schema.ts";
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { bool, number, type Show, string, stringMap } from "../../values/schema/schema.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { entries, matching, oneLine, wholeNumber } from "../checks.ts";
 import { hostPath } from "../paths/checks.ts";

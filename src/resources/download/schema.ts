@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_download`.
  */
-import { string } from "../../schema/schema.ts";
+import { string } from "../../values/schema/schema.ts";
 import { absolutePath, fileMode, group, owner } from "../paths/settings.ts";
 import { backup, validate } from "../paths/writing.ts";
 import { hostResource, onRemove } from "../settings.ts";

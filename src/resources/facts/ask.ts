@@ -2,7 +2,7 @@
  * @module The script that asks a host about itself. Each line of the answer starts with a word that says what it is of. Files
  * are read by the shell itself, and a missing file or tool leaves its lines out.
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import { detect as detectManager } from "../package/managers.ts";
 import { rebootRequired } from "../reboot/required.ts";
 import { detect as detectInit } from "../service/init-systems.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Attributes of `conn3x_facts`.
  */
-import { bool, number, ofType, string, stringList } from "../../schema/schema.ts";
+import { bool, number, ofType, string, stringList } from "../../values/schema/schema.ts";
 import { boolType, listOf, mapOf, numberType, objectOf, stringType } from "../../values/type.ts";
 import { hostResource } from "../settings.ts";
 import { clouds } from "./hardware.ts";

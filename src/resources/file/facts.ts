@@ -5,8 +5,8 @@
 import { isUtf8 } from "node:buffer";
 import { isBinary } from "../../diagnostics/visible.ts";
 import { otherContent } from "../../revision/other-content.ts";
-import { lines, raw } from "../../script/script.ts";
-import { sweepBeside } from "../../script/temporary-files.ts";
+import { lines, raw } from "../../host/shell/script.ts";
+import { sweepBeside } from "../../host/shell/temporary-files.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { printHeld } from "../paths/held.ts";
 import { askNames, hasOtherNames, takeNames } from "../paths/owner-names.ts";

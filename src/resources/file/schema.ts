@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_file`.
  */
-import { bool, type Occupant, string } from "../../schema/schema.ts";
+import { bool, type Occupant, string } from "../../values/schema/schema.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { absolutePath, fileMode, group, owner } from "../paths/settings.ts";
 import { backup, follow, unsafeWrite, validate } from "../paths/writing.ts";

@@ -2,7 +2,7 @@
  * @module What devices hold, and whether their file systems fill them.
  */
 
-import { lines, type Script, script } from "../../script/script.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import { type FstabEntry, fstabPath, parseFstab } from "../mount/fstab.ts";
 import type { Facts } from "../reading.ts";
 import { askSections, parseSections, type Sections } from "../sections.ts";

@@ -11,7 +11,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { lines, type Script, script } from "../../script/script.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_filesystem`.
  */
-import { bool, oneOf, string, stringList } from "../../schema/schema.ts";
+import { bool, oneOf, string, stringList } from "../../values/schema/schema.ts";
 import { each, matching, singleLine } from "../checks.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemoveUnused } from "../settings.ts";

@@ -1,7 +1,7 @@
 /**
  * @module What has to change in a firewall for one step, and the operations that do it.
  */
-import { lines, script } from "../../script/script.ts";
+import { lines, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { wantsAbsent } from "../accounts/settings.ts";
 import type { Operation } from "../operation.ts";

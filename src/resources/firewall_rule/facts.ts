@@ -2,7 +2,7 @@
  * @module Which firewall a host uses, and its rules.
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { askTrial, parseTrial } from "../accounts/ask-trial.ts";
 import { askConnection, parseConnection, type SshConnection } from "../accounts/connection.ts";
 import { setting } from "../paths/settings.ts";

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { answerOf } from "../sections.test-helper.ts";
 import { askSections, parseSections } from "../sections.ts";
 import { firewalld } from "./firewalld.ts";

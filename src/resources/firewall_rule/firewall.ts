@@ -2,7 +2,7 @@
  * @module What nftables, ufw and firewalld have in common.
  */
 
-import type { Script } from "../../script/script.ts";
+import type { Script } from "../../host/shell/script.ts";
 import type { Operation } from "../operation.ts";
 import type { Sections } from "../sections.ts";
 import type { Rule } from "./rule.ts";

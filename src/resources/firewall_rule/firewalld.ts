@@ -3,7 +3,7 @@
  * permanent configuration are each changed, since a reload would drop what others have added at run time.
  */
 import { suggestion } from "../../diagnostics/nearest.ts";
-import { lines, type Script, script } from "../../script/script.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import type { Backend, Change, Edit } from "./firewall.ts";
 import {
   actionOf,

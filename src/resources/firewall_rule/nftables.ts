@@ -2,7 +2,7 @@
  * @module Rules in a table of their own, `inet conn3x` (nft(8)), which is replaced as a whole in one transaction. The tables of
  * Docker, fail2ban or the administrator are never touched.
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import type { Operation } from "../operation.ts";
 import { putContent } from "../text/write.ts";
 import type { Backend } from "./firewall.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_firewall_rule`.
  */
-import { bool, oneOf, type Show, string } from "../../schema/schema.ts";
+import { bool, oneOf, type Show, string } from "../../values/schema/schema.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";
 import { networkText, parseNetwork } from "./rule.ts";
 

@@ -2,8 +2,8 @@
  * @module Rules of ufw(8). They are read from its files, where it keeps each as a `### tuple ###` line, which works while it is
  * disabled and starts no Python. The rule for everything else is its default policy, and turns it on.
  */
-import { lines, type Script, script } from "../../script/script.ts";
-import { trialDirectory } from "../../script/trial.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
+import { trialDirectory } from "../../host/shell/trial.ts";
 import type { Backend, Change, Edit } from "./firewall.ts";
 import {
   type Action,

@@ -2,7 +2,7 @@
  * @module What Flatpak has installed, and its remotes: flatpak-list(1), flatpak-remote(5).
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { Facts } from "../reading.ts";
 import { askSections, parseSections } from "../sections.ts";
 import { rowsOf } from "../tool-output.ts";

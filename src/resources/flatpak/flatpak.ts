@@ -9,8 +9,8 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
-import { lines, type Script, script } from "../../script/script.ts";
-import { walk } from "../../script/walk/go.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
+import { walk } from "../../host/shell/walk/go.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { importName, nameId } from "../name-id.ts";

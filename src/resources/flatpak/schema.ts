@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_flatpak`.
  */
-import { string } from "../../schema/schema.ts";
+import { string } from "../../values/schema/schema.ts";
 import { matching } from "../checks.ts";
 import { hostResource, onRemoveUnused, presence } from "../settings.ts";
 import { timeout, withoutPassword } from "../software/settings.ts";

@@ -2,8 +2,8 @@
  * @module Reads an assembled file and the names in its directory of parts; then, in a second question, those parts.
  */
 import { posix } from "node:path";
-import { lines, script } from "../../script/script.ts";
-import { walk } from "../../script/walk/go.ts";
+import { lines, script } from "../../host/shell/script.ts";
+import { walk } from "../../host/shell/walk/go.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { askContents, mostOfContents, parseContents } from "../paths/file-contents.ts";
 import { checkSourcesOfFile } from "../paths/owned-inputs.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_fragments`.
  */
-import { bool, string, stringMap } from "../../schema/schema.ts";
+import { bool, string, stringMap } from "../../values/schema/schema.ts";
 import { absolutePath, fileMode, group, owner } from "../paths/settings.ts";
 import { badGlob } from "../regexp.ts";
 import { hostResource, onRemove } from "../settings.ts";

@@ -3,7 +3,7 @@
  * reference, fetch it, verify it, and only then touch the working tree.
  */
 
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { setting } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";

@@ -3,8 +3,8 @@
  * Version 2", and git-ls-remote(1).
  */
 
-import { lines, quote, raw, type Script, script } from "../../script/script.ts";
-import { reportSlowRead } from "../../script/slowly.ts";
+import { lines, quote, raw, type Script, script } from "../../host/shell/script.ts";
+import { reportSlowRead } from "../../host/shell/slowly.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { enter } from "../directory/enter.ts";

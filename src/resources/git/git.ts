@@ -10,7 +10,7 @@
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { enter } from "../directory/enter.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Decides whether removing a checkout would lose data.
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import { namesToLines } from "../paths/trusted-tree.ts";
 import { gitEnvironment } from "./facts.ts";
 import { gitTrustChecks } from "./trust.ts";

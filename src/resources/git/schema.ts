@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_git`.
  */
 
-import { bool, number, oneOf, string, stringList } from "../../schema/schema.ts";
+import { bool, number, oneOf, string, stringList } from "../../values/schema/schema.ts";
 import { each, matching, wholeNumber } from "../checks.ts";
 import { hostPath } from "../paths/checks.ts";
 import { absolutePath } from "../paths/settings.ts";

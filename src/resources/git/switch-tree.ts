@@ -1,7 +1,7 @@
 /**
  * @module Moves the working trees of a checkout and its submodules to other commits without losing untracked files.
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import { namesToLines } from "../paths/trusted-tree.ts";
 
 /**

@@ -2,7 +2,7 @@
  * @module Checks that no other user controls the files from which git takes commands, or a repository on the host that it reads.
  * The locations are those of gitrepository-layout(5) and git-config(1).
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import { namesToLines, trustChecks } from "../paths/trusted-tree.ts";
 
 /**

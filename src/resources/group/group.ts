@@ -9,7 +9,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { tidy } from "../../script/script.ts";
+import { tidy } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { toolsFor } from "../accounts/choose-tools.ts";
 import { lockoutWarning } from "../accounts/connection.ts";

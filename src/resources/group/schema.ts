@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_group`.
  */
-import { bool, number, string, stringList } from "../../schema/schema.ts";
+import { bool, number, string, stringList } from "../../values/schema/schema.ts";
 import { badAccountId, badAccountName } from "../accounts/settings.ts";
 import { each } from "../checks.ts";
 import { hostResource, onRemoveUnused, presence } from "../settings.ts";

@@ -8,8 +8,8 @@
  *
  * Reported in ansible/ansible#25543, #85069.
  */
-import { type ResourceSchema, string } from "../../schema/schema.ts";
-import { script } from "../../script/script.ts";
+import { type ResourceSchema, string } from "../../values/schema/schema.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { matching } from "../checks.ts";
 import type { StepKind } from "../kind.ts";

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_hosts_entry`.
  */
 import { isIP } from "node:net";
-import { type ResourceSchema, type Show, string, stringList } from "../../schema/schema.ts";
+import { type ResourceSchema, type Show, string, stringList } from "../../values/schema/schema.ts";
 import { backup, unsafeWrite } from "../paths/writing.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";
 import { fileOfPart } from "../text/file-part.ts";

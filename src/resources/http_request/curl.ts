@@ -1,8 +1,8 @@
 /**
  * @module Requests by the host's curl(1). URL, headers and body reach it through pipes: none is an argument or in a file.
  */
-import { lines, raw, type Script, script } from "../../script/script.ts";
-import { squattedTest } from "../../script/walk/squatted-test.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { squattedTest } from "../../host/shell/walk/squatted-test.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { printHeld } from "../paths/held.ts";
 import { checkAuthorityFiles, checkOwnedPath } from "../paths/owned-inputs.ts";

@@ -8,7 +8,7 @@
  * Reported in ansible/ansible#18935, #84386.
  */
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Show } from "../../schema/schema.ts";
+import type { Show } from "../../values/schema/schema.ts";
 import { jsonText, tryParseJson } from "../../values/json/json-text.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { masker } from "../command/secrets.ts";

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_http_request`.
  */
 
-import { bool, oneOf, type Show, string, stringMap } from "../../schema/schema.ts";
+import { bool, oneOf, type Show, string, stringMap } from "../../values/schema/schema.ts";
 import { hasLineBreak } from "../checks.ts";
 import { comparisonSettings } from "../custom/comparison.ts";
 import { badPath } from "../custom/json-path.ts";

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_ini`.
  */
 
-import { bool, string, stringList } from "../../schema/schema.ts";
+import { bool, string, stringList } from "../../values/schema/schema.ts";
 import { hasLineBreak } from "../checks.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";

@@ -2,7 +2,7 @@
  * @module Modules of the running kernel, from `/sys/module` and the indexes of depmod(8).
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { isRequiredAtBoot } from "../mount/boot-check.ts";
 import { type FstabEntry, fstabPath, parseFstab } from "../mount/fstab.ts";
 import type { View } from "../observed-settings.ts";

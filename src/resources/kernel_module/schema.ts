@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_kernel_module`.
  */
-import { bool, oneOf, type ResourceSchema, string, stringMap } from "../../schema/schema.ts";
+import { bool, oneOf, type ResourceSchema, string, stringMap } from "../../values/schema/schema.ts";
 import { entries, matching } from "../checks.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { wholeFile } from "../system/config-files.ts";

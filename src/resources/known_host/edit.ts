@@ -3,7 +3,7 @@
  * authority where they are one's.
  */
 import { randomBytes } from "node:crypto";
-import { hashHostName, isHashOf } from "../../script/ssh-keys.ts";
+import { hashHostName, isHashOf } from "../../host/shell/ssh-keys.ts";
 import { formatKeyLine, type KeyLine, parseKeyLine, parseKeyLines } from "../openssh/public-key.ts";
 import { withLines } from "../openssh/ssh-file.ts";
 import { without } from "../string-sets.ts";

@@ -1,8 +1,8 @@
 /**
  * @module Settings of `conn3x_known_host`.
  */
-import { bool, string } from "../../schema/schema.ts";
-import { canonicalHostName } from "../../script/known-hosts-name.ts";
+import { bool, string } from "../../values/schema/schema.ts";
+import { canonicalHostName } from "../../host/shell/known-hosts-name.ts";
 import { badKeys } from "../openssh/public-key.ts";
 import { locationSettings } from "../openssh/ssh-file.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";

@@ -8,7 +8,7 @@
  * Reported in ansible/ansible-modules-extras#1083.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { at } from "../../values/path.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
 import { askDatabase, type Database, parseDatabase } from "../accounts/database.ts";

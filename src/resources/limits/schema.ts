@@ -3,7 +3,7 @@
  */
 
 import { suggestion } from "../../diagnostics/nearest.ts";
-import { type ResourceSchema, type Show, string, stringMap } from "../../schema/schema.ts";
+import { type ResourceSchema, type Show, string, stringMap } from "../../values/schema/schema.ts";
 import { hasLineBreak } from "../checks.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { renderedText } from "../text/rendered.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { type Show, showValues } from "../../schema/schema.ts";
+import { type Show, showValues } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { largestContent } from "../paths/file-contents.ts";
 import type { PathSubject } from "../paths/subject.ts";

@@ -8,7 +8,7 @@ import {
   type Occupies,
   type ResourceSchema,
   string,
-} from "../../schema/schema.ts";
+} from "../../values/schema/schema.ts";
 import type { Plain } from "../../values/plain.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { badRegexp } from "../regexp.ts";

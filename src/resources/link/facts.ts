@@ -4,10 +4,10 @@
  */
 
 import { quoted } from "../../diagnostics/quoted.ts";
-import { lines, raw, script, tidy } from "../../script/script.ts";
-import { sweepBeside } from "../../script/temporary-files.ts";
-import { walk } from "../../script/walk/go.ts";
-import { squattedTest } from "../../script/walk/squatted-test.ts";
+import { lines, raw, script, tidy } from "../../host/shell/script.ts";
+import { sweepBeside } from "../../host/shell/temporary-files.ts";
+import { walk } from "../../host/shell/walk/go.ts";
+import { squattedTest } from "../../host/shell/walk/squatted-test.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";

@@ -1,11 +1,11 @@
 /**
  * @module Puts a link in place and removes one: by its name in the directory that holds it, from inside that.
  */
-import { renameOver } from "../../script/rename-over.ts";
-import { raw, type Script, script } from "../../script/script.ts";
-import { temporaryName } from "../../script/temporary-files.ts";
-import { goTo, walk } from "../../script/walk/go.ts";
-import { requireNoSquattedParent } from "../../script/walk/squatted-test.ts";
+import { renameOver } from "../../host/shell/rename-over.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
+import { temporaryName } from "../../host/shell/temporary-files.ts";
+import { goTo, walk } from "../../host/shell/walk/go.ts";
+import { requireNoSquattedParent } from "../../host/shell/walk/squatted-test.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { ScriptOperation } from "../operation.ts";
 import { isHard } from "./facts.ts";

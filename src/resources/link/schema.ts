@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_link`.
  */
-import { bool, oneOf, string } from "../../schema/schema.ts";
+import { bool, oneOf, string } from "../../values/schema/schema.ts";
 import { unexpandedHome } from "../paths/checks.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove } from "../settings.ts";

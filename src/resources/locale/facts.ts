@@ -1,7 +1,7 @@
 /**
  * @module The locales that a host has, can generate, and uses by default.
  */
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { variableIn } from "../system/config-files.ts";
 import { systemFacts } from "../system/facts.ts";
 import { type TextFile, textOf } from "../text/text-file.ts";

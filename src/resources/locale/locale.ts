@@ -11,8 +11,8 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
-import { bool, string } from "../../schema/schema.ts";
-import { script } from "../../script/script.ts";
+import { bool, string } from "../../values/schema/schema.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { matching } from "../checks.ts";
 import type { StepKind } from "../kind.ts";

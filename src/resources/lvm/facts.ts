@@ -2,7 +2,7 @@
  * @module Volume groups, from one `pvs` and one `lvs`: lvmreport(7).
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { stringsOf } from "../plain-settings.ts";
 import type { Facts } from "../reading.ts";
 import { askSections, parseSections, type Sections } from "../sections.ts";

@@ -1,7 +1,7 @@
 /**
  * @module The UUIDs of a volume group and of its physical and logical volumes: recording them, and comparing them with the host.
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { entriesOf, stringsOf } from "../plain-settings.ts";
 import type { LvmFacts, VolumeGroup } from "./facts.ts";

@@ -10,7 +10,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_lvm`.
  */
-import { string, stringList, stringMap } from "../../schema/schema.ts";
+import { string, stringList, stringMap } from "../../values/schema/schema.ts";
 import { each, entries, matching, singleLine } from "../checks.ts";
 import { hostResource, onRemoveUnused } from "../settings.ts";
 import { recordedIdentity } from "../system/settings.ts";

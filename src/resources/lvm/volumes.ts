@@ -2,7 +2,7 @@
  * @module The sizes of logical volumes, and the operations that create and extend them: lvcreate(8), lvextend(8).
  */
 
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Operation } from "../operation.ts";
 import { entriesOf, stringsOf } from "../plain-settings.ts";

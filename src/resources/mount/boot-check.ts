@@ -5,7 +5,7 @@
  * `noauto`: systemd.mount(5), systemd.special(7) "local-fs.target".
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { lasting, obstacle } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { slowScript } from "../system/converge.ts";

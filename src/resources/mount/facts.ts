@@ -2,7 +2,7 @@
  * @module What is mounted on a path, and what fstab says about it.
  */
 
-import { lines, script } from "../../script/script.ts";
+import { lines, script } from "../../host/shell/script.ts";
 import { type ResolvedDirectory, setting, simplePath } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";
 import { AnswerError } from "../reading.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Entries of `/etc/fstab`: fstab(5).
  */
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { Operation } from "../operation.ts";
 import { simplePath } from "../paths/settings.ts";
 import { systemFile, withEntry } from "../system/config-files.ts";

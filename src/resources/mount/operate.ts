@@ -2,7 +2,7 @@
  * @module From a wanted mount and the facts to operations.
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { differingSettings, type View } from "../observed-settings.ts";
 import type { Operation } from "../operation.ts";

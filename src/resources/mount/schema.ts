@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_mount`.
  */
-import { bool, number, type ResourceSchema, string, stringList } from "../../schema/schema.ts";
+import { bool, number, type ResourceSchema, string, stringList } from "../../values/schema/schema.ts";
 import { each, matching } from "../checks.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove } from "../settings.ts";

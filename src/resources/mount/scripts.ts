@@ -3,8 +3,8 @@
  * and not its name.
  */
 import { posix } from "node:path";
-import { lines, raw, type Script, script } from "../../script/script.ts";
-import { goTo, walk } from "../../script/walk/go.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { goTo, walk } from "../../host/shell/walk/go.ts";
 import { requireTrustedLocation } from "../paths/trusted.ts";
 import { requireTrustedTrees } from "../paths/trusted-tree.ts";
 import type { FstabEntry } from "./fstab.ts";

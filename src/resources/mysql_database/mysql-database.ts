@@ -6,7 +6,7 @@
  *
  * Reported in ansible/ansible#10093, #8419.
  */
-import { string } from "../../schema/schema.ts";
+import { string } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { execute, queryFacts } from "../database/client.ts";
 import { droppable, droppingDatabase } from "../database/droppable.ts";

@@ -5,7 +5,7 @@
  * that the server lists under another name; everything is revoked before it is granted again, or in other databases too; a
  * misspelt user is created by the grant, without a password.
  */
-import { string } from "../../schema/schema.ts";
+import { string } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { execute } from "../database/client.ts";
 import {

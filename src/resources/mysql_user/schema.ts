@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_mysql_user`.
  */
-import { bool, number, string } from "../../schema/schema.ts";
+import { bool, number, string } from "../../values/schema/schema.ts";
 import { accountHost, badMysqlName, mysqlLogin } from "../database/mysql.ts";
 import { passwordSettings } from "../database/password.ts";
 import { badCount, badName, keptUnlessSet } from "../database/settings.ts";

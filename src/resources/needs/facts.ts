@@ -3,8 +3,8 @@
  */
 
 import { nearest } from "../../diagnostics/nearest.ts";
-import { lines, raw, type Script, script } from "../../script/script.ts";
-import { oneUp } from "../../script/upwards.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { oneUp } from "../../host/shell/upwards.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { AnswerError, type Facts, type Found } from "../reading.ts";
 

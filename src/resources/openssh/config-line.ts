@@ -3,8 +3,8 @@
  */
 
 import { didYouMean } from "../../diagnostics/nearest.ts";
-import type { Show } from "../../schema/schema.ts";
-import { type Script, script } from "../../script/script.ts";
+import type { Show } from "../../values/schema/schema.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import { hasLineBreak } from "../checks.ts";
 
 export interface Option {

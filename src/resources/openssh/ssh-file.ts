@@ -3,8 +3,8 @@
  * hostile, so no link of theirs is followed.
  */
 
-import { type AttributeSchema, string } from "../../schema/schema.ts";
-import { lines, type Script, script } from "../../script/script.ts";
+import { type AttributeSchema, string } from "../../values/schema/schema.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { badAccountName, conventionalHome, fileUnlessAbsent } from "../accounts/settings.ts";

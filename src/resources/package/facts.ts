@@ -2,7 +2,7 @@
  * @module Facts about packages on a host: one question about all of them, and a closer look at those that are
  * missing and at what a change would do besides.
  */
-import { lines, type Script, script, tidy } from "../../script/script.ts";
+import { lines, type Script, script, tidy } from "../../host/shell/script.ts";
 import { Unknown } from "../../values/value.ts";
 import {
   AnswerError,

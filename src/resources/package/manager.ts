@@ -1,7 +1,7 @@
 /**
  * @module The interface of package managers. Each has a folder next to this file.
  */
-import type { Script } from "../../script/script.ts";
+import type { Script } from "../../host/shell/script.ts";
 
 /** What is known of one package by the name that was asked for. */
 export interface PackageState {

@@ -1,7 +1,7 @@
 /**
  * @module All package managers, and which of them a host has.
  */
-import { raw, type Script, script } from "../../script/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import { dispatch } from "../dispatch.ts";
 import { apk } from "./apk/apk.ts";
 import { apt } from "./apt/apt.ts";

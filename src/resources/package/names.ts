@@ -2,7 +2,7 @@
  * @module The packages of an object, and the form of names and versions.
  */
 import { isDeepStrictEqual } from "node:util";
-import type { Show } from "../../schema/schema.ts";
+import type { Show } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 
 export const namesOf = ({ name, names }: PlainObject): readonly string[] => {

@@ -1,7 +1,7 @@
 /**
  * @module The operations that install and remove packages.
  */
-import type { Script } from "../../script/script.ts";
+import type { Script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Going } from "../kind.ts";
 import type { Operation } from "../operation.ts";

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Script } from "../../script/script.ts";
+import type { Script } from "../../host/shell/script.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { AnswerError, type Found } from "../reading.ts";
 import { type PackageFacts, packageFacts } from "./facts.ts";

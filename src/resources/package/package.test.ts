@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { showValues } from "../../schema/schema.ts";
+import { showValues } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { Unknown } from "../../values/value.ts";
 import type { ScriptOperation } from "../operation.ts";

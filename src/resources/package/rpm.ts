@@ -2,7 +2,7 @@
  * @module What RPM reports of installed packages, for every manager on top of it: rpm(8), "Query options" and
  * "--queryformat".
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import { AnswerError } from "../reading.ts";
 import { absent, type Inventory, type PackageState, plainName } from "./manager.ts";
 

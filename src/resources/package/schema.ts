@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_package`.
  */
-import { bool, number, oneOf, type Show, string, stringList } from "../../schema/schema.ts";
+import { bool, number, oneOf, type Show, string, stringList } from "../../values/schema/schema.ts";
 import { hostResource, onRemoveUnused } from "../settings.ts";
 import { badName, fitsVersion, sameNames } from "./names.ts";
 

@@ -4,7 +4,7 @@
  *
  * The same simulation answers a plan. An apply leaves it out where the manager itself refuses to remove anything.
  */
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { AnswerError } from "../reading.ts";
 import type { Change, Guarded, PackageManager, Patience } from "./manager.ts";
 import { onlyRoot, tryWithLock } from "./with-lock.ts";

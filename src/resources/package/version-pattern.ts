@@ -1,7 +1,7 @@
 /**
  * @module Versions with `*`, for package managers that take exact ones only.
  */
-import { quote, raw, type Script, script } from "../../script/script.ts";
+import { quote, raw, type Script, script } from "../../host/shell/script.ts";
 
 /**
  * One shell word: `NAME` or `NAME=VERSION`. A pattern is replaced on the host by the first version that fits; where none does

@@ -1,8 +1,8 @@
 /**
  * @module Changes a file or directory with a tool that follows links, where somebody else may exchange its name meanwhile.
  */
-import { type Script, script } from "../../script/script.ts";
-import { held } from "../../script/walk/held.ts";
+import { type Script, script } from "../../host/shell/script.ts";
+import { held } from "../../host/shell/walk/held.ts";
 import { goToHolder, into } from "../directory/enter.ts";
 
 /**

@@ -3,7 +3,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { lines, raw, type Script, script, tidy } from "../../script/script.ts";
+import { lines, raw, type Script, script, tidy } from "../../host/shell/script.ts";
 import { AnswerError, type Found } from "../reading.ts";
 import { slices } from "./at-once.ts";
 import { askPaths, type DanglingLink, type PathAnswers, type PathFacts, takePaths } from "./path-facts.ts";

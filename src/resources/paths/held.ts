@@ -1,9 +1,9 @@
 /**
  * @module The content of one file that others may be able to turn to something else: opened, looked at, then read.
  */
-import { raw, type Script, script } from "../../script/script.ts";
-import { goTo, walk } from "../../script/walk/go.ts";
-import { held } from "../../script/walk/held.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
+import { goTo, walk } from "../../host/shell/walk/go.ts";
+import { held } from "../../host/shell/walk/held.ts";
 
 /**
  * Prints a word and the content, or fails.

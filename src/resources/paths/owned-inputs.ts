@@ -2,7 +2,7 @@
  * @module Checks for inputs that may belong to a user other than root, such as the socket or the CA certificate of a service.
  * `trusted-tree.ts` has the strict rule. Each export is a command that prints the reason to standard error if it fails.
  */
-import { raw, type Script, script } from "../../script/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import { trustChecks } from "./trusted-tree.ts";
 
 /**

@@ -2,7 +2,7 @@
  * @module Names that share a number with the one that a host reports: a user or group is the number, and `stat` prints one
  * of its names.
  */
-import { raw, type Script, script } from "../../script/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { AnswerError } from "../reading.ts";
 import type { PathFacts } from "./path-facts.ts";

@@ -7,11 +7,11 @@
  * above a path are such that others can change what is there, and for links that are followed, each is looked at by
  * itself: see `path-survey.ts`.
  */
-import { lines, raw, type Script, script, tidy } from "../../script/script.ts";
-import { reportSlowRead } from "../../script/slowly.ts";
-import { oneUp } from "../../script/upwards.ts";
-import { walk } from "../../script/walk/go.ts";
-import { held } from "../../script/walk/held.ts";
+import { lines, raw, type Script, script, tidy } from "../../host/shell/script.ts";
+import { reportSlowRead } from "../../host/shell/slowly.ts";
+import { oneUp } from "../../host/shell/upwards.ts";
+import { walk } from "../../host/shell/walk/go.ts";
+import { held } from "../../host/shell/walk/held.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { AnswerError, type Found, foundAs, type Query, type RealNames } from "../reading.ts";
 import { pathsAtOnce } from "./at-once.ts";

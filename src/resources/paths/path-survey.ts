@@ -5,10 +5,10 @@
  * write to it, nobody can change what is found there, and names are enough. `go.ts` has the rules for all others.
  */
 
-import { sentOnce } from "../../script/repeated-passages.ts";
-import { lines, raw, type Script, script } from "../../script/script.ts";
-import { reportSlowRead } from "../../script/slowly.ts";
-import { squattedTest } from "../../script/walk/squatted-test.ts";
+import { sentOnce } from "../../host/shell/repeated-passages.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { reportSlowRead } from "../../host/shell/slowly.ts";
+import { squattedTest } from "../../host/shell/walk/squatted-test.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { slices } from "./at-once.ts";
 import type { PathSubject } from "./subject.ts";

@@ -1,8 +1,8 @@
 /**
  * @module Removes a file, by its name in the directory that holds it.
  */
-import { raw, type Script, script } from "../../script/script.ts";
-import { goTo, walk } from "../../script/walk/go.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
+import { goTo, walk } from "../../host/shell/walk/go.ts";
 
 export interface Removal {
   /** Whether a link at the path was written through: then what that leads to goes, and the link, whoever's made it, stays. */

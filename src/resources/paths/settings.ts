@@ -2,9 +2,9 @@
  * @module Settings that everything at a path has, their meaning, and the operations that set them.
  */
 
-import { type Occupies, type Show, string } from "../../schema/schema.ts";
-import { keepingCapabilities } from "../../script/capabilities.ts";
-import { raw, type Script, script } from "../../script/script.ts";
+import { type Occupies, type Show, string } from "../../values/schema/schema.ts";
+import { keepingCapabilities } from "../../host/shell/capabilities.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import { isAmbiguousMode, isOctalMode, setIdBits } from "../../values/file-mode.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Identifier, NamedNeed } from "../kind.ts";

@@ -2,7 +2,7 @@
  * @module Refuses a working directory that another user may have created in advance, for commands and timers.
  */
 import { posix } from "node:path";
-import { quote } from "../../script/script.ts";
+import { quote } from "../../host/shell/script.ts";
 
 /**
  * Exits with status 126 if the path leads through another user's entry in a directory such as `/tmp`: see `squatted.ts`.

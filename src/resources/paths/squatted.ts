@@ -4,8 +4,8 @@
  * as the owner. The kernel applies a similar rule to files: `fs.protected_regular` in proc_sys_fs(5).
  */
 
-import { type Script, script } from "../../script/script.ts";
-import { squattedReason, squattedTest } from "../../script/walk/squatted-test.ts";
+import { type Script, script } from "../../host/shell/script.ts";
+import { squattedReason, squattedTest } from "../../host/shell/walk/squatted-test.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Refusal } from "../operation.ts";
 import type { Sections } from "../sections.ts";

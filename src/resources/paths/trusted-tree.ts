@@ -3,7 +3,7 @@
  * installs its content. The check runs as the same user as the tool.
  */
 import { posix } from "node:path";
-import { raw, type Script, script } from "../../script/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 
 /**
  * awk over passwd(5) and group(5): succeeds if group `g` is the private group of user `u` and has no other member. Where the

@@ -3,8 +3,8 @@
  * Each check is a subshell that fails with the path and a reason. It covers one path and its parents. If the tool also uses the
  * files below a directory, use `trusted-tree.ts`.
  */
-import { type Script, script } from "../../script/script.ts";
-import { goTo } from "../../script/walk/go.ts";
+import { type Script, script } from "../../host/shell/script.ts";
+import { goTo } from "../../host/shell/walk/go.ts";
 import { simplePath } from "./settings.ts";
 
 const checking = (path: string, check: Script): Script => script`(

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { oneUp } from "../../script/upwards.ts";
+import { oneUp } from "../../host/shell/upwards.ts";
 import { linkFacts } from "../link/facts.ts";
 import { needFacts } from "../needs/facts.ts";
 import { askPaths } from "./path-facts.ts";

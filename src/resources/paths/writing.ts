@@ -3,7 +3,7 @@
  * kept of the one before.
  */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { bool, string } from "../../schema/schema.ts";
+import { bool, string } from "../../values/schema/schema.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { PathFacts } from "./path-facts.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Sets mode, owner and group of something whose content may be a hostile user's.
  */
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { parseModeChange, setIdBits } from "../../values/file-mode.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Operation } from "../operation.ts";

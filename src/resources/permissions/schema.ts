@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_permissions`.
  */
-import { bool, type Show, string } from "../../schema/schema.ts";
+import { bool, type Show, string } from "../../values/schema/schema.ts";
 import { areCompatibleModes, isIdempotent, isOctalMode, parseModeChange } from "../../values/file-mode.ts";
 import { absolutePath, ambiguousModeProblem, group, owner, parseMode } from "../paths/settings.ts";
 import { hostResource } from "../settings.ts";

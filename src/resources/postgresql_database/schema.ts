@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_postgresql_database`.
  */
-import { number, string, stringList } from "../../schema/schema.ts";
+import { number, string, stringList } from "../../values/schema/schema.ts";
 import { badIdentifier, postgresqlLogin } from "../database/psql.ts";
 import { badCount, keptUnlessSet } from "../database/settings.ts";
 import { sameNames } from "../package/names.ts";

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_postgresql_grant`.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { oneOf, string } from "../../schema/schema.ts";
+import { oneOf, string } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { privilegeSettings } from "../database/privileges.ts";
 import { badIdentifier, postgresqlLogin } from "../database/psql.ts";

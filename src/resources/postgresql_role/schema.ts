@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_postgresql_role`.
  */
-import { bool, number, string, stringList, stringMap } from "../../schema/schema.ts";
+import { bool, number, string, stringList, stringMap } from "../../values/schema/schema.ts";
 import { passwordSettings } from "../database/password.ts";
 import { badIdentifier, postgresqlLogin } from "../database/psql.ts";
 import { badCount, keptUnlessSet } from "../database/settings.ts";

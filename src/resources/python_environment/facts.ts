@@ -3,7 +3,7 @@
  * them: each installed project has a `NAME-VERSION.dist-info` (PyPA, "Recording installed projects").
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { type ResolvedDirectory, setting } from "../paths/settings.ts";
 import type { Facts, Found } from "../reading.ts";
 import { askRecords, parseRecords, type Sections } from "../sections.ts";

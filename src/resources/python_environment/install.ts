@@ -2,7 +2,7 @@
  * @module The scripts that build, fill and empty a virtual environment. They run inside it, as its owner.
  */
 
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { setting } from "../paths/settings.ts";
 import { stringsOf } from "../plain-settings.ts";

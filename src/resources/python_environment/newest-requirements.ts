@@ -1,7 +1,7 @@
 /**
  * @module Finds the most recently modified of a requirements file and the files that it includes.
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 
 /** sed: prints the argument of `-r` and `-c`, in short or long form (pip's "Requirements File Format"). */
 const includedNames = String.raw`s/^[[:space:]]*(-[rc]|--requirement[= ]|--constraint[= ])[[:space:]]*([^[:space:]]+).*/\2/p`;

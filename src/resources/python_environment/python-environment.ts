@@ -10,7 +10,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { guarded, obstacle } from "../obstacles.ts";

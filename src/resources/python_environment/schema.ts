@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_python_environment`.
  */
 
-import { bool, type Show, string, stringList, stringMap } from "../../schema/schema.ts";
+import { bool, type Show, string, stringList, stringMap } from "../../values/schema/schema.ts";
 import { each, matching } from "../checks.ts";
 import { hostPath } from "../paths/checks.ts";
 import { absolutePath } from "../paths/settings.ts";

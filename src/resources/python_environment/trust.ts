@@ -2,7 +2,7 @@
  * @module Checks that no other user controls the code that Python and pip load or install. The scripts run inside the environment, as
  * its owner.
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { setting } from "../paths/settings.ts";
 import { trustChecks } from "../paths/trusted-tree.ts";

@@ -6,7 +6,7 @@
  * Faults of its peers that it avoids: the lost connection counts as a failure (hashicorp/terraform#17844); the old boot still
  * answers and counts as the new one (ansible/ansible#78007); a login that is refused while the host boots ends the waiting.
  */
-import { raw, script } from "../../script/script.ts";
+import { raw, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import type { CommandAnswer, Operation } from "../operation.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Whether a host says that it needs a reboot.
  */
-import { raw } from "../../script/script.ts";
+import { raw } from "../../host/shell/script.ts";
 
 /** Prints `required` or `unneeded`: by the file that Debian's packages make, or the tool of RPM hosts. */
 export const rebootRequired =

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_reboot`.
  */
-import { bool, number, string } from "../../schema/schema.ts";
+import { bool, number, string } from "../../values/schema/schema.ts";
 import { hostResource } from "../settings.ts";
 import { stepTriggers } from "../triggers.ts";
 

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_replace`.
  */
-import { hideValues, number, type Occupies, string } from "../../schema/schema.ts";
+import { hideValues, number, type Occupies, string } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { badRegexp } from "../regexp.ts";

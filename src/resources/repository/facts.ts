@@ -1,7 +1,7 @@
 /**
  * @module Facts about a repository: the host's package manager, and the two files that belong to the name there.
  */
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { hashOf } from "../file/content.ts";
 import type { PackageManager } from "../package/manager.ts";
 import { detect, managers } from "../package/managers.ts";

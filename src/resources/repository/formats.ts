@@ -4,7 +4,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { raw, type Script, script } from "../../script/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { lastingObstacle } from "../obstacles.ts";
 import { entriesOf, stringsOf } from "../plain-settings.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_repository`.
  */
-import { bool, type ResourceSchema, string, stringList, stringMap } from "../../schema/schema.ts";
+import { bool, type ResourceSchema, string, stringList, stringMap } from "../../values/schema/schema.ts";
 import { allOf, each, entries, matching, oneLine } from "../checks.ts";
 import { checkChecksum, checkUrl } from "../download/fetch.ts";
 import { hostResource, onRemove } from "../settings.ts";

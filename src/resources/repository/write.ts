@@ -3,8 +3,8 @@
  * `package` step fetches them.
  */
 
-import { produceFile } from "../../script/put-script.ts";
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { produceFile } from "../../host/shell/put-script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { fetchTo } from "../download/fetch.ts";
 import { withTool } from "../package/transaction.ts";

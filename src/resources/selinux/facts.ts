@@ -2,7 +2,7 @@
  * @module SELinux as the kernel has it (selinuxfs), and the local changes to its policy. These are read from the files that
  * libsemanage keeps them in: semanage(8) takes about a second to list them.
  */
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { setting } from "../paths/settings.ts";
 import { AnswerError } from "../reading.ts";
 import { variableIn } from "../system/config-files.ts";

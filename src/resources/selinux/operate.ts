@@ -1,7 +1,7 @@
 /**
  * @module Changes SELinux: setenforce(8), setsebool(8), semanage-fcontext(8), semanage-port(8), restorecon(8).
  */
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Operation } from "../operation.ts";
 import { systemFile, withVariable } from "../system/config-files.ts";

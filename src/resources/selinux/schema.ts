@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_selinux`.
  */
-import { bool, oneOf, string } from "../../schema/schema.ts";
+import { bool, oneOf, string } from "../../values/schema/schema.ts";
 import { matching } from "../checks.ts";
 import { hostResource, onRemove } from "../settings.ts";
 

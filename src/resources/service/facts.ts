@@ -1,7 +1,7 @@
 /**
  * @module Facts about services on a host, for every init system.
  */
-import { lines, script, tidy } from "../../script/script.ts";
+import { lines, script, tidy } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { AnswerError, type Facts, foundAs, type RealNames } from "../reading.ts";
 import type { ServiceFacts } from "./init-system.ts";

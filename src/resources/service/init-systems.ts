@@ -1,7 +1,7 @@
 /**
  * @module All init systems, and the script that finds out which of them a host has.
  */
-import { raw, type Script, script } from "../../script/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import { dispatch } from "../dispatch.ts";
 import type { InitSystem } from "./init-system.ts";
 import { openrc } from "./openrc.ts";

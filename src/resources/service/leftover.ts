@@ -2,7 +2,7 @@
  * @module Warns of units that keep running after their unit file is removed: systemd.unit(5), "Unit File Load Path".
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { type HostLook, hostLook } from "../kind.ts";
 import type { Facts } from "../reading.ts";
 import { runningService } from "./name.ts";

@@ -1,7 +1,7 @@
 /**
  * @module The name of a service, as a setting.
  */
-import { type AttributeOptions, type AttributeSchema, string } from "../../schema/schema.ts";
+import { type AttributeOptions, type AttributeSchema, string } from "../../values/schema/schema.ts";
 
 /** Characters as in systemd.unit(5). */
 export const serviceName = (

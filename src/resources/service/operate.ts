@@ -2,7 +2,7 @@
  * @module The operations on a service, and why they may be impossible.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Script } from "../../script/script.ts";
+import type { Script } from "../../host/shell/script.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Start } from "../kind.ts";

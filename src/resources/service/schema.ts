@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_service`.
  */
-import { bool } from "../../schema/schema.ts";
+import { bool } from "../../values/schema/schema.ts";
 import { hostResource, onRemoveUnused } from "../settings.ts";
 import { serviceName } from "./name.ts";
 

@@ -2,7 +2,7 @@
  * @module "Did you mean …?" for a unit that the host does not have.
  */
 import { nearest } from "../../diagnostics/nearest.ts";
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 
 const directories = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
 

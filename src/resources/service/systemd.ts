@@ -1,7 +1,7 @@
 /**
  * @module Services of systemd: `systemctl show`, systemd.unit(5), org.freedesktop.systemd1(5).
  */
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { AnswerError } from "../reading.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { linkedNames, printLinks } from "./run-levels.ts";

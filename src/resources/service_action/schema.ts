@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_service_action`.
  */
-import { oneOf } from "../../schema/schema.ts";
+import { oneOf } from "../../values/schema/schema.ts";
 import { serviceName } from "../service/name.ts";
 import { hostResource } from "../settings.ts";
 import { actionTriggers } from "../triggers.ts";

@@ -2,7 +2,7 @@
  * @module Installed snaps and their options: snap(8), `list` and `get`.
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { AnswerError, type Facts } from "../reading.ts";
 import { askRecords, parseRecords } from "../sections.ts";
 import { rowsOf } from "../tool-output.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_snap`.
  */
-import { bool, string, stringMap } from "../../schema/schema.ts";
+import { bool, string, stringMap } from "../../values/schema/schema.ts";
 import { entries, matching, oneLine } from "../checks.ts";
 import { hostResource, onRemoveUnused, presence } from "../settings.ts";
 import { timeout } from "../software/settings.ts";

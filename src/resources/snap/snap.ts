@@ -8,7 +8,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { raw, script } from "../../script/script.ts";
+import { raw, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { importName, nameId } from "../name-id.ts";

@@ -4,9 +4,9 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { string } from "../../schema/schema.ts";
-import { lines, raw, type Script, script } from "../../script/script.ts";
-import { requireNoSquattedParent } from "../../script/walk/squatted-test.ts";
+import { string } from "../../values/schema/schema.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { requireNoSquattedParent } from "../../host/shell/walk/squatted-test.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { asUser } from "../as-user.ts";
 import { matching } from "../checks.ts";

@@ -3,7 +3,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { number, stringList } from "../../schema/schema.ts";
+import { number, stringList } from "../../values/schema/schema.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { wholeNumber } from "../checks.ts";
 import { stringsOf } from "../plain-settings.ts";

@@ -1,8 +1,8 @@
 /**
  * @module Whether a directory that is yet to be filled will be refused for the path to it, so that a plan can tell.
  */
-import { type Script, script } from "../../script/script.ts";
-import { isUnsafePath, walk } from "../../script/walk/go.ts";
+import { type Script, script } from "../../host/shell/script.ts";
+import { isUnsafePath, walk } from "../../host/shell/walk/go.ts";
 import type { Found } from "../reading.ts";
 import type { Sections } from "../sections.ts";
 

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_ssh_config_option`.
  */
 
-import { string } from "../../schema/schema.ts";
+import { string } from "../../values/schema/schema.ts";
 import { hasLineBreak } from "../checks.ts";
 import { badKeyword, badValue, valuesOf } from "../openssh/config-line.ts";
 import { locationSettings } from "../openssh/ssh-file.ts";

@@ -7,7 +7,7 @@
  * Reported in saz/puppet-ssh#182.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isLeftToOthers, needsNamed, wantsAbsent } from "../accounts/settings.ts";
 import type { StepKind } from "../kind.ts";

@@ -2,7 +2,7 @@
  * @module What is known of a host's sshd: its configuration, and for a plan what decides about the run's own login.
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { askTrial, parseTrial } from "../accounts/ask-trial.ts";
 import { askConnection, parseConnection, type SshConnection } from "../accounts/connection.ts";
 import { askDatabase, type Database, parseDatabase } from "../accounts/database.ts";

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_sshd`.
  */
 
-import { type ResourceSchema, type Show, string, stringMap } from "../../schema/schema.ts";
+import { type ResourceSchema, type Show, string, stringMap } from "../../values/schema/schema.ts";
 import { fileUnlessAbsent } from "../accounts/settings.ts";
 import { hasLineBreak } from "../checks.ts";
 import { badKeyword, badValue, valuesOf } from "../openssh/config-line.ts";

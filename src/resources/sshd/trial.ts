@@ -1,8 +1,8 @@
 /**
  * @module The trial of new settings of sshd: write, check, restart; and the way back.
  */
-import { cloneFile } from "../../script/preserve-attributes.ts";
-import { lines, type Script, script } from "../../script/script.ts";
+import { cloneFile } from "../../host/shell/preserve-attributes.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
 import type { TrialOperation } from "../operation.ts";
 import { type ConfigFiles, includeLine, listeningPorts, mainFile } from "./config.ts";
 

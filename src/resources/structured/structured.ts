@@ -8,7 +8,7 @@
  * Reported in saltstack/salt#61497.
  */
 import { isDeepStrictEqual } from "node:util";
-import { dynamic, stringList } from "../../schema/schema.ts";
+import { dynamic, stringList } from "../../values/schema/schema.ts";
 import type { Plain } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { absolutePath } from "../paths/settings.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_sudoers`.
  */
-import { bool, type ResourceSchema, type Show, string, stringList } from "../../schema/schema.ts";
+import { bool, type ResourceSchema, type Show, string, stringList } from "../../values/schema/schema.ts";
 import { fileUnlessAbsent } from "../accounts/settings.ts";
 import { each, hasLineBreak } from "../checks.ts";
 import { hostResource, onRemove, presence } from "../settings.ts";

@@ -9,7 +9,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { lockoutWarning } from "../accounts/connection.ts";
 import { allGroupsOf, askDatabase, type Database, parseDatabase } from "../accounts/database.ts";

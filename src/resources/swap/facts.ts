@@ -1,7 +1,7 @@
 /**
  * @module Swap areas: their signatures, `/proc/swaps` and fstab.
  */
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { type FstabEntry, fstabEntries, fstabPath, unescapeField } from "../mount/fstab.ts";
 import { simplePath } from "../paths/settings.ts";
 import { type Device, parseDevice, probeFunction } from "../system/block-devices.ts";

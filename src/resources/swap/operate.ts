@@ -2,8 +2,8 @@
  * @module Creates, activates and removes swap areas: mkswap(8), swapon(8).
  */
 
-import { lines, raw, type Script, script } from "../../script/script.ts";
-import { sweep, sweepFunction, temporaryName } from "../../script/temporary-files.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { sweep, sweepFunction, temporaryName } from "../../host/shell/temporary-files.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type FstabEntry, writeFstab } from "../mount/fstab.ts";
 import { differingSettings, type View } from "../observed-settings.ts";

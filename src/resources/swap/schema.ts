@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_swap`.
  */
-import { bool, number, type ResourceSchema, string } from "../../schema/schema.ts";
+import { bool, number, type ResourceSchema, string } from "../../values/schema/schema.ts";
 import { fstabPath } from "../mount/fstab.ts";
 import { absolutePath } from "../paths/settings.ts";
 import { hostResource, onRemove } from "../settings.ts";

@@ -4,7 +4,7 @@
 
 import { posix } from "node:path";
 import { nearest } from "../../diagnostics/nearest.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { Sections } from "../sections.ts";
 import { parsedOnce, systemFacts } from "../system/facts.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_sysctl`.
  */
-import { bool, type ResourceSchema, string } from "../../schema/schema.ts";
+import { bool, type ResourceSchema, string } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { matching } from "../checks.ts";
 import { setting } from "../paths/settings.ts";

@@ -10,7 +10,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Effect, StepKind } from "../kind.ts";
 import { obstacle, warningAt } from "../obstacles.ts";

@@ -5,8 +5,8 @@
  * opened and conflicting signatures all count as unknown, and nothing is formatted then.
  */
 
-import { type Script, script } from "../../script/script.ts";
-import { goTo, walk } from "../../script/walk/go.ts";
+import { type Script, script } from "../../host/shell/script.ts";
+import { goTo, walk } from "../../host/shell/walk/go.ts";
 import type { Sections } from "../sections.ts";
 import { propertiesOf } from "../service/show.ts";
 

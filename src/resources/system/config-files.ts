@@ -1,7 +1,7 @@
 /**
  * @module Configuration files of the system, in which a step owns one line or everything.
  */
-import type { Occupies } from "../../schema/schema.ts";
+import type { Occupies } from "../../values/schema/schema.ts";
 import { insertLine, joinLines, replaceLine, splitLines } from "../text/lines.ts";
 import { type TextFile, textOf } from "../text/text-file.ts";
 import type { WriteOptions } from "../text/write.ts";

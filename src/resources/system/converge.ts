@@ -2,8 +2,8 @@
  * @module The parts of a system kind that plan and act: `guarded`, with warnings and effects for the plan.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { ResourceSchema } from "../../schema/schema.ts";
-import type { Script } from "../../script/script.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
+import type { Script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Around, StepKind } from "../kind.ts";
 import { guarded, lasting } from "../obstacles.ts";

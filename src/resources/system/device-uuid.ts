@@ -1,7 +1,7 @@
 /**
  * @module Identifies a device by the UUID of its contents. Names such as `/dev/sdb` depend on the order of detection at boot.
  */
-import { raw, type Script, script } from "../../script/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import type { Plain } from "../../values/plain.ts";
 import type { Closer } from "../reading.ts";
 import { rowsOf } from "../tool-output.ts";

@@ -2,7 +2,7 @@
  * @module Facts that consist of configuration files and the state of the running system, read in one round trip.
  */
 
-import { type Script, tidy } from "../../script/script.ts";
+import { type Script, tidy } from "../../host/shell/script.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { Facts } from "../reading.ts";
 import { askSections, parseSections, type Sections } from "../sections.ts";

@@ -8,7 +8,7 @@
  * earlier step may attach the disk.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { attributesOf, bool, string } from "../../schema/schema.ts";
+import { attributesOf, bool, string } from "../../values/schema/schema.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { hostLook, type StepKind } from "../kind.ts";
 import { asRefusal, lasting } from "../obstacles.ts";

@@ -2,7 +2,7 @@
  * @module Settings that a host has twice: in a file for the next boot, and in the running system. Either can drift.
  */
 
-import type { ResourceSchema } from "../../schema/schema.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isPlainObject, type PlainObject } from "../../values/plain.ts";
 import { differingSettings, type View } from "../observed-settings.ts";
 import { stringsOf } from "../plain-settings.ts";

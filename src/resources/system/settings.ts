@@ -1,7 +1,7 @@
 /**
  * @module Checks that the settings of system kinds share.
  */
-import { string } from "../../schema/schema.ts";
+import { string } from "../../values/schema/schema.ts";
 import { entries, matching } from "../checks.ts";
 
 export const accountName = matching(/^\w[\w.@-]*\$?$/, "the name of a user");

@@ -1,7 +1,7 @@
 /**
  * @module The user that a scheduled job runs as. Neither cron nor systemd complains of a missing one before the job is due.
  */
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { Operation } from "../operation.ts";
 import { quickScript } from "./converge.ts";
 

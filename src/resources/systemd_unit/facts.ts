@@ -1,7 +1,7 @@
 /**
  * @module Unit files in `/etc/systemd/system`, and the state of their units from one `systemctl show`.
  */
-import { script, tidy } from "../../script/script.ts";
+import { script, tidy } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Facts } from "../reading.ts";
 import type { ServiceFacts } from "../service/init-system.ts";

@@ -4,7 +4,7 @@
 
 import { posix } from "node:path";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { lines, script } from "../../script/script.ts";
+import { lines, script } from "../../host/shell/script.ts";
 import { obstacle } from "../obstacles.ts";
 import type { Operation } from "../operation.ts";
 import { current } from "../service/unit-files.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_systemd_unit`.
  */
-import { bool, type ResourceSchema, string } from "../../schema/schema.ts";
+import { bool, type ResourceSchema, string } from "../../values/schema/schema.ts";
 import { matching } from "../checks.ts";
 import { hostResource, onRemove } from "../settings.ts";
 import { wholeFile } from "../system/config-files.ts";

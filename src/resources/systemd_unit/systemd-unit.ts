@@ -8,7 +8,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Around, StepKind } from "../kind.ts";
 import { obstacle, warningAt } from "../obstacles.ts";

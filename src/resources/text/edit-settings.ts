@@ -2,7 +2,7 @@
  * @module Settings that the kinds share which edit a part of a file.
  */
 
-import { type AttributeSchema, bool, type Show, string } from "../../schema/schema.ts";
+import { type AttributeSchema, bool, type Show, string } from "../../values/schema/schema.ts";
 import { hasLineBreak } from "../checks.ts";
 import { fileMode, group, owner } from "../paths/settings.ts";
 import { backup, follow, unsafeWrite, validate } from "../paths/writing.ts";

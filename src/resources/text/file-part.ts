@@ -5,7 +5,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Occupies } from "../../schema/schema.ts";
+import type { Occupies } from "../../values/schema/schema.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";

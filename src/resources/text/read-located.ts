@@ -5,9 +5,9 @@
  * Facts that use it set `hidesAnswer: true` and `most: mostOfContents`.
  */
 
-import { lines, type Script, script } from "../../script/script.ts";
-import { walk } from "../../script/walk/go.ts";
-import { held } from "../../script/walk/held.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
+import { walk } from "../../host/shell/walk/go.ts";
+import { held } from "../../host/shell/walk/held.ts";
 import { largestContent } from "../paths/file-contents.ts";
 import { takePaths } from "../paths/path-facts.ts";
 import { lookAtOne } from "../paths/path-survey.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import { askRecords, parseRecords } from "../sections.ts";
 import { textFacts } from "./read.ts";
 import { parseTextFile, textFunction } from "./read-located.ts";

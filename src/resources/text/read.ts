@@ -12,8 +12,8 @@
  * ```
  */
 
-import { lines, raw, type Script } from "../../script/script.ts";
-import { sweepBeside } from "../../script/temporary-files.ts";
+import { lines, raw, type Script } from "../../host/shell/script.ts";
+import { sweepBeside } from "../../host/shell/temporary-files.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { askContents, mostOfContents, parseContents } from "../paths/file-contents.ts";
 import { type PathSubject, pathOf } from "../paths/subject.ts";

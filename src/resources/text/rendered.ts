@@ -11,7 +11,7 @@
  */
 
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { type AttributeSchema, string } from "../../schema/schema.ts";
+import { type AttributeSchema, string } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { StepKind } from "../kind.ts";
 import { pathInSeries } from "../paths/series.ts";

@@ -2,7 +2,7 @@
  * @module The operations that write, edit and remove a {@link TextFile}: atomic, validated first, and none where the file is as
  * wanted already.
  */
-import type { PutRequest } from "../../script/put-request.ts";
+import type { PutRequest } from "../../host/shell/put-request.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_timer`.
  */
 
-import { bool, type ResourceSchema, string, stringMap } from "../../schema/schema.ts";
+import { bool, type ResourceSchema, string, stringMap } from "../../values/schema/schema.ts";
 import { allOf, matching } from "../checks.ts";
 import { anyPath } from "../paths/checks.ts";
 import { hostResource, onRemove } from "../settings.ts";

@@ -10,7 +10,7 @@
  * Reported in voxpupuli/puppet-systemd#391.
  */
 
-import { raw, script } from "../../script/script.ts";
+import { raw, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { needsNamed } from "../accounts/settings.ts";
 import type { StepKind } from "../kind.ts";

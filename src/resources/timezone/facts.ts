@@ -2,7 +2,7 @@
  * @module The host's time zone: localtime(5). No process is started while it is as wanted.
  */
 
-import { script } from "../../script/script.ts";
+import { script } from "../../host/shell/script.ts";
 import { setting } from "../paths/settings.ts";
 import type { Facts } from "../reading.ts";
 import { askSections, parseSections } from "../sections.ts";

@@ -12,7 +12,7 @@
 import { posix } from "node:path";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { nearest } from "../../diagnostics/nearest.ts";
-import { string } from "../../schema/schema.ts";
+import { string } from "../../values/schema/schema.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { matching } from "../checks.ts";
 import type { StepKind } from "../kind.ts";

@@ -5,10 +5,10 @@
  * user who turns a name into a link meanwhile gets nothing out of the host; what is written goes by the safe walk again.
  */
 
-import { lines, type Script, script } from "../../script/script.ts";
-import { reportSlowRead } from "../../script/slowly.ts";
-import { walk } from "../../script/walk/go.ts";
-import { held } from "../../script/walk/held.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
+import { reportSlowRead } from "../../host/shell/slowly.ts";
+import { walk } from "../../host/shell/walk/go.ts";
+import { held } from "../../host/shell/walk/held.ts";
 import { isPlainObject, type Plain } from "../../values/plain.ts";
 import { into } from "../directory/enter.ts";
 import { findExtra } from "../directory/purge.ts";

@@ -3,7 +3,7 @@
  * step would write it.
  */
 
-import { lines, raw, type Script, script } from "../../script/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { onlyWhenEmpty } from "../directory/directory.ts";

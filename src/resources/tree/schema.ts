@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_tree`.
  */
-import { bool, string, stringList, stringMap } from "../../schema/schema.ts";
+import { bool, string, stringList, stringMap } from "../../values/schema/schema.ts";
 import { directorySchema } from "../directory/schema.ts";
 import { absolutePath, fileMode, group, owner } from "../paths/settings.ts";
 import { badGlob } from "../regexp.ts";

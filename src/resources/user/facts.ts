@@ -2,7 +2,7 @@
  * @module What is known of a user: its entries in passwd(5) and shadow(5), and before some changes whether it has processes.
  */
 
-import { lines, script, tidy } from "../../script/script.ts";
+import { lines, script, tidy } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { askDatabase, type Database, parseDatabase, type User } from "../accounts/database.ts";
 import { setting } from "../paths/settings.ts";

@@ -2,8 +2,8 @@
  * @module Refuses a home directory that another user may have prepared. Files such as `.profile` and `.ssh/authorized_keys` in
  * it decide who can act as the account. Also refuses to move or delete a home that another account uses.
  */
-import { type Script, script } from "../../script/script.ts";
-import { walk } from "../../script/walk/go.ts";
+import { type Script, script } from "../../host/shell/script.ts";
+import { walk } from "../../host/shell/walk/go.ts";
 import type { User } from "../accounts/database.ts";
 import { simplePath } from "../paths/settings.ts";
 

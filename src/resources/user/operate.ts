@@ -2,7 +2,7 @@
  * @module The operations that make a user as wanted. Only what differs is passed to the host's tools.
  */
 
-import { type Script, script } from "../../script/script.ts";
+import { type Script, script } from "../../host/shell/script.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { toolsFor } from "../accounts/choose-tools.ts";
 import { wantsAbsent } from "../accounts/settings.ts";

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_user`.
  */
 
-import { bool, number, type Show, string, stringList } from "../../schema/schema.ts";
+import { bool, number, type Show, string, stringList } from "../../values/schema/schema.ts";
 import { badAccountId, badAccountName } from "../accounts/settings.ts";
 import { each, hasLineBreak } from "../checks.ts";
 import { printablePath } from "../paths/checks.ts";

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_wait_for`.
  */
 
-import { number, numberList, oneOf, type Show, string } from "../../schema/schema.ts";
+import { number, numberList, oneOf, type Show, string } from "../../values/schema/schema.ts";
 import { sameNames } from "../package/names.ts";
 import { anyPath } from "../paths/checks.ts";
 import { simplePath } from "../paths/settings.ts";

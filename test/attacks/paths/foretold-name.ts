@@ -1,4 +1,4 @@
-import { temporaryFamily } from "../../../src/script/temporary-files.ts";
+import { temporaryFamily } from "../../../src/host/shell/temporary-files.ts";
 import type { Attack, Cell } from "./table/attack.ts";
 
 /** Process ids and seconds that are foretold. */

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { fileData } from "../../../src/resources/data/file.ts";
-import { schemaType } from "../../../src/schema/schema.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { busyboxFirst, softwareStage, unpack } from "../../e2e/software/stage.ts";

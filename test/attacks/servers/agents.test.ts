@@ -6,11 +6,11 @@ import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type DemoHost, startDemoHost } from "../../../src/demo/host/demo-host.ts";
-import { script } from "../../../src/script/script.ts";
-import { HostError } from "../../../src/ssh/host-error.ts";
-import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { script } from "../../../src/host/shell/script.ts";
+import { HostError } from "../../../src/host/ssh/host-error.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 
 let host: DemoHost;
 const directory = mkdtempSync(join(tmpdir(), "conn3x-agents-"));

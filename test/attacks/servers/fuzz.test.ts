@@ -5,12 +5,12 @@
  * CONN3X_FUZZ_ROUNDS asks for more rounds, CONN3X_FUZZ_SEED for those of another run.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type DemoHost, startDemoHost } from "../../../src/demo/host/demo-host.ts";
-import { script } from "../../../src/script/script.ts";
-import { HostError } from "../../../src/ssh/host-error.ts";
-import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
-import type { Session } from "../../../src/ssh/session.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { script } from "../../../src/host/shell/script.ts";
+import { HostError } from "../../../src/host/ssh/host-error.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import type { Session } from "../../../src/host/ssh/session.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { type Attacker, type Channel, startHostileServer, type Victim } from "./hostile-server.ts";
 import { mutatedPackets, mutatedText, type Random, randomFrom } from "./mutations.ts";
 import { data, extendedData } from "./packets.ts";

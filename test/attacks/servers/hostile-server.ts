@@ -7,9 +7,9 @@ import type { AddressInfo, Server, Socket } from "node:net";
 import { createServer } from "node:net";
 import type { AuthContext, Connection, ServerChannel } from "ssh2";
 import ssh2 from "ssh2";
-import { generateKeyPair } from "../../../src/demo/host/key-pair.ts";
-import type { Login } from "../../../src/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
+import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
+import type { Login } from "../../../src/host/ssh/login/login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 
 /** The connection of one victim, after the exchange of keys. */
 export interface Victim {

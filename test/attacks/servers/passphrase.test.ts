@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { script } from "../../../src/script/script.ts";
-import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { script } from "../../../src/host/shell/script.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startHostileServer } from "./hostile-server.ts";
 import { passphraseQuestion } from "./passphrase-question.ts";
 

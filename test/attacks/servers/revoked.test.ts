@@ -6,10 +6,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test } from "vitest";
-import { generateKeyPair } from "../../../src/demo/host/key-pair.ts";
-import { script } from "../../../src/script/script.ts";
-import type { Login } from "../../../src/ssh/login/login.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
+import { script } from "../../../src/host/shell/script.ts";
+import type { Login } from "../../../src/host/ssh/login/login.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { type HostileServer, startHostileServer } from "./hostile-server.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "conn3x-revoked-"));

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type DemoHost, startDemoHost } from "../../../src/demo/host/demo-host.ts";
-import { script } from "../../../src/script/script.ts";
-import { HostError } from "../../../src/ssh/host-error.ts";
-import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
-import type { Session } from "../../../src/ssh/session.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { script } from "../../../src/host/shell/script.ts";
+import { HostError } from "../../../src/host/ssh/host-error.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import type { Session } from "../../../src/host/ssh/session.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { errorsAfterEnd, errorsAfterEndAtOnce, outputAfterEnd } from "./data-after-end.ts";
 import { dripsAfterExit, dripsAnswer, dripsBanners, dripsBeforeShell, dripsGreeting } from "./dripping.ts";
 import { endlessBeforeShell, endlessErrors, endlessMark, endlessOutput } from "./endless-answer.ts";

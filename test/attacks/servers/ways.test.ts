@@ -2,11 +2,11 @@
  * The same on every way to a host: through a hostile jump host, by a proxy command, with the system's ssh, on this machine.
  */
 import { describe, expect, test } from "vitest";
-import { script } from "../../../src/script/script.ts";
-import { HostError } from "../../../src/ssh/host-error.ts";
-import type { Login } from "../../../src/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { script } from "../../../src/host/shell/script.ts";
+import { HostError } from "../../../src/host/ssh/host-error.ts";
+import type { Login } from "../../../src/host/ssh/login/login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { errorsAfterEnd } from "./data-after-end.ts";
 import { dripsAnswer, dripsBeforeShell } from "./dripping.ts";
 import { endlessBeforeShell, endlessErrors, endlessOutput } from "./endless-answer.ts";

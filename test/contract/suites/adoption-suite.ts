@@ -3,12 +3,12 @@
  */
 import { expect, onTestFinished, test } from "vitest";
 import { createProvider, plansAdoption } from "../../../src/core/index.ts";
-import type { Stage } from "../../../src/kind/testing/fixture.ts";
-import { asConfigured, createDriver } from "../../../src/kind/testing/harness.ts";
-import type { LifeCase } from "../../../src/kind/testing/life-case.ts";
+import type { Stage } from "../../../src/sdk/testing/fixture.ts";
+import { asConfigured, createDriver } from "../../../src/sdk/testing/harness.ts";
+import type { LifeCase } from "../../../src/sdk/testing/life-case.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import { schemaType } from "../../../src/schema/schema.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { fromPlain } from "../../../src/values/plain.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";
 

@@ -2,7 +2,7 @@
  * @module An object that is on its host as wanted is imported, and then applied with its configuration.
  */
 import { expect } from "vitest";
-import { createDriver, inProcess } from "../../../src/kind/testing/harness.ts";
+import { createDriver, inProcess } from "../../../src/sdk/testing/harness.ts";
 import { at } from "../../../src/values/path.ts";
 import { getPath } from "../../../src/values/walk.ts";
 import { contracts } from "../kinds.ts";

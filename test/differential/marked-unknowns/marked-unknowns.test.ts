@@ -6,7 +6,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, it, test } from "vitest";
-import { functionTable } from "../../../src/eval/functions/table.ts";
+import { functionTable } from "../../../src/lang/eval/functions/table.ts";
 import { configuration, ourAnswer } from "../answers.ts";
 import { failure, findEngine } from "../console.ts";
 import { type Answer, calls, expressionsOf, isSecret, readAnswer, secrecy, writeAnswer } from "./answers.ts";

@@ -3,8 +3,8 @@
  */
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { parseExpression } from "../../../src/hcl/parse/parse.ts";
-import type { Expression, FunctionCall } from "../../../src/hcl/tree.ts";
+import { parseExpression } from "../../../src/lang/hcl/parse/parse.ts";
+import type { Expression, FunctionCall } from "../../../src/lang/hcl/tree.ts";
 
 /** An unknown value of the type that the expression has. Collections must not have a known length either. */
 function unknown(text: string): string {

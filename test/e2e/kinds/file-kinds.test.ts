@@ -1,6 +1,6 @@
 /** The contracts of the kinds that write files, on a host whose shell and tools are busybox's. */
 import { beforeAll, describe, expect } from "vitest";
-import { lifecycleSuite } from "../../../src/kind/testing/lifecycle.ts";
+import { lifecycleSuite } from "../../../src/sdk/testing/lifecycle.ts";
 import { lifeCases } from "../../contract/kinds.ts";
 import { describeLab, labHosts } from "../../lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { kinds } from "../../../src/resources/index.ts";
-import { quote } from "../../../src/script/script.ts";
+import { quote } from "../../../src/host/shell/script.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { psql } from "../../contract/database-rows.ts";
 import { describeLab } from "../../lab/for-tests.ts";

@@ -1,8 +1,8 @@
 /** Users, groups and the files in their `~/.ssh`: the faults that the kinds' doc comments name. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { sshBlock } from "../../../src/login/index.ts";
+import { sshBlock } from "../../../src/host/login/index.ts";
 import { accountFiles } from "../../../src/resources/accounts/account-files.ts";
-import { schemaType } from "../../../src/schema/schema.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../lab/for-tests.ts";

@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { checkOwnedPath } from "../../../src/resources/paths/owned-inputs.ts";
 import { requireTrustedTrees } from "../../../src/resources/paths/trusted-tree.ts";
-import { script } from "../../../src/script/script.ts";
+import { script } from "../../../src/host/shell/script.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { softwareStage, unpack } from "./stage.ts";

@@ -2,9 +2,9 @@
  * @module What the tests of the kinds that install software share: shorthands over `kindStage`, and shell text that prepares a host.
  */
 import { expect } from "vitest";
-import type { Stored } from "../../../src/kind/testing/harness.ts";
-import { sshBlock } from "../../../src/login/index.ts";
-import { schemaType } from "../../../src/schema/schema.ts";
+import type { Stored } from "../../../src/sdk/testing/harness.ts";
+import { sshBlock } from "../../../src/host/login/index.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
 import { jsonText, toJson } from "../../../src/values/json/json.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { kindStage } from "../kind-stage.ts";

@@ -2,8 +2,8 @@
  * @module What must be alike on every host, however it is reached.
  */
 import { expect } from "vitest";
-import { raw, script } from "../../../src/script/script.ts";
-import type { Answer, Session } from "../../../src/ssh/session.ts";
+import { raw, script } from "../../../src/host/shell/script.ts";
+import type { Answer, Session } from "../../../src/host/ssh/session.ts";
 import type { LabHost } from "../host.ts";
 
 export const text = ({ status, stdout, stderr }: Answer): [number, string, string] => [

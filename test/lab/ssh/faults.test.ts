@@ -2,12 +2,12 @@
  * @module What befalls connections to real hosts: frozen, cut off, killed, refused; and files that cannot be written.
  */
 import { afterAll, afterEach, describe, expect, onTestFinished, test } from "vitest";
-import { raw, script } from "../../../src/script/script.ts";
-import type { HostError } from "../../../src/ssh/host-error.ts";
-import type { Login } from "../../../src/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
-import type { Session, SessionPool } from "../../../src/ssh/session.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { raw, script } from "../../../src/host/shell/script.ts";
+import type { HostError } from "../../../src/host/ssh/host-error.ts";
+import type { Login } from "../../../src/host/ssh/login/login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../for-tests.ts";
 import { stallingRelay } from "../relay.ts";
 

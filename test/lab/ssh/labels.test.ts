@@ -5,10 +5,10 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { HostError } from "../../../src/ssh/host-error.ts";
-import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
-import type { FilePut } from "../../../src/ssh/session.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import type { HostError } from "../../../src/host/ssh/host-error.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import type { FilePut } from "../../../src/host/ssh/session.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../for-tests.ts";
 
 const lab = labHosts(1);

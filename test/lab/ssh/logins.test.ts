@@ -6,12 +6,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { raw, script } from "../../../src/script/script.ts";
-import type { HostError } from "../../../src/ssh/host-error.ts";
-import type { Login } from "../../../src/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
-import type { Session, SessionPool } from "../../../src/ssh/session.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { raw, script } from "../../../src/host/shell/script.ts";
+import type { HostError } from "../../../src/host/ssh/host-error.ts";
+import type { Login } from "../../../src/host/ssh/login/login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { whyNoLab } from "../available.ts";
 import { describeLab, labHosts } from "../for-tests.ts";
 

@@ -6,9 +6,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { raw } from "../../../src/script/script.ts";
-import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { raw } from "../../../src/host/shell/script.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../for-tests.ts";
 
 const lab = labHosts(1);

@@ -6,11 +6,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { raw } from "../../../src/script/script.ts";
-import type { HostError } from "../../../src/ssh/host-error.ts";
-import type { Login } from "../../../src/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/ssh/login/resolve-login.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import { raw } from "../../../src/host/shell/script.ts";
+import type { HostError } from "../../../src/host/ssh/host-error.ts";
+import type { Login } from "../../../src/host/ssh/login/login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../for-tests.ts";
 
 const lab = labHosts(1);

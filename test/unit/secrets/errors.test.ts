@@ -12,8 +12,8 @@ import { renderDiagnostic } from "../../../src/diagnostics/render.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { validateConfiguration } from "../../../src/engine/validate.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import type { BlockSchema } from "../../../src/schema/schema.ts";
-import { createSessionPool } from "../../../src/ssh/session-pool.ts";
+import type { BlockSchema } from "../../../src/values/schema/schema.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { places, secret, secretNumber } from "./places.ts";
 
 const provider = createProvider({ sessions: createSessionPool() });

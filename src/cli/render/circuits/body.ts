@@ -5,8 +5,8 @@
 
 import type { PlannedChange } from "../../../engine/index.ts";
 import { kinds } from "../../../resources/index.ts";
-import type { AttributeSchema } from "../../../schema/schema.ts";
-import type { Effect } from "../../../snapshot/effect.ts";
+import type { AttributeSchema } from "../../../values/schema/schema.ts";
+import type { Effect } from "../../../engine/json/effect.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
 import { containsHidden } from "../../../values/marks.ts";
 import { fromPlain } from "../../../values/plain.ts";

@@ -5,7 +5,7 @@ import { kinds } from "../../../resources/index.ts";
 import { topName } from "../../../revision/comparison.ts";
 import type { PropertyChange } from "../../../revision/decision.ts";
 import { isOtherContent } from "../../../revision/other-content.ts";
-import { type AttributeSchema, isConfigurable } from "../../../schema/schema.ts";
+import { type AttributeSchema, isConfigurable } from "../../../values/schema/schema.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatPath } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { effectOf } from "../../../snapshot/effect.ts";
+import { effectOf } from "../../../engine/json/effect.ts";
 import { boolValue } from "../../../values/value.ts";
 import { change } from "../testing/planned.ts";
 

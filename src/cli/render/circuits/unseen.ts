@@ -3,7 +3,7 @@
  */
 import type { PlannedChange } from "../../../engine/index.ts";
 import { kinds } from "../../../resources/index.ts";
-import type { ResourceSchema } from "../../../schema/schema.ts";
+import type { ResourceSchema } from "../../../values/schema/schema.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { type Line, line } from "../line.ts";
 import { entriesOf } from "../value-lines.ts";

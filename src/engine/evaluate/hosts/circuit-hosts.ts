@@ -3,8 +3,8 @@
  */
 import { type Circuit, hostsLocalName } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
-import { evaluate } from "../../../eval/evaluate.ts";
-import type { Scope } from "../../../eval/scope.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { isMarked, objectValue, unknownValue, type Value } from "../../../values/value.ts";
 import { isEntries } from "../../../values/walk.ts";

@@ -3,9 +3,9 @@
  */
 import type { Circuit } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { evaluate } from "../../../eval/evaluate.ts";
-import type { Scope } from "../../../eval/scope.ts";
-import type { Expression } from "../../../hcl/tree.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { BigFloat } from "../../../values/big-float.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { containsHidden } from "../../../values/marks.ts";

@@ -3,8 +3,8 @@
  * over the instances of all hosts; evaluated so, the hosts together would go through them as many times as there are hosts.
  */
 import { byOwnKeyRoot, onHostRoot, rewriteBody, rewriteExpression } from "../../../compiler/index.ts";
-import type { Resolution } from "../../../eval/scope.ts";
-import type { Body, Expression } from "../../../hcl/tree.ts";
+import type { Resolution } from "../../../lang/eval/scope.ts";
+import type { Body, Expression } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";

@@ -4,7 +4,7 @@
 
 import { literalKey, type NamedExpression } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import type { Expression, ObjectExpression } from "../../../hcl/tree.ts";
+import type { Expression, ObjectExpression } from "../../../lang/hcl/tree.ts";
 
 export interface HostRanges {
   /** The host's name; all hosts, where it does not stand in the text. */

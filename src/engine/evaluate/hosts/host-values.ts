@@ -7,9 +7,9 @@ import type { NamedExpression } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { nearest } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
-import { evaluate } from "../../../eval/evaluate.ts";
-import type { Scope } from "../../../eval/scope.ts";
-import type { Expression } from "../../../hcl/tree.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import {
   badHostName,
   checkHost,
@@ -19,8 +19,8 @@ import {
   isHostName,
   type ReportOfHost,
   sensitiveHosts,
-} from "../../../login/index.ts";
-import { type AttributeSchema, type BlockSchema, hideValues, showValues } from "../../../schema/schema.ts";
+} from "../../../host/login/index.ts";
+import { type AttributeSchema, type BlockSchema, hideValues, showValues } from "../../../values/schema/schema.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsMark, unmark, unmarkDeep } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";

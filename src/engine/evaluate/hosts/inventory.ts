@@ -2,7 +2,7 @@
  * @module The names and groups of the circuits' hosts, as far as they are known before anything is read.
  */
 import { hostsLocalName } from "../../../compiler/index.ts";
-import { evaluate } from "../../../eval/evaluate.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { containsHidden } from "../../../values/marks.ts";
 import type { Value } from "../../../values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../../../values/walk.ts";

@@ -5,8 +5,8 @@ import { givenHostsLocalName, hostsLocalName } from "../../../compiler/index.ts"
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { nearest } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
-import { evaluate } from "../../../eval/evaluate.ts";
-import type { Scope } from "../../../eval/scope.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
 import { containsHidden } from "../../../values/marks.ts";
 import { isEntries } from "../../../values/walk.ts";
 import type { LoadedResource } from "../load.ts";

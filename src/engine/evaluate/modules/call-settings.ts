@@ -4,7 +4,7 @@
  */
 import type { ModuleCall, Resource } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import type { Body } from "../../../hcl/tree.ts";
+import type { Body } from "../../../lang/hcl/tree.ts";
 
 /**
  * The resource with the `run_once` and `tags` of its modules.

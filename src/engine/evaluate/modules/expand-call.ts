@@ -3,8 +3,8 @@
  */
 import type { ModuleCall } from "../../../compiler/index.ts";
 import { errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import { evaluate } from "../../../eval/evaluate.ts";
-import type { Expression } from "../../../hcl/tree.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import { isUnknown } from "../../../values/value.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
 import type { Surroundings } from "../names/surroundings.ts";

@@ -5,9 +5,9 @@
  * that takes its own host's entry refers to that host alone: it neither waits for later batches nor fails with another host,
  * and a thousand hosts do not each go through the instances of all.
  */
-import { evaluate } from "../../../eval/evaluate.ts";
-import { innerScope, type Scope } from "../../../eval/scope.ts";
-import type { Expression } from "../../../hcl/tree.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import { innerScope, type Scope } from "../../../lang/eval/scope.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
 import { meaningOf } from "../hosts/host-instances.ts";

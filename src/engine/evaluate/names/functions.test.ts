@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { inventoriesFolder } from "../../../inventory/testing/captured.ts";
+import { inventoriesFolder } from "../../../host/inventory/testing/captured.ts";
 import { memoryProject } from "../../testing/memory-project.ts";
 
 const undecrypted = "host_vars/a:1: vault_password does not decrypt it";

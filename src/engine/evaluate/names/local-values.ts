@@ -1,7 +1,7 @@
 /**
  * @module Local values of modules.
  */
-import type { Resolution } from "../../../eval/scope.ts";
+import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { Access } from "../resources/resource-values.ts";

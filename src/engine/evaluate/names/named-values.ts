@@ -4,9 +4,9 @@
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { evaluate } from "../../../eval/evaluate.ts";
-import type { Scope } from "../../../eval/scope.ts";
-import type { Expression } from "../../../hcl/tree.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { Value } from "../../../values/value.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";

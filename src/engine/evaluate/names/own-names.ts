@@ -1,7 +1,7 @@
 /**
  * @module Names that an expression has by itself: the instance's `each` and `count`, paths, the workspace.
  */
-import type { Resolution } from "../../../eval/scope.ts";
+import type { Resolution } from "../../../lang/eval/scope.ts";
 import { stringValue } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { Self } from "./self.ts";

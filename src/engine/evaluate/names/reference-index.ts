@@ -4,8 +4,8 @@
 
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { type Reference, references } from "../../../eval/references.ts";
-import type { Expression } from "../../../hcl/tree.ts";
+import { type Reference, references } from "../../../lang/eval/references.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { dependencyOrder } from "../../graph/order.ts";

@@ -2,8 +2,8 @@
  * @module What expressions are evaluated in that stays the same in all phases of a run.
  */
 import type { Variable } from "../../../compiler/index.ts";
-import type { FunctionDefinition } from "../../../eval/function-definition.ts";
-import type { Resolution } from "../../../eval/scope.ts";
+import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
+import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";

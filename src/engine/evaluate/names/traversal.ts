@@ -1,7 +1,7 @@
 /**
  * @module Expressions that only name a value by its path: `network[0].name`, `conn3x_file.web__a[each.key].revision`.
  */
-import type { Expression } from "../../../hcl/tree.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { Path, PathStep } from "../../../values/path.ts";
 
 /** A step to a name, or to what a key expression gives. */

@@ -3,7 +3,7 @@
  */
 
 import { nearest } from "../../../diagnostics/nearest.ts";
-import type { Resolution } from "../../../eval/scope.ts";
+import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 
 export const outside = (root: string, argument: string): Resolution => ({

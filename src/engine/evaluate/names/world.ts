@@ -3,7 +3,7 @@
  * `count`, and resources as far as they are known in the present phase.
  */
 import type { Report } from "../../../diagnostics/report.ts";
-import type { Scope } from "../../../eval/scope.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
 import { isMeaningRoot, resolveMeaning } from "../hosts/host-instances.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { resolveModule } from "../modules/module-outputs.ts";

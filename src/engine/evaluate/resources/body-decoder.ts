@@ -7,16 +7,16 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { nearest } from "../../../diagnostics/nearest.ts";
 import type { Report } from "../../../diagnostics/report.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { evaluate } from "../../../eval/evaluate.ts";
-import { type Scope, scopeOf } from "../../../eval/scope.ts";
-import type { Attribute, Block, Body, Expression } from "../../../hcl/tree.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import { type Scope, scopeOf } from "../../../lang/eval/scope.ts";
+import type { Attribute, Block, Body, Expression } from "../../../lang/hcl/tree.ts";
 import {
   type AttributeSchema,
   absentBlock,
   type BlockSchema,
   isConfigurable,
   schemaType,
-} from "../../../schema/schema.ts";
+} from "../../../values/schema/schema.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsMark } from "../../../values/marks.ts";
 import { formatPath } from "../../../values/path.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { scopeOf } from "../../../eval/scope.ts";
-import { parsed } from "../../../eval/testing.ts";
+import { scopeOf } from "../../../lang/eval/scope.ts";
+import { parsed } from "../../../lang/eval/testing.ts";
 import { dynamicType, mapOf, stringType } from "../../../values/type.ts";
 import { nullValue, objectValue, unknownValue } from "../../../values/value.ts";
 import { expand } from "./expansion.ts";

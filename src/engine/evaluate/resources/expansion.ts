@@ -4,9 +4,9 @@
 
 import { isHostsLocalName, type Resource } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { evaluate } from "../../../eval/evaluate.ts";
-import type { Scope } from "../../../eval/scope.ts";
-import type { Expression } from "../../../hcl/tree.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import type { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";

@@ -5,8 +5,8 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import type { Provider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Block } from "../../../hcl/tree.ts";
-import { schemaType } from "../../../schema/schema.ts";
+import type { Block } from "../../../lang/hcl/tree.ts";
+import { schemaType } from "../../../values/schema/schema.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { markedStrings, registerSensitiveSettings } from "../../../values/secrets/secret-registry.ts";
 import { nullValue } from "../../../values/value.ts";

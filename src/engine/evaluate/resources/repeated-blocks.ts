@@ -8,11 +8,11 @@ import { readDynamic, typeOfBlocks } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Report } from "../../../diagnostics/report.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { evaluate } from "../../../eval/evaluate.ts";
-import { itemsOf } from "../../../eval/iteration.ts";
-import { innerScope, type Scope } from "../../../eval/scope.ts";
-import type { Block, Body, Expression, For } from "../../../hcl/tree.ts";
-import { type BlockSchema, blockType } from "../../../schema/schema.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import { itemsOf } from "../../../lang/eval/iteration.ts";
+import { innerScope, type Scope } from "../../../lang/eval/scope.ts";
+import type { Block, Body, Expression, For } from "../../../lang/hcl/tree.ts";
+import { type BlockSchema, blockType } from "../../../values/schema/schema.ts";
 import { withMarks } from "../../../values/marks.ts";
 import { type Mark, objectValue, unknownValue, type Value } from "../../../values/value.ts";
 

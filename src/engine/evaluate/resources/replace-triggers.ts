@@ -4,7 +4,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Report } from "../../../diagnostics/report.ts";
-import type { Expression } from "../../../hcl/tree.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
 import { literalSteps, type TraversalStep, traversalOf } from "../names/traversal.ts";
 

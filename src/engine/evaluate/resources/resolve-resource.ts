@@ -1,7 +1,7 @@
 /**
  * @module References to resources: to one instance, or to all of them.
  */
-import type { Resolution } from "../../../eval/scope.ts";
+import type { Resolution } from "../../../lang/eval/scope.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";

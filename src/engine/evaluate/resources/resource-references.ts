@@ -2,7 +2,7 @@
  * @module The other resources that a resource refers to, and what for.
  */
 import { expressionsIn, type Resource } from "../../../compiler/index.ts";
-import type { Body } from "../../../hcl/tree.ts";
+import type { Body } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { ReferenceIndex } from "../names/reference-index.ts";

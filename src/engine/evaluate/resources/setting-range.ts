@@ -2,7 +2,7 @@
  * @module The range in the configuration of the value at a path.
  */
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import type { Block, Body, Expression } from "../../../hcl/tree.ts";
+import type { Block, Body, Expression } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
 import { partAt } from "../variables/input-value.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { scopeOf } from "../../../eval/scope.ts";
-import { parsed } from "../../../eval/testing.ts";
+import { scopeOf } from "../../../lang/eval/scope.ts";
+import { parsed } from "../../../lang/eval/testing.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue, numberValue, objectValue, stringValue, type Value } from "../../../values/value.ts";
 import { type Expansion, expandResource, hostKeyOf } from "./expansion.ts";

@@ -1,9 +1,9 @@
 /**
  * @module Type constraints of variables.
  */
-import { applyDefaults } from "../../../eval/defaults.ts";
-import { typeConstraint } from "../../../eval/type-constraint.ts";
-import type { Expression } from "../../../hcl/tree.ts";
+import { applyDefaults } from "../../../lang/eval/defaults.ts";
+import { typeConstraint } from "../../../lang/eval/type-constraint.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import { dynamicType, type Type } from "../../../values/type.ts";
 import type { Value } from "../../../values/value.ts";
 import type { Problems } from "../problems.ts";

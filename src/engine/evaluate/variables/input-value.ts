@@ -5,11 +5,11 @@
 import { literalKey, type Variable, visitExpression } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
-import { evaluate } from "../../../eval/evaluate.ts";
-import { references } from "../../../eval/references.ts";
-import { scopeOf } from "../../../eval/scope.ts";
-import { parseExpression } from "../../../hcl/parse/parse.ts";
-import type { Expression } from "../../../hcl/tree.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import { references } from "../../../lang/eval/references.ts";
+import { scopeOf } from "../../../lang/eval/scope.ts";
+import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
 import type { Type } from "../../../values/type.ts";
 import { stringValue, type Value } from "../../../values/value.ts";

@@ -3,7 +3,7 @@
  */
 import { type Variable, whenVariable } from "../../../compiler/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Resolution } from "../../../eval/scope.ts";
+import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { Path, PathStep } from "../../../values/path.ts";
 import { unknownValue, type Value } from "../../../values/value.ts";
 import { namingHosts } from "../failing-hosts.ts";

@@ -9,7 +9,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { quoted } from "../../../diagnostics/quoted.ts";
 import type { Report } from "../../../diagnostics/report.ts";
 import { systemErrorText } from "../../../diagnostics/system-error.ts";
-import { type Access, checkConfiguredPath, isCheckoutUntrusted } from "../../../files/boundary.ts";
+import { type Access, checkConfiguredPath, isCheckoutUntrusted } from "../../../platform/files/boundary.ts";
 import { defaultStatePath } from "../default-path.ts";
 import { fileBackend } from "../file-backend.ts";
 import { BackendError, type StateBackend } from "../state-backend.ts";

@@ -8,10 +8,10 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import type { Report } from "../../../diagnostics/report.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
-import { scopeOf } from "../../../eval/scope.ts";
-import { readRegularSync } from "../../../files/read-regular.ts";
-import { rm } from "../../../files/write.ts";
-import { parseFile } from "../../../hcl/parse/parse.ts";
+import { scopeOf } from "../../../lang/eval/scope.ts";
+import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { rm } from "../../../platform/files/write.ts";
+import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import { defaultStatePath } from "../default-path.ts";
 import { pushState } from "../edit.ts";
 import { fileBackend } from "../file-backend.ts";

@@ -4,9 +4,9 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
-import { makeDirectory } from "../../../files/make-directory.ts";
-import { replaceFile } from "../../../files/replace-file.ts";
-import { rmSync } from "../../../files/write.ts";
+import { makeDirectory } from "../../../platform/files/make-directory.ts";
+import { replaceFile } from "../../../platform/files/replace-file.ts";
+import { rmSync } from "../../../platform/files/write.ts";
 import { textIfThere } from "../state-file-text.ts";
 import type { Settings } from "./settings.ts";
 import { localDirectory } from "./state-server.ts";

@@ -3,7 +3,7 @@
  */
 import { type Configuration, isOverride, requiredVersionProblem } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Block } from "../../../hcl/tree.ts";
+import type { Block } from "../../../lang/hcl/tree.ts";
 
 /**
  * Checks for state encryption, which is not implemented, and for a `required_version` that the embedded engine does not

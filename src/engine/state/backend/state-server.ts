@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { makeDirectory } from "../../../files/make-directory.ts";
+import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { wholeText } from "../encoded.ts";
 import { forceUnlockFile, type Lock, type Locked, type LockTerms, lockState } from "../lock.ts";
 import { type LockInfo, lockedProblem, lockInfo } from "../lock-info.ts";

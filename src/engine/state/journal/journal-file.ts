@@ -4,8 +4,8 @@
 import { closeSync, fdatasync, fstatSync, ftruncateSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
-import { syncDirectory } from "../../../files/replace-file.ts";
-import { openSync } from "../../../files/write.ts";
+import { syncDirectory } from "../../../platform/files/replace-file.ts";
+import { openSync } from "../../../platform/files/write.ts";
 
 const syncData = promisify(fdatasync);
 

@@ -1,7 +1,7 @@
 /**
  * @module Packages of Alpine: apk(8), apk-world(5), and its database, whose lines start with a letter each.
  */
-import { lines, raw, type Script, script } from "../../../script/script.ts";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { AnswerError } from "../../reading.ts";
 import {
   absent,

@@ -1,7 +1,7 @@
 /**
  * @module Packages of Debian and what descends from it.
  */
-import { raw } from "../../../script/script.ts";
+import { raw } from "../../../host/shell/script.ts";
 import type { PackageManager } from "../manager.ts";
 import { askInstalled, askMore, parseInstalled, parseMore } from "./query.ts";
 import { functions, hold, keep, lists, lock, repair, transaction, unhold } from "./scripts.ts";

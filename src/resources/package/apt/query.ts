@@ -1,7 +1,7 @@
 /**
  * @module What is asked of dpkg and apt, and the reading of it: dpkg-query(1), apt-cache(8).
  */
-import { lines, type Script, script } from "../../../script/script.ts";
+import { lines, type Script, script } from "../../../host/shell/script.ts";
 import { AnswerError } from "../../reading.ts";
 import { absent, type Inventory, type PackageState, plainName } from "../manager.ts";
 import { viewing } from "./scripts.ts";

@@ -3,7 +3,7 @@
  *
  * Nothing is asked of anybody, and configuration files that somebody changed stay.
  */
-import { raw, type Script, script } from "../../../script/script.ts";
+import { raw, type Script, script } from "../../../host/shell/script.ts";
 import type { Change, Lists, Lock, Transaction, Wanted } from "../manager.ts";
 
 /** apt's own `DPkg::Lock::Timeout` covers not all of the locks, and exists from apt 1.9.11 only. */

@@ -1,7 +1,7 @@
 /**
  * @module Packages of Arch Linux: pacman(8), pacman.conf(5).
  */
-import { lines, raw, script } from "../../../script/script.ts";
+import { lines, raw, script } from "../../../host/shell/script.ts";
 import { AnswerError } from "../../reading.ts";
 import {
   absent,

@@ -1,7 +1,7 @@
 /**
  * @module Packages of SUSE: zypper(8), and its exit codes.
  */
-import { lines, raw, script } from "../../../script/script.ts";
+import { lines, raw, script } from "../../../host/shell/script.ts";
 import { type Change, type PackageManager, plainName, type Transaction } from "../manager.ts";
 import { askProviders, askRpm, type Offer, parseOffers, parseRpm, rpmName } from "../rpm.ts";
 import { joinWords, withVersion } from "../version-pattern.ts";

@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { SourceFile } from "../../../diagnostics/source.ts";
+import { withHostsFolded } from "./located-errors.ts";
+
+const range = { file: new SourceFile("web.circuit.hcl", 'mode = "99"'), start: 7, end: 11 };
+const invalid = (host: string, detail = "Not octal.") =>
+  errorDiagnostic("Invalid value", detail, { host, range, address: `conn3x_file.web__x["${host}"]` });
+
+test("an error that several hosts have is reported once, and names them", () => {
+  expect(withHostsFolded([invalid("h3"), invalid("h2"), invalid("h4")])).toEqual([
+    invalid("h2", "Not octal.\n\nThe same on 2 more hosts: h3, h4."),
+  ]);
+});
+
+test("what differs, and what is about no setting, stays", () => {
+  const all = [
+    warningDiagnostic("Look", "Here."),
+    errorDiagnostic("Host does not answer", "No.", { host: "h1" }),
+    invalid("h2"),
+    invalid("h3", "Too long."),
+  ];
+  expect(withHostsFolded(all)).toEqual(all);
+});

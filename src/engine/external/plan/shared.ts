@@ -1,0 +1,45 @@
+/**
+ * @module Keeps an object on a host from being deleted under one address while another address holds it, as the embedded
+ * engine does: other engines know nothing of objects, and would delete what was just made.
+ */
+import {
+  findRetentions,
+  keepObject,
+  type ManagedObject,
+  providerSchema,
+  removesObject,
+} from "../../../core/index.ts";
+import { type Plan, type PlannedChange, type StayingObject, staysOnHost } from "../../index.ts";
+import { unmarkDeep } from "../../../values/marks.ts";
+import { isNull } from "../../../values/value.ts";
+import type { ProviderLog } from "../provider/provider-log.ts";
+
+/** Says so in the plan, and has the attached provider keep to it. */
+export function keepingShared(plan: Plan, log: ProviderLog): Plan {
+  const ours = plan.changes.filter(({ type }) => providerSchema.resources.has(type));
+  const ending = ours.filter((change) => removesObject(change) !== "no");
+  if (ending.length === 0) return plan;
+  const found = findRetentions(
+    ending.map((change) => managedObject(change, "before", log)),
+    ours.filter(({ after }) => !isNull(after)).map((change) => managedObject(change, "after", log)),
+  );
+  const retentions = new Map(ending.map((change, i) => [change, found[i]]));
+  const staying: StayingObject[] = [];
+  const changes = plan.changes.map((change): PlannedChange => {
+    const retention = retentions.get(change);
+    if (retention === undefined) return change;
+    const { type, address, before, decision } = change;
+    staying.push({ ...retention, address, action: decision.action });
+    log.keep(type, unmarkDeep(before).value, retention.keeps);
+    return { ...change, decision: keepObject(change, retention.keeps) };
+  });
+  return { ...plan, changes, diagnostics: [...plan.diagnostics, ...staysOnHost(staying)] };
+}
+
+function managedObject(change: PlannedChange, side: "before" | "after", log: ProviderLog): ManagedObject {
+  const { type, address, host } = change;
+  const planned = unmarkDeep(change[side]).value;
+  const realNames = side === "before" ? log.realNames(type, planned) : log.wants(type, planned)?.realNames;
+  const schema = providerSchema.resources.get(type)!;
+  return { type: { name: type, schema }, planned, address, host, ...(realNames && { realNames }) };
+}

@@ -1,0 +1,147 @@
+/**
+ * @module A run by OpenTofu or Terraform with our provider attached, in the form of the embedded engine's: who shows
+ * plans and asks for approval need not know which of them it is.
+ */
+
+import { type Configuration, noEffectWithEngines } from "../../../compiler/index.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import {
+  configurationsOf,
+  importTargets,
+  type Loaded,
+  lostHosts,
+  narrowedPlan,
+  type Plan,
+  Problems,
+  pluginChecksums,
+  type Run,
+  runOnceWarnings,
+  unknownReplacements,
+  withConfiguredDrift,
+} from "../../index.ts";
+import { isNull } from "../../../values/value.ts";
+import { type Chosen, chosenTargets, leftOut, missedRemovals } from "../plan/chosen-targets.ts";
+import { contradictionsIn } from "../plan/contradictions.ts";
+import { engineInventory } from "../plan/engine-inventory.ts";
+import { type KnownConfiguration, knownWhenAsked } from "../plan/known-configuration.ts";
+import { withHostsFolded, withLocatedErrors } from "../plan/located-errors.ts";
+import { keepingShared } from "../plan/shared.ts";
+import { beyondTargets } from "../plan/targets.ts";
+import { preparation } from "../program/prepare.ts";
+import { type EngineSession, openSession } from "../program/session.ts";
+import type { ProviderLog } from "../provider/provider-log.ts";
+import { forgettingGone } from "../state/gone-hosts.ts";
+import { type ImportSource, importSource } from "../state/import-logins.ts";
+import { readLogins } from "../state/stored-logins.ts";
+import { enginePlan, type PlanFacts, planFrom, planJsonOf } from "./plan-run.ts";
+import { appliedOnce, closingOnFailure, endedRun } from "./planned-run.ts";
+import { stagesOf } from "./rollout.ts";
+import type { ExternalRunOptions } from "./run-options.ts";
+import { saveEnginePlan } from "./saved-run.ts";
+import { applyStaged } from "./staged-run.ts";
+
+/**
+ * Plans: refreshes the compiled files, attaches the provider, and has the engine plan. Never rejects for what is wrong
+ * with the engine, the configuration, the state or a host: that is in the diagnostics.
+ */
+export async function startExternalRun(options: ExternalRunOptions): Promise<Run> {
+  const known = knownWhenAsked(options.configuration, options.inputs);
+  const imports = (): ImportSource => {
+    const { loaded } = known();
+    // What is wrong with import blocks is the engine's to say.
+    return importSource(importTargets(loaded, new Problems(), "passed"), loaded);
+  };
+  const { session, problems } = await openSession(options, {
+    prepare: preparation(options),
+    reads: options.refresh,
+    logins: (stored) => readLogins(known().loaded, options.mode === "destroy")(stored),
+    imports,
+  });
+  if (session === undefined) return endedRun(problems);
+  return closingOnFailure(session, () => plannedRun(session, options, known()));
+}
+
+async function plannedRun(
+  session: EngineSession,
+  options: ExternalRunOptions,
+  known: KnownConfiguration,
+): Promise<Run> {
+  const { mode, refresh, replace = [], events } = options;
+  const { engine } = session;
+  const { log } = session.attached;
+  const chosen = await chosenTargets(session, known, options);
+  if (hasErrors(chosen.problems) || engine.isStopped()) return endedRun(chosen.problems, session);
+  const { targets, coverage } = chosen.targets ?? {};
+  const file = session.file("plan");
+  const streamed = await enginePlan(engine, file, { mode, refresh, replace, targets }, options, (event) => {
+    // They come with the plan, where what many hosts have in common is reported once.
+    if (event.kind !== "diagnostic") events(event);
+  });
+  const ineffective = mode === "normal" ? noEffectIn(options.configuration) : [];
+  const diagnostics = [...ineffective, ...streamed.diagnostics];
+  if (streamed.status !== 0)
+    return endedRun(withHostsFolded(withLocatedErrors(diagnostics, options)), session);
+  const { json, problems: unshown } = await planJsonOf(engine, file, mode);
+  if (unshown !== undefined) return endedRun([...diagnostics, ...unshown], session);
+  const facts: PlanFacts = { mode, refresh, isPartial: targets !== undefined, coverage, diagnostics };
+  const made = await withConfiguredDrift(planFrom(json, facts, log, known.loaded), known.loaded);
+  const { plan, taken, refusals } = chosenPlan(made, chosen, options, known.loaded, log);
+  if (plan === undefined) return endedRun([...diagnostics, ...refusals], session);
+  const { loaded, scope } = known;
+  const inventory = chosen.inventory ?? (await engineInventory(engine, loaded, options));
+  const { stages, problems, ...rollouts } = stagesOf(taken, { configured: loaded, scope, inventory });
+  if (hasErrors(problems)) return endedRun([...diagnostics, ...problems], session);
+  const run = appliedOnce(session, options, file, { ...plan, ...rollouts }, loaded);
+  return stages.length > 1
+    ? {
+        ...run,
+        save: async () => [noFileForRollout],
+        apply: () => applyStaged(session, options, loaded, plan, stages),
+      }
+    : {
+        ...run,
+        save: (path) =>
+          saveEnginePlan(file, path, { ...facts, log: log.texts(), plugins: pluginChecksums() }),
+      };
+}
+
+/**
+ * Holds the engine's plan against what was chosen and what stays.
+ *
+ * @returns `plan` with what was chosen and `taken` with all that the engine took, which batches must name; or why neither
+ *   may be applied
+ */
+function chosenPlan(
+  made: Plan,
+  { targets, everything }: Chosen,
+  options: ExternalRunOptions,
+  loaded: Loaded,
+  log: ProviderLog,
+) {
+  const beyond = targets === undefined ? [] : beyondTargets(made, options, targets);
+  if (hasErrors(beyond)) return { refusals: beyond };
+  const changes = [...made.changes, ...leftOut(made, everything)];
+  const stored = changes.filter(({ before }) => !isNull(before)).map(({ address }) => address);
+  const refusals = [
+    ...(made.mode === "normal" ? lostHosts(options.configuration, made.changes) : []),
+    ...contradictionsIn(changes, log, loaded),
+    ...missedRemovals(made, everything),
+    ...unknownReplacements(options.replace ?? [], stored),
+  ];
+  if (hasErrors(refusals)) return { refusals };
+  const shared = keepingShared({ ...made, changes }, log);
+  const whole = options.refresh ? forgettingGone(shared, loaded, log) : shared;
+  const plan = narrowedPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
+  return {
+    plan: { ...plan, diagnostics: [...plan.diagnostics, ...runOnceWarnings(plan, loaded, options)] },
+    taken: { ...whole, changes: whole.changes.slice(0, made.changes.length) },
+  };
+}
+
+const noEffectIn = (configuration: Configuration): readonly Diagnostic[] =>
+  [...configurationsOf(configuration)].flatMap((one) => noEffectWithEngines(one.configuration));
+
+const noFileForRollout = errorDiagnostic(
+  "A rollout cannot be saved",
+  "Under this engine each batch of hosts is planned by itself, when its turn comes. Apply without a plan file.",
+);

@@ -1,0 +1,154 @@
+/**
+ * @module What the configuration's text says about each resource, in whatever module it is.
+ */
+import { type Allowance, type Configuration, literalString, type Resource } from "../../compiler/index.ts";
+import { isSecretName } from "../../diagnostics/concealed.ts";
+import type { SourceRange } from "../../diagnostics/source.ts";
+import { settingRange } from "../index.ts";
+import { references } from "../../lang/eval/references.ts";
+import type { Body, Expression } from "../../lang/hcl/tree.ts";
+import { callPathText, inModule, parseAddress } from "../../values/address.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { at } from "../../values/path.ts";
+import type { WrittenSetting } from "./snapshot.ts";
+
+export interface Declaration {
+  /** Its own, then those of the circuits and module blocks around it. */
+  readonly allowances: readonly Allowance[];
+  /** Settings of `ssh` blocks are `ssh.NAME`. */
+  readonly written: Readonly<Record<string, WrittenSetting>> | null;
+  readonly notifies: readonly string[];
+  /** The `module` blocks around it, the innermost first. */
+  readonly calls: readonly SourceRange[];
+  rangeOf(path: readonly (string | number)[]): SourceRange;
+}
+
+export interface Declarations {
+  readonly allowances: readonly Allowance[];
+  /** Of what is only stored, or in a module that another engine fetched: the nearest `module` block, if any. */
+  of(address: string): Declaration | undefined;
+}
+
+/** What a resource inherits from the blocks around it. */
+interface Around extends Pick<Declaration, "allowances" | "notifies" | "calls"> {
+  readonly login: ReadonlyMap<string, Expression>;
+  /** Where the hosts are written, which have login settings too. */
+  readonly hosts?: SourceRange | undefined;
+}
+
+export function declarationsOf(root: Configuration): Declarations {
+  const outermost = { allowances: [], notifies: [], calls: [], login: providerLogin(root) };
+  const found = new Map(declaredIn(root, [], outermost));
+  return {
+    allowances: [...new Set([...found.values()].flatMap(({ allowances }) => allowances))],
+    of(address) {
+      const parsed = parseAddress(address);
+      if (parsed === undefined) return undefined;
+      const calls = parsed.modules.map(({ name }) => name);
+      const own = found.get(inModule(callPathText(calls), `${parsed.type}.${parsed.name}`));
+      return (
+        own ?? calls.map((_, depth) => found.get(callPathText(calls.slice(0, depth + 1)))).findLast(Boolean)
+      );
+    },
+  };
+}
+
+/** The settings of the provider's `ssh` block. */
+export function providerLogin({ providers }: Configuration): ReadonlyMap<string, Expression> {
+  return new Map(providers.flatMap(({ body }) => [...loginIn(body)]));
+}
+
+const loginIn = ({ items }: Body) =>
+  new Map(
+    items.flatMap((item) =>
+      item.kind === "block" && item.type === "ssh" ? [...argumentsOf(item.body)] : [],
+    ),
+  );
+
+const argumentsOf = ({ items }: Body) =>
+  new Map(
+    items.flatMap((item) => (item.kind === "attribute" ? [[item.name, item.expression] as const] : [])),
+  );
+
+function* declaredIn(
+  configuration: Configuration,
+  path: readonly string[],
+  outer: Around,
+): Iterable<[string, Declaration]> {
+  const watchers = watchersIn(configuration);
+  const circuits = new Map(configuration.circuits.map((circuit) => [circuit.name, circuit]));
+  const around = (
+    address: string,
+    member?: Pick<NonNullable<Resource["origin"]>, "circuit" | "allowances">,
+  ): Around => {
+    const circuit = member && circuits.get(member.circuit);
+    return {
+      allowances: [member, circuit, outer].flatMap((block) => block?.allowances ?? []),
+      notifies: [...new Set((watchers.get(address) ?? []).map(({ watcher }) => watcher)), ...outer.notifies],
+      calls: outer.calls,
+      login: new Map([...outer.login, ...(circuit?.writtenLogin ?? [])]),
+      hosts: circuit?.isCalled === false ? circuit.hosts : outer.hosts,
+    };
+  };
+  for (const resource of configuration.resources)
+    yield [
+      inModule(callPathText(path), resource.address),
+      declaration(resource, around(resource.address, resource.origin)),
+    ];
+  for (const { block } of configuration.foreign.filter((one) => one.block.type === "resource")) {
+    const address = block.labels.map(({ value }) => value).join(".");
+    const { rangeOf } = declaration({ body: block.body, origin: undefined, range: block.header }, outer);
+    yield [inModule(callPathText(path), address), { ...outer, written: null, rangeOf }];
+  }
+  for (const { name, member, range, configuration: called } of configuration.modules.values()) {
+    const inherited = around(`module.${name}`, member);
+    yield [callPathText([...path, name]), { ...inherited, written: null, rangeOf: () => range }];
+    if (called !== undefined)
+      yield* declaredIn(called, [...path, name], { ...inherited, calls: [range, ...outer.calls] });
+  }
+}
+
+/** By the address of a resource or module: what has it in its `triggers`, to which `notify` compiles. */
+function watchersIn({ resources }: Configuration) {
+  const pairs = resources.flatMap(({ body, origin, name }) => {
+    const triggers = argumentsOf(body).get("triggers");
+    return (triggers === undefined ? [] : references(triggers)).flatMap(({ root, steps: [first] }) =>
+      first !== undefined && "attribute" in first
+        ? [{ watched: `${root}.${first.attribute}`, watcher: origin?.member ?? name }]
+        : [],
+    );
+  });
+  return groupBy(pairs, ({ watched }) => watched);
+}
+
+function declaration(
+  { body, origin, range }: Pick<Resource, "body" | "origin" | "range">,
+  { allowances, notifies, calls, hosts, ...around }: Around,
+): Declaration {
+  const login = new Map([
+    ...around.login,
+    ...(origin === undefined ? loginIn(body) : (origin.writtenLogin ?? [])),
+  ]);
+  const settings = (prefix: string, written: ReadonlyMap<string, Expression>) =>
+    [...written].map(([name, expression]) => [prefix + name, writtenSetting(name, expression)]);
+  return {
+    allowances,
+    notifies,
+    calls,
+    written: Object.fromEntries([...settings("", argumentsOf(body)), ...settings("ssh.", login)]),
+    rangeOf: (path) =>
+      (path[0] === "ssh" ? (login.get(String(path[1])) ?? hosts) : undefined) ??
+      settingRange(body, at(...path)) ??
+      range,
+  };
+}
+
+function writtenSetting(name: string, expression: Expression): WrittenSetting {
+  const text = literalString(expression);
+  if (text !== undefined || expression.kind !== "template" || isSecretName(name))
+    return { literal: Boolean(text) };
+  return {
+    literal: false,
+    template: expression.parts.map((part) => (part.kind === "literal" ? part.value : "…")).join(""),
+  };
+}

@@ -1,0 +1,42 @@
+/**
+ * @module What a plan in JSON says about the run as a whole, under `conn3x`.
+ */
+import type { Configuration } from "../../compiler/index.ts";
+import { providerSchema } from "../../core/index.ts";
+import { isSecretName } from "../../diagnostics/concealed.ts";
+import { type Plan, rootEvaluator } from "../index.ts";
+import { at } from "../../values/path.ts";
+import { isNull, objectValue } from "../../values/value.ts";
+import { getPath, isElements, isEntries } from "../../values/walk.ts";
+import { providerLogin } from "./declarations.ts";
+import { exactJson } from "./exact-json.ts";
+import type { JsonObject, Snapshot } from "./snapshot.ts";
+
+export const runData = (plan: Plan, configuration: Configuration): Omit<Snapshot["conn3x"], "left_out"> => ({
+  mode: plan.mode,
+  hosts: hostCount(plan),
+  rollouts: plan.rollouts ?? [],
+  ssh: loginDefaults(plan, configuration),
+});
+
+/** Outside of circuits a host has no name but its address. */
+function hostCount({ changes, leftOut = [], coverage }: Plan): number {
+  const names = [...changes, ...leftOut].map(
+    ({ host, before, after }) => host ?? getPath(isNull(after) ? before : after, at("ssh", "address"))?.data,
+  );
+  return Math.max(coverage?.hosts.all ?? 0, new Set(names.filter((name) => typeof name === "string")).size);
+}
+
+/** Secrets of logins are never stored, so whatever could be or contain one is left out. */
+function loginDefaults(plan: Plan, configuration: Configuration): JsonObject {
+  const written = [...providerLogin(configuration)].filter(([name]) => !isSecretName(name));
+  if (written.length === 0) return {};
+  const evaluate = rootEvaluator(
+    { configuration, variables: [], provider: { schema: providerSchema } },
+    plan,
+  );
+  const plain = written
+    .map(([name, expression]) => [name, evaluate(expression).value] as const)
+    .filter(([, { marks, data }]) => !marks?.size && !isElements(data) && !isEntries(data));
+  return JSON.parse(exactJson(objectValue(new Map(plain))));
+}

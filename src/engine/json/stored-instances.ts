@@ -1,0 +1,67 @@
+/**
+ * @module The instances in a state, and their objects.
+ */
+
+import { providerSchema } from "../../core/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import {
+  compareKeys,
+  readSensitivePaths,
+  type StateFile,
+  type StateInstance,
+  schemaMarks,
+  sensitiveIn,
+  withFollowing,
+} from "../index.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import { instanceAddress } from "../../values/address.ts";
+import { isConversionError } from "../../values/convert.ts";
+import { fromJson, parseJson } from "../../values/json/json.ts";
+import { markPaths } from "../../values/marks.ts";
+import { compareText } from "../../values/set-order.ts";
+import type { Value } from "../../values/value.ts";
+
+/** An instance, or a deposed object, which has the address of its instance. */
+export interface StoredInstance {
+  readonly address: string;
+  readonly resource: string;
+  readonly type: string;
+  readonly name: string;
+  readonly stored: StateInstance;
+}
+
+/** All instances of Conn3x resources in OpenTofu's order, with deposed objects. */
+export function storedInstances({ resources }: Pick<StateFile, "resources">): readonly StoredInstance[] {
+  return [...resources]
+    .sort(
+      ([, a], [, b]) =>
+        compareText(a.module, b.module) || compareText(a.type, b.type) || compareText(a.name, b.name),
+    )
+    .flatMap(([resource, { type, name, instances, deposed }]) =>
+      [...instances.values(), ...(deposed?.values() ?? [])]
+        .sort((a, b) => compareKeys(a.key, b.key) || compareText(a.deposed ?? "", b.deposed ?? ""))
+        .map((stored) => ({ address: instanceAddress(resource, stored.key), resource, type, name, stored })),
+    );
+}
+
+/** The object of an instance with its sensitive paths marked; a problem when another version wrote it. */
+export function storedValue({ address, type, stored }: StoredInstance): Value | Diagnostic {
+  const schema = providerSchema.resources.get(type);
+  const read = schema && fromJson(parseJson(stored.attributes), schemaType(schema));
+  if (schema === undefined || read === undefined || isConversionError(read)) return notOurs(address);
+  // Paths that are sensitive by the schema are so whatever the state says.
+  const marks = [
+    ...readSensitivePaths(stored.sensitivePaths),
+    ...sensitiveIn({ schema, sensitive: schemaMarks(schema) }, read.value),
+  ];
+  return markPaths(read.value, withFollowing(schema, marks));
+}
+
+export const isProblem = (value: Value | Diagnostic): value is Diagnostic => "severity" in value;
+
+const notOurs = (address: string): Diagnostic =>
+  errorDiagnostic(
+    `${address} cannot be shown`,
+    "The state holds it in a form that this version of Conn3x does not know. It was written by another version.",
+    { address },
+  );

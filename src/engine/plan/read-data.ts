@@ -1,0 +1,45 @@
+/**
+ * @module Reads one instance of a data source, while planning or while applying.
+ */
+import type { Provider } from "../../core/index.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
+import type { Value } from "../../values/value.ts";
+import { isWhollyKnown } from "../../values/walk.ts";
+import type { World } from "../evaluate/names/world.ts";
+import { withoutSecrets } from "../evaluate/without-secrets.ts";
+import { failedPostconditions, failedPreconditions } from "./checks/instance-conditions.ts";
+import { configuredObject, type InstanceToPlan } from "./plan-instance.ts";
+import { markedObject } from "./planned-instance.ts";
+
+/** @returns the object with its marks; none with errors, and none while a part of its configuration is unknown */
+export async function readData(
+  { loaded, self }: Pick<InstanceToPlan, "loaded" | "self">,
+  world: World,
+  provider: Provider,
+): Promise<{ readonly object?: Value; readonly diagnostics: readonly Diagnostic[] }> {
+  const { type } = loaded;
+  const diagnostics: Diagnostic[] = [];
+  const passes = (found: readonly Diagnostic[]): boolean => {
+    diagnostics.push(...found);
+    return !hasErrors(found);
+  };
+  if (!passes(failedPreconditions(loaded, self, world))) return { diagnostics };
+  const configured = configuredObject({ loaded, self, refreshed: undefined }, world, [], passes);
+  if (configured === undefined) return { diagnostics };
+  const { config, marks } = configured;
+  const invalid = withoutSecrets(provider.validateDataConfig(type.name, config), config, marks);
+  if (!passes(invalid) || !isWhollyKnown(config)) return { diagnostics };
+  const sensitivePaths = marks.map(({ path }) => path);
+  const read = await provider.readData({
+    type: type.name,
+    config,
+    sensitive: marks.length > 0,
+    sensitivePaths,
+  });
+  if (!passes(withoutSecrets(read.diagnostics, config, marks))) return { diagnostics };
+  const object = markedObject(type, read.state, [...marks, ...sensitiveIn(type, read.state)]);
+  return passes(failedPostconditions(loaded, self, object, world))
+    ? { object, diagnostics }
+    : { diagnostics };
+}

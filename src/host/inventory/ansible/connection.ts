@@ -1,0 +1,113 @@
+/**
+ * @module Ansible's connection variables as login settings, after the documentation of its `ssh` and `sudo` plug-ins.
+ */
+import type { Plain, PlainObject } from "../../../values/plain.ts";
+import { shellWords } from "./shell-words.ts";
+
+/** @returns the settings, or why there are none: a predicate whose subject is the variable */
+type Translate = (value: Plain, location: string) => PlainObject | string;
+
+const text =
+  (setting: string): Translate =>
+  (value) =>
+    typeof value === "object" ? "must be a string" : { [setting]: String(value) };
+
+const whole =
+  (setting: string): Translate =>
+  (value) =>
+    /^\d+$/.test(String(value)) ? { [setting]: Number(value) } : "must be a whole number";
+
+const flag =
+  (setting: string, on: Plain = true, off: Plain = false): Translate =>
+  (value) => {
+    if (/^(y|yes|on|1|t|true)$/i.test(String(value))) return { [setting]: on };
+    return /^(n|no|off|0|f|false)$/i.test(String(value)) ? { [setting]: off } : "must be true or false";
+  };
+
+const plugin =
+  (known: Readonly<Record<string, PlainObject>>): Translate =>
+  (value) => {
+    const name = String(value).replace(/^(ansible\.builtin|community\.general)\./, "");
+    return Object.hasOwn(known, name) ? known[name]! : `must be one of ${Object.keys(known).join(", ")}`;
+  };
+
+/** The plugin protocol cannot mark a part of a function's result as sensitive. */
+const secret =
+  (setting: string): Translate =>
+  () =>
+    `is a login secret, which a function cannot keep out of plans: set ${setting} in the circuit's ssh block`;
+
+const unneeded: Translate = () => ({});
+const hostKeyChecking = flag("host_key_checking", "strict", "off");
+
+/** Flags of ssh(1), and keywords of ssh_config(5) in lower case. */
+const sshOptions = byName([
+  ["-J proxyjump", text("proxy_jump")],
+  ["proxycommand", text("proxy_command")],
+  ["-F", text("ssh_config_file")],
+  ["-i identityfile", text("private_key_file")],
+  ["-l user", text("user")],
+  ["-p port", whole("port")],
+  ["certificatefile", text("certificate_file")],
+  ["userknownhostsfile", text("known_hosts_file")],
+  ["identitiesonly", flag("identities_only")],
+  ["connecttimeout", whole("connect_timeout")],
+  ["serveraliveinterval", whole("keepalive")],
+  [
+    "stricthostkeychecking",
+    (value, at) => (value === "accept-new" ? { host_key_checking: value } : hostKeyChecking(value, at)),
+  ],
+  ["controlmaster controlpersist controlpath compression loglevel", unneeded],
+]);
+
+const sshArguments: Translate = (value, location) => {
+  const words = shellWords(String(value), location).filter((word) => !/^-[Cq]$/.test(word));
+  let settings: PlainObject = {};
+  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+    const given = word.slice(2) || (words.shift() ?? "");
+    const option = word.startsWith("-o") ? /^(\w+)[\s=]+(.*)$/s.exec(given) : null;
+    const name = option?.[1]?.toLowerCase() ?? word.slice(0, 2);
+    const translated = sshOptions.get(name)?.(option?.[2] ?? given, location);
+    if (typeof translated !== "object")
+      return `has ${option?.[1] ?? name}, which is no login setting: move it to an ssh_config file`;
+    // As with ssh, the first value counts.
+    settings = { ...translated, ...settings };
+  }
+  return settings;
+};
+
+/** By name of the variable. Of several for one setting the later one counts, as in Ansible. */
+export const connectionVariables = byName([
+  ["ansible_ssh_extra_args ansible_ssh_common_args ansible_ssh_args", sshArguments],
+  ["ansible_host ansible_ssh_host", text("address")],
+  ["ansible_port ansible_ssh_port", whole("port")],
+  ["ansible_user ansible_ssh_user", text("user")],
+  ["ansible_private_key_file ansible_ssh_private_key_file", text("private_key_file")],
+  ["ansible_host_key_checking ansible_ssh_host_key_checking", hostKeyChecking],
+  ["ansible_timeout ansible_ssh_timeout", whole("connect_timeout")],
+  ["ansible_ssh_retries", whole("retries")],
+  [
+    "ansible_connection",
+    plugin({ ssh: {}, smart: {}, paramiko: {}, paramiko_ssh: {}, local: { transport: "local" } }),
+  ],
+  ["ansible_become", flag("become")],
+  ["ansible_become_user ansible_sudo_user", text("become_user")],
+  [
+    "ansible_become_method",
+    plugin({ sudo: { become_method: "sudo" }, su: { become_method: "su" }, doas: { become_method: "doas" } }),
+  ],
+  ["ansible_password ansible_ssh_pass ansible_ssh_password", secret("password")],
+  [
+    "ansible_become_password ansible_become_pass ansible_sudo_pass ansible_su_pass ansible_doas_pass",
+    secret("become_password"),
+  ],
+  ["ansible_private_key ansible_ssh_private_key", secret("private_key")],
+  ["ansible_private_key_passphrase ansible_ssh_private_key_passphrase", secret("passphrase")],
+]);
+
+/** @param rows each with names that are separated by spaces */
+function byName(rows: readonly (readonly [string, Translate])[]): ReadonlyMap<string, Translate> {
+  return new Map(
+    rows.flatMap(([names, translate]) => names.split(" ").map((name) => [name, translate] as const)),
+  );
+}

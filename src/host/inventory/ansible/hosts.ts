@@ -1,0 +1,108 @@
+/**
+ * @module An Ansible inventory as the `hosts` of a circuit.
+ */
+import { isHostName } from "../../login/index.ts";
+import { matchesPatterns } from "../../ssh/index.ts";
+import type { Plain, PlainObject } from "../../../values/plain.ts";
+import { errorAt, InventoryError } from "../inventory-error.ts";
+import { connectionVariables } from "./connection.ts";
+import type { Member, Variables } from "./inventory.ts";
+import { type FileOptions, InventoryFiles } from "./inventory-files.ts";
+import { vaultedProblem } from "./vault.ts";
+
+export interface HostOptions extends FileOptions {
+  /** Patterns of the names of variables that are left out. */
+  readonly ignore?: readonly string[];
+}
+
+/** Variables that cannot be taken over, `FILE:LINE: NAME why`: each once, however many hosts have it. */
+type Problems = Set<string>;
+
+const mostProblems = 20;
+
+/**
+ * @param path a file, or a directory of them
+ * @param directory that a relative path starts from
+ * @returns by name `{ address, groups, vars }`, with the login settings that the inventory gives
+ * @throws InventoryError also when there is no host: a wrong path must not plan the removal of everything
+ */
+export function ansibleHosts(path: string, directory: string, options: HostOptions = {}): PlainObject {
+  const files = new InventoryFiles(path, directory, options);
+  const { inventory } = files;
+  if (inventory.hosts.size === 0) throw errorAt(path, "the inventory has no hosts");
+  for (const { name, location } of [...inventory.hosts.values(), ...inventory.groups.values()])
+    if (!isHostName(name))
+      throw errorAt(
+        location,
+        'names of hosts and groups have letters, digits, ".", "_" and "-"; an IPv6 address goes into ansible_host',
+      );
+  const problems: Problems = new Set();
+  const hosts = [...inventory.hosts.values()].map((host) => {
+    const groups = inventory.groupsOf(host);
+    const variables = usable(merged(files, host, groups), options, problems);
+    const others = [...variables].filter(([name]) => !connectionVariables.has(name));
+    const value = {
+      address: host.name,
+      ...loginSettings(variables, problems),
+      groups: groups
+        .map(({ name }) => name)
+        .filter((name) => name !== "all")
+        .sort(),
+      vars: Object.fromEntries(others.map(([name, variable]) => [name, variable.value])),
+    };
+    return [host.name, value] as const;
+  });
+  if (problems.size > 0) throw notTakenOver(problems);
+  return Object.fromEntries(hosts);
+}
+
+/** Ansible's precedence: groups in the inventory, `group_vars`, the host in the inventory, `host_vars`. A value replaces whole. */
+function merged(files: InventoryFiles, host: Member, groups: readonly Member[]): Variables {
+  return new Map([
+    ...groups
+      .flatMap(({ variables }) => [...variables])
+      .filter(([name]) => name !== "ansible_group_priority"),
+    // "all" is the first group. What the playbooks have for it comes before what the inventory has for any other.
+    ...files.variables("group_vars", groups.slice(0, 1)),
+    ...files.variables("group_vars", groups.slice(1)),
+    ...host.variables,
+    ...files.variables("host_vars", [host]),
+  ]);
+}
+
+function usable(
+  variables: Variables,
+  { ignore = [], skipVaulted }: HostOptions,
+  problems: Problems,
+): Variables {
+  const kept: Variables = new Map();
+  for (const [name, variable] of variables) {
+    const { unresolved, location } = variable;
+    if (matchesPatterns(ignore, name)) continue;
+    if (unresolved === undefined) kept.set(name, variable);
+    else if (unresolved === "jinja")
+      problems.add(`${location}: ${name} has Jinja, which is not evaluated: compute it in HCL`);
+    else if (!skipVaulted) problems.add(`${location}: ${name} ${vaultedProblem}`);
+  }
+  return kept;
+}
+
+function loginSettings(variables: Variables, problems: Problems): PlainObject {
+  const settings: Record<string, Plain> = {};
+  for (const [name, translate] of connectionVariables) {
+    const variable = variables.get(name);
+    if (variable === undefined || variable.value === null) continue;
+    const translated = translate(variable.value, variable.location);
+    if (typeof translated === "string") problems.add(`${variable.location}: ${name} ${translated}`);
+    else Object.assign(settings, translated);
+  }
+  return settings;
+}
+
+function notTakenOver(problems: Problems): InventoryError {
+  const lines = [...problems].slice(0, mostProblems);
+  if (problems.size > mostProblems) lines.push(`and ${problems.size - mostProblems} more`);
+  return new InventoryError(
+    `variables of the inventory cannot be taken over:\n${lines.map((line) => `  ${line}\n`).join("")}To leave variables out, name them in a second argument: { ignore = ["NAME", "PREFIX_*"] }`,
+  );
+}

@@ -1,0 +1,122 @@
+/**
+ * @module Finds and reads the files of an inventory, its `group_vars` and its `host_vars`. The only module here that does I/O.
+ */
+import { readdirSync, statSync } from "node:fs";
+import { dirname, extname, join, resolve } from "node:path";
+import { checkConfiguredPath } from "../../../platform/files/boundary.ts";
+import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { systemReason } from "../../ssh/index.ts";
+import { errorAt } from "../inventory-error.ts";
+import { addIniInventory } from "./ini.ts";
+import { Inventory, type Member, type Variable, type Variables } from "./inventory.ts";
+import { decryptVault, isVaulted, type VaultOptions, vaultedProblem } from "./vault.ts";
+import { addYamlInventory, exportAdvice } from "./yaml.ts";
+import { YamlFile } from "./yaml-file.ts";
+
+/** In the order in which Ansible looks for a file of variables; the first that exists is the only one read. */
+const yamlExtensions = ["", ".yml", ".yaml", ".json"];
+
+/** The default of Ansible's `INVENTORY_IGNORE_EXTS`, and what is never an inventory. */
+const ignored =
+  /^\.|^(group_vars|host_vars|vars_plugins)$|(~|\.(pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry))$/;
+
+export interface FileOptions extends VaultOptions {
+  /** Where the playbooks are, which have `group_vars` and `host_vars` of their own beside them. Default `.`. */
+  readonly playbookDirectory?: string | undefined;
+}
+
+/** Paths are kept as they were written, for messages. All methods throw `InventoryError`. */
+export class InventoryFiles {
+  readonly inventory = new Inventory();
+  readonly #directory: string;
+  readonly #vault: VaultOptions;
+  /** Where `group_vars` and `host_vars` are: beside the inventory, then beside the playbooks. */
+  readonly #bases: readonly string[];
+  /** By path without extension. */
+  readonly #variables = new Map<string, Variables>();
+
+  /** @param directory that a relative path starts from */
+  constructor(path: string, directory: string, { playbookDirectory = ".", ...vault }: FileOptions) {
+    this.#directory = directory;
+    this.#vault = vault;
+    if (!this.#stat(playbookDirectory)?.isDirectory())
+      throw errorAt(playbookDirectory, "playbook_dir must be a directory");
+    const base = this.#stat(path)?.isDirectory() ? path : dirname(path);
+    const isSame = resolve(directory, base) === resolve(directory, playbookDirectory);
+    this.#bases = isSame ? [base] : [base, playbookDirectory];
+    for (const file of this.#files(path, (name) => !ignored.test(name))) this.#addSource(file);
+  }
+
+  /** Lowest precedence first: those of all members beside the inventory, then those beside the playbooks. */
+  variables(folder: "group_vars" | "host_vars", members: readonly Member[]): readonly [string, Variable][] {
+    const stems = this.#bases.flatMap((base) => members.map(({ name }) => join(base, folder, name)));
+    return stems.flatMap((stem) => {
+      const variables = this.#variables.get(stem) ?? this.#readVariables(stem);
+      this.#variables.set(stem, variables);
+      return [...variables];
+    });
+  }
+
+  #addSource(file: string): void {
+    const text = this.#text(file);
+    const extension = extname(file);
+    if (text.startsWith("#!")) throw errorAt(`${file}:1`, `inventory scripts are not run: ${exportAdvice}`);
+    if (extension === ".toml") throw errorAt(file, `TOML inventories are not read: ${exportAdvice}`);
+    const yaml = yamlExtensions.includes(extension)
+      ? new YamlFile(text, file, this.#vault.vaultPassword)
+      : undefined;
+    // Without an extension the content decides.
+    if (extension !== "" && yaml?.syntaxError) throw yaml.syntaxError;
+    if (yaml !== undefined && !yaml.syntaxError && (extension !== "" || yaml.isMapping(yaml.root)))
+      addYamlInventory(this.inventory, yaml);
+    else addIniInventory(this.inventory, text, file);
+  }
+
+  #readVariables(stem: string): Variables {
+    const path = yamlExtensions
+      .map((extension) => stem + extension)
+      .find((one) => this.#stat(one) !== undefined);
+    if (path === undefined) return new Map();
+    const files = this.#files(path, (name) => !/^\.|~$/.test(name) && yamlExtensions.includes(extname(name)));
+    return new Map(
+      files.flatMap((file) => {
+        const yaml = new YamlFile(this.#text(file), file, this.#vault.vaultPassword);
+        if (yaml.syntaxError) throw yaml.syntaxError;
+        return [...yaml.variables(yaml.root)];
+      }),
+    );
+  }
+
+  /** The file itself, or all that are below a directory, in the order of their names. */
+  #files(path: string, accepts: (name: string) => boolean): readonly string[] {
+    if (!this.#stat(path)?.isDirectory()) return [path];
+    const names = this.#access(path, (absolute) => readdirSync(absolute));
+    return names
+      .filter(accepts)
+      .sort()
+      .flatMap((name) => this.#files(join(path, name), accepts));
+  }
+
+  #text(file: string): string {
+    const text = new TextDecoder().decode(this.#access(file, readRegularSync));
+    if (!isVaulted(text)) return text;
+    const { vaultPassword, skipVaulted } = this.#vault;
+    if (vaultPassword !== undefined) return decryptVault(text, vaultPassword, file);
+    if (skipVaulted) return "";
+    throw errorAt(`${file}:1`, `the file ${vaultedProblem}`);
+  }
+
+  #stat(path: string) {
+    return this.#access(path, (absolute) => statSync(absolute, { throwIfNoEntry: false }));
+  }
+
+  #access<T>(path: string, use: (absolute: string) => T): T {
+    try {
+      const absolute = resolve(this.#directory, path);
+      checkConfiguredPath(absolute, "read");
+      return use(absolute);
+    } catch (error) {
+      throw errorAt(path, `cannot be read: ${systemReason(error)}`);
+    }
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * @module Values in INI inventories: Ansible passes each to Python's `ast.literal_eval`, and keeps the text where that fails.
+ */
+import type { Plain } from "../../../values/plain.ts";
+import { hasRedundantZeros } from "../../../values/redundant-zeros.ts";
+
+class NoLiteral extends Error {}
+
+const constants: ReadonlyMap<string, Plain> = new Map([
+  ["True", true],
+  ["False", false],
+  ["None", null],
+]);
+const escapes: Readonly<Record<string, string>> = {
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  "\\": "\\",
+  "'": "'",
+  '"': '"',
+};
+
+/**
+ * `8080` is a number, `True` a boolean and `['a', 1]` a list; `true`, `0644` and `1.2.3` are strings. Unlike in Ansible,
+ * `1.10` and `000` are strings too, so that they keep their digits.
+ */
+export function pythonLiteral(text: string): Plain {
+  const tokens = (text.match(/'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|#.*|[\w.+-]+|\S/g) ?? []).filter(
+    (token) => !token.startsWith("#"),
+  );
+  if (tokens.length === 0) return text;
+  try {
+    // Outside of brackets a comma makes a tuple, as it does in parentheses.
+    const stack = [")", ...tokens.reverse(), "("];
+    const value = literal(stack);
+    return stack.length === 0 ? value : text;
+  } catch (error) {
+    if (error instanceof NoLiteral) return text;
+    throw error;
+  }
+}
+
+/** @param stack tokens, the next one last */
+function literal(stack: string[]): Plain {
+  const token = stack.pop() ?? "";
+  if (token === "[") return sequence(stack, "]", literal).items;
+  if (token === "{") return Object.fromEntries(sequence(stack, "}", entry).items);
+  if (token !== "(") return scalar(token);
+  const { items, hasComma } = sequence(stack, ")", literal);
+  return items.length === 1 && !hasComma ? items[0]! : items;
+}
+
+function sequence<T>(stack: string[], end: string, item: (stack: string[]) => T) {
+  const items: T[] = [];
+  let hasComma = false;
+  while (stack.at(-1) !== end) {
+    items.push(item(stack));
+    if (stack.at(-1) === end) break;
+    if (stack.pop() !== ",") throw new NoLiteral();
+    hasComma = true;
+  }
+  stack.pop();
+  return { items, hasComma };
+}
+
+function entry(stack: string[]): [string, Plain] {
+  const key = literal(stack);
+  if (stack.pop() !== ":") throw new NoLiteral();
+  return [String(key), literal(stack)];
+}
+
+function scalar(token: string): Plain {
+  const constant = constants.get(token);
+  if (constant !== undefined) return constant;
+  if (/^['"]./.test(token))
+    return token.slice(1, -1).replace(/\\(x[\da-fA-F]{2}|u[\da-fA-F]{4}|.)/g, unescaped);
+  if (/^0+$|\./.test(token) && hasRedundantZeros(token)) return token;
+  if (/^[-+]?(0+|[1-9](_?\d)*|0x(_?[\da-f])+|0o(_?[0-7])+|0b(_?[01])+)$/i.test(token)) return integer(token);
+  if (/^[-+]?((\d+\.\d*|\.\d+)(e[-+]?\d+)?|\d+e[-+]?\d+)$/i.test(token) && Number.isFinite(Number(token)))
+    return Number(token);
+  throw new NoLiteral();
+}
+
+const unescaped = (whole: string, code: string): string =>
+  code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (escapes[code] ?? whole);
+
+/** An integer of any size, with a sign, underscores, and `0x`, `0o` or `0b`. */
+export function integer(text: string): number | bigint {
+  const value = BigInt(text.replace(/[-+_]/g, "")) * (text.startsWith("-") ? -1n : 1n);
+  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+}

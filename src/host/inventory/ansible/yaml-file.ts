@@ -1,0 +1,154 @@
+/**
+ * @module A YAML or JSON file as Ansible reads it: PyYAML's scalars (`yes` is true, `y` is a string), merge keys,
+ * `!vault` and `!unsafe`. These differ from `yamldecode`, which follows OpenTofu. Unlike in Ansible, `0644`, `1.10` and
+ * `22:22` stay strings: as numbers they would reach a host as "420", "1.1" and "1342".
+ */
+import type { Document, LineCounter, Scalar } from "yaml";
+import type { Plain } from "../../../values/plain.ts";
+import { hasRedundantZeros } from "../../../values/redundant-zeros.ts";
+import { errorAt, type InventoryError } from "../inventory-error.ts";
+import { hasJinja, type Variable, type Variables } from "./inventory.ts";
+import { integer } from "./python-literal.ts";
+import { decryptVault } from "./vault.ts";
+
+/** Not imported, so that a plan without YAML does not load the library. */
+const yaml = (): typeof import("yaml") => require("yaml");
+
+/** Bounds what aliases expand to: they may refer to themselves, or multiply level by level. */
+const limits = { depth: 100, nodes: 2_000_000 };
+
+/** A value of the file that is not converted yet. */
+export interface YamlEntry {
+  readonly node: unknown;
+  /** `FILE:LINE` of its key. */
+  readonly location: string;
+  readonly depth: number;
+}
+
+/** All methods throw `InventoryError`. */
+export class YamlFile {
+  readonly root: YamlEntry;
+  readonly #lines: LineCounter = new (yaml().LineCounter)();
+  readonly #document: Document;
+  readonly #vaultPassword: string | undefined;
+  /** The target of each alias. The library would search the whole document for each. */
+  readonly #targets = new Map<unknown, unknown>();
+  #nodes = 0;
+
+  constructor(text: string, file: string, vaultPassword: string | undefined) {
+    this.#document = yaml().parseDocument(text, {
+      schema: "failsafe",
+      lineCounter: this.#lines,
+      uniqueKeys: false,
+    });
+    this.#vaultPassword = vaultPassword;
+    this.root = { node: this.#document.contents, location: file, depth: 0 };
+    const anchors = new Map<string, unknown>();
+    yaml().visit(this.#document, {
+      Alias: (_, alias) => void this.#targets.set(alias, anchors.get(alias.source)),
+      Value: (_, node) => void (node.anchor && anchors.set(node.anchor, node)),
+    });
+  }
+
+  /** By its code: the library's message quotes the line, which may hold a secret. */
+  get syntaxError(): InventoryError | undefined {
+    const [error] = this.#document.errors;
+    return (
+      error &&
+      errorAt(this.#location(error.pos[0]), `invalid YAML (${error.code.toLowerCase().replaceAll("_", " ")})`)
+    );
+  }
+
+  isMapping(entry: YamlEntry): boolean {
+    return yaml().isMap(this.#resolve(entry));
+  }
+
+  /** The entries of a mapping, merged ones included; none of null. */
+  entries(entry: YamlEntry): ReadonlyMap<string, YamlEntry> {
+    const node = this.#resolve(entry);
+    if (!yaml().isMap(node)) {
+      if (this.variable(entry).value === null) return new Map();
+      throw errorAt(entry.location, "a mapping (NAME: VALUE) is expected");
+    }
+    const entries = new Map<string, YamlEntry>();
+    for (const { key, value } of node.items) {
+      if (!yaml().isScalar(key))
+        throw errorAt(entry.location, "a key must be a string; Jinja at the start of a value needs quotes");
+      const inner = { node: value, location: this.#location(key.range?.[0] ?? 0), depth: entry.depth + 1 };
+      if (key.value !== "<<") entries.set(String(scalarValue(key)), inner);
+      else
+        for (const [name, merged] of (this.#items(inner) ?? [inner]).flatMap((one) => [...this.entries(one)]))
+          if (!entries.has(name)) entries.set(name, merged);
+    }
+    return entries;
+  }
+
+  variables(entry: YamlEntry): Variables {
+    return new Map([...this.entries(entry)].map(([name, inner]) => [name, this.variable(inner)]));
+  }
+
+  variable(entry: YamlEntry): Variable {
+    const reasons = new Set<Variable["unresolved"]>();
+    const value = this.#value(entry, reasons, false);
+    return { value, location: entry.location, unresolved: reasons.has("vault") ? "vault" : [...reasons][0] };
+  }
+
+  /** @param inUnsafe whether an outer value has the tag `!unsafe`, below which braces are text */
+  #value(entry: YamlEntry, unresolved: Set<Variable["unresolved"]>, inUnsafe: boolean): Plain {
+    const node = this.#resolve(entry);
+    if (!yaml().isNode(node)) return null;
+    const isUnsafe = inUnsafe || node.tag === "!unsafe";
+    if (!yaml().isScalar(node)) {
+      const convert = (inner: YamlEntry): Plain => this.#value(inner, unresolved, isUnsafe);
+      return (
+        this.#items(entry)?.map(convert) ??
+        Object.fromEntries([...this.entries(entry)].map(([name, inner]) => [name, convert(inner)]))
+      );
+    }
+    const text = String(node.value);
+    if (node.tag === "!vault") {
+      if (this.#vaultPassword !== undefined) return decryptVault(text, this.#vaultPassword, entry.location);
+      unresolved.add("vault");
+    } else if (!isUnsafe && hasJinja(text)) unresolved.add("jinja");
+    return scalarValue(node);
+  }
+
+  #items(entry: YamlEntry): readonly YamlEntry[] | undefined {
+    const node = this.#resolve(entry);
+    return yaml().isSeq(node)
+      ? node.items.map((item) => ({ ...entry, node: item, depth: entry.depth + 1 }))
+      : undefined;
+  }
+
+  #resolve({ node, location, depth }: YamlEntry): unknown {
+    if (depth > limits.depth || ++this.#nodes > limits.nodes)
+      throw errorAt(location, "aliases expand without end");
+    if (!yaml().isAlias(node)) return node;
+    const target = this.#targets.get(node);
+    if (target === undefined)
+      throw errorAt(location, "an alias has no anchor; a value that starts with * needs quotes");
+    return target;
+  }
+
+  #location(offset: number): string {
+    return `${this.root.location}:${this.#lines.linePos(offset).line}`;
+  }
+}
+
+/** The types of yaml.org/type, as far as PyYAML resolves them. Dates and infinities, which HCL cannot store, stay strings. */
+function scalarValue({ value, type, tag }: Scalar): Plain {
+  const text = String(value ?? "");
+  if (tag === undefined || tag === "!unsafe" ? type !== "PLAIN" : !/:(int|float|bool|null)$/.test(tag))
+    return text;
+  if (/^(~|null|Null|NULL|)$/.test(text)) return null;
+  if (/^(yes|Yes|YES|true|True|TRUE|on|On|ON)$/.test(text)) return true;
+  if (/^(no|No|NO|false|False|FALSE|off|Off|OFF)$/.test(text)) return false;
+  if (tag === undefined && (hasRedundantZeros(text) || text.includes(":"))) return text;
+  if (/^[-+]?0[0-7_]+$/.test(text)) return integer(text.replace("0", "0o0"));
+  if (/^[-+]?(0|[1-9][\d_]*|0x[\da-fA-F][\da-fA-F_]*|0b[01][01_]*)$/.test(text)) return integer(text);
+  const digits = text.replaceAll("_", "");
+  if (/^([-+]?\d[\d_]*\.[\d_]*|\.\d[\d_]*)([eE][-+]\d{1,2})?$/.test(text)) return Number(digits);
+  if (/^[1-9][\d_]*(:[0-5]?\d)+(\.\d*)?$/.test(text))
+    return digits.split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
+  return text;
+}

@@ -1,0 +1,33 @@
+/**
+ * @module The canonical spelling of a host name in `known_hosts` files.
+ */
+import { isIPv4, isIPv6 } from "node:net";
+import { canonicalIPv6 } from "../../values/ip-address.ts";
+
+/** The forms that inet_aton(3) accepts: one to four decimal, octal or hexadecimal numbers. */
+const numericIPv4 = /^(?:0x[\da-f]+|\d+)(?:\.(?:0x[\da-f]+|\d+)){0,3}$/;
+
+/**
+ * Returns the name under which OpenSSH looks up and records a host key. Names are converted to lower case, and addresses are
+ * written as getnameinfo(3) prints them: `FD00:0::2` becomes `fd00::2`, and `10.1` becomes `10.0.0.1`.
+ *
+ * Source: `resolve_addr` in OpenSSH's ssh.c.
+ *
+ * @param name a host name, an address or a pattern, optionally in the form `[NAME]:PORT`
+ */
+export function canonicalHostName(name: string): string {
+  const [, host, port] = /^\[(.+)\]:(\d+)$/.exec(name) ?? [];
+  return host === undefined ? canonicalAddress(name) : `[${canonicalAddress(host)}]:${port}`;
+}
+
+function canonicalAddress(name: string): string {
+  const lowerCase = name.toLowerCase();
+  // A fleet's file has thousands of these, and is parsed again after each new key.
+  if (isIPv4(lowerCase)) return lowerCase;
+  // The host parser of URLs implements the rules of inet_aton(3).
+  if (numericIPv4.test(lowerCase) && URL.canParse(`http://${lowerCase}`))
+    return new URL(`http://${lowerCase}`).hostname;
+  if (!isIPv6(lowerCase)) return lowerCase;
+  const [address, ...zone] = lowerCase.split("%");
+  return [canonicalIPv6(address!), ...zone].join("%");
+}

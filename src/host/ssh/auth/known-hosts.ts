@@ -1,0 +1,93 @@
+/**
+ * @module `known_hosts` files as OpenSSH reads them (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"), and what a host key counts
+ * as against them. Pure.
+ */
+import { canonicalHostName } from "../../shell/known-hosts-name.ts";
+import { isHashOf, isTypeOfKey, keyType } from "../../shell/ssh-keys.ts";
+import { matchesPatterns } from "../config/patterns.ts";
+import { plainKey } from "./certificate.ts";
+
+/** One line of the file that holds a key. */
+export interface KnownKey {
+  readonly file: string;
+  /** From 1. */
+  readonly line: number;
+  readonly marker?: "revoked" | "cert-authority";
+  /** A hashed name, or the line's names and patterns in their canonical spelling. */
+  readonly hosts: string | readonly string[];
+  readonly type: string;
+  /** The key in SSH wire form (RFC 4253, 6.6). */
+  readonly key: Buffer;
+}
+
+export type Verdict =
+  | { readonly kind: "known" }
+  | { readonly kind: "unknown" }
+  /** The host has other keys in the file; those of the same type come first. */
+  | { readonly kind: "changed"; readonly known: readonly KnownKey[] }
+  | { readonly kind: "revoked"; readonly by: KnownKey };
+
+/** The keys of a file; lines that cannot be read are skipped, as OpenSSH does. */
+export function parseKnownHosts(text: string, file: string): readonly KnownKey[] {
+  return text.split("\n").flatMap((raw, index): KnownKey[] => {
+    const fields = raw.trim().split(/[ \t]+/);
+    if (fields[0] === "" || fields[0]!.startsWith("#")) return [];
+    const marker = fields[0]!.startsWith("@") ? fields.shift()!.slice(1) : undefined;
+    if (marker !== undefined && marker !== "revoked" && marker !== "cert-authority") return [];
+    const [hosts, type, encoded] = fields;
+    if (!hosts || !type || !encoded) return [];
+    const key = Buffer.from(encoded, "base64");
+    if (!isTypeOfKey(type, key)) return [];
+    return [
+      {
+        file,
+        line: index + 1,
+        ...(marker && { marker }),
+        hosts: hosts.startsWith("|1|") ? hosts : hosts.split(",").map(canonicalPattern),
+        type: keyType(key),
+        key: marker === "revoked" ? plainKey(key) : key,
+      },
+    ];
+  });
+}
+
+const canonicalPattern = (pattern: string): string =>
+  pattern.startsWith("!") ? `!${canonicalHostName(pattern.slice(1))}` : canonicalHostName(pattern);
+
+/** The name a host is looked up by: bare for port 22, else `[name]:port`. */
+export function lookupName(address: string, port: number): string {
+  const name = canonicalHostName(address);
+  return port === 22 ? name : `[${name}]:${port}`;
+}
+
+/** The lines that are about the host called `name`. */
+export function keysOfHost(keys: readonly KnownKey[], name: string): readonly KnownKey[] {
+  const canonical = canonicalHostName(name);
+  return keys.filter(({ hosts }) =>
+    typeof hosts === "string" ? isHashOf(hosts, name) : matchesPatterns(hosts, canonical),
+  );
+}
+
+/** What `key` counts as for the host called `name` (see {@link lookupName}). */
+export function judgeHostKey(keys: readonly KnownKey[], name: string, key: Buffer): Verdict {
+  const ofHost = keysOfHost(keys, name);
+  const revoked = ofHost.find((known) => known.marker === "revoked" && known.key.equals(key));
+  if (revoked) return { kind: "revoked", by: revoked };
+  const plain = ofHost.filter((known) => known.marker === undefined);
+  if (plain.some((known) => known.key.equals(key))) return { kind: "known" };
+  if (plain.length === 0) return { kind: "unknown" };
+  const type = keyType(key);
+  const sameFirst = [...plain.filter((k) => k.type === type), ...plain.filter((k) => k.type !== type)];
+  return { kind: "changed", known: sameFirst };
+}
+
+/** Types of the keys that are known for `name`, to ask the host for these. */
+export function knownTypes(keys: readonly KnownKey[], name: string): readonly string[] {
+  const plain = keysOfHost(keys, name).filter((known) => known.marker === undefined);
+  return [...new Set(plain.map((known) => known.type))];
+}
+
+/** The first authority that may vouch for the host called `name`. */
+export function certifying(keys: readonly KnownKey[], name: string): KnownKey | undefined {
+  return keysOfHost(keys, name).find((known) => known.marker === "cert-authority");
+}

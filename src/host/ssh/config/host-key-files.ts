@@ -1,0 +1,60 @@
+/**
+ * @module Selects the files that a login's host key is checked against. Source: ssh_config(5).
+ */
+import { canonicalHostName } from "../../shell/known-hosts-name.ts";
+import { HostError } from "../host-error.ts";
+import type { Login } from "../login/login.ts";
+import type { ConfigFindings } from "./config-lookup.ts";
+import { expandPath, type TokenValues } from "./tokens.ts";
+
+export interface HostKeyFiles {
+  /** The user's `known_hosts` files. New keys are recorded in the first. */
+  readonly knownHostsFiles: readonly string[];
+  /** The machine's `known_hosts` files, which are only read. */
+  readonly globalKnownHostsFiles: readonly string[];
+  /** Files of keys that no host may have. */
+  readonly revokedKeysFiles: readonly string[];
+  /** The file and line that set `KnownHostsCommand`. This transport does not run it, so a host that seems new may have a key. */
+  readonly knownHostsCommandAt?: string;
+}
+
+const userDefaults = ["~/.ssh/known_hosts", "~/.ssh/known_hosts2"];
+const globalDefaults = ["/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_hosts2"];
+
+export const defaultKnownHosts: readonly string[] = [...userDefaults, ...globalDefaults];
+
+/**
+ * Returns the expanded paths. Like `UserKnownHostsFile`, `known_hosts_file` replaces only the user's files.
+ *
+ * @throws HostError with code `login_settings` if a path cannot be expanded, because skipping the file would skip its keys
+ */
+export function hostKeyFiles(login: Login, { values }: ConfigFindings, tokens: TokenValues): HostKeyFiles {
+  const expand = (words: readonly string[], source: string): readonly string[] =>
+    words
+      .filter((word) => word.toLowerCase() !== "none")
+      .map((word) => {
+        const path = expandPath(word, { ...tokens, host: canonicalHostName(tokens.host) });
+        if (path?.startsWith("~") && login.transport !== "openssh") {
+          const message = `${source} names another user's home`;
+          throw new HostError("login_settings", login.host, message, "Use an absolute path.");
+        }
+        if (path !== undefined) return path;
+        const message = `${source} uses an environment variable that is not set`;
+        throw new HostError("login_settings", login.host, message, "Set the variable, or change the path.");
+      });
+  const configured = (keyword: string, defaults: readonly string[]): readonly string[] => {
+    const value = values.get(keyword.toLowerCase())?.[0];
+    return expand(value?.words ?? defaults, `${keyword} in ${value?.at}`);
+  };
+  const named = login.defaulted?.includes("knownHostsFile") ? undefined : login.knownHostsFile;
+  const command = values.get("knownhostscommand")?.[0];
+  return {
+    ...(command && command.words[0]?.toLowerCase() !== "none" && { knownHostsCommandAt: command.at }),
+    knownHostsFiles:
+      named === undefined
+        ? configured("UserKnownHostsFile", userDefaults)
+        : expand(named === userDefaults[0] ? userDefaults : [named], "known_hosts_file"),
+    globalKnownHostsFiles: configured("GlobalKnownHostsFile", globalDefaults),
+    revokedKeysFiles: configured("RevokedHostKeys", []),
+  };
+}

@@ -1,0 +1,63 @@
+/**
+ * @module Checks the files that an untrusted checkout (`-untrusted`) names in a login. The operator's own `ssh_config` files, the
+ * files that they name, and OpenSSH's default files stay usable.
+ */
+import { checkConfiguredPath, isCheckoutUntrusted } from "../../../platform/files/boundary.ts";
+import { HostError } from "../host-error.ts";
+import type { Login } from "../login/login.ts";
+import { expandHome } from "../login/resolve-login.ts";
+import { systemReason } from "../system-reason.ts";
+import { type ConfigFindings, isOperatorConfig } from "./config-lookup.ts";
+
+/** Keywords of ssh_config(5) whose values are paths that the `ssh2` transport opens. */
+const pathKeywords = [
+  "identityfile",
+  "identityagent",
+  "userknownhostsfile",
+  "globalknownhostsfile",
+  "revokedhostkeys",
+];
+
+/**
+ * Checks the paths in a login and in an `ssh_config` file of the checkout. Does nothing without `-untrusted`.
+ *
+ * @param defaults OpenSSH's default files, written with `~`
+ * @throws HostError with code `login_settings`
+ */
+export function checkUntrustedLogin(
+  login: Login,
+  { values }: ConfigFindings,
+  defaults: readonly string[],
+): void {
+  if (!isCheckoutUntrusted()) return;
+  const { privateKeyFile, knownHostsFile, certificateFile, sshConfigFile } = login;
+  const isOwnConfig = sshConfigFile === undefined || isOperatorConfig(expandHome(sshConfigFile));
+  const configured = isOwnConfig ? [] : pathKeywords.flatMap((keyword) => values.get(keyword) ?? []);
+  const paths = [
+    ["private_key_file", privateKeyFile],
+    ["known_hosts_file", knownHostsFile],
+    ["certificate_file", certificateFile],
+    ...configured.flatMap(({ at, words }) => words.map((word) => [at, word])),
+  ];
+  for (const [source, path] of paths) {
+    const problem = path === undefined || defaults.includes(path) ? undefined : findProblem(path);
+    if (problem === undefined) continue;
+    throw new HostError(
+      "login_settings",
+      login.host,
+      `${source} cannot be used: ${problem}`,
+      "Remove the setting from the checkout, and name the file in ~/.ssh/config instead.",
+    );
+  }
+}
+
+function findProblem(path: string): string | undefined {
+  // Messages show expanded paths, so a variable would reveal the environment.
+  if (/^~|[$%]/.test(path)) return "-untrusted does not allow ~, variables and tokens in paths";
+  try {
+    for (const suffix of ["", ".pub", "-cert.pub"]) checkConfiguredPath(path + suffix, "read");
+    return undefined;
+  } catch (error) {
+    return systemReason(error);
+  }
+}

@@ -1,0 +1,57 @@
+import { spawnSync } from "node:child_process";
+import { describe, expect, test } from "vitest";
+import { walk } from "../../shell/walk/go.ts";
+import { newChain } from "./chain.ts";
+import { createRequestWriter, type ShellRequest } from "./request-writer.ts";
+
+const shells = ["sh", "bash --posix", "busybox sh"].filter(
+  (shell) => spawnSync("sh", ["-c", `${shell} -c :`]).status === 0,
+);
+
+describe.each(shells)("in %s", (shell) => {
+  /** What each request printed, and its status. */
+  const run = (input: string) => {
+    const { stdout } = spawnSync("sh", ["-c", shell], { input, encoding: "utf8" });
+    return [...stdout.matchAll(/T-b\d+\n(.*)T-e\d+-(\d+)/g)].map(
+      ([, output, status]) => `${output}:${status}`,
+    );
+  };
+  const answers = (requests: readonly ShellRequest[], terminal = false) =>
+    run(createRequestWriter("T", terminal)(requests, 1));
+  const tidy = (script: string) => ({ script, isTidy: true });
+
+  test.each([false, true])("a failure ends its own chain only (terminal: %s)", (terminal) => {
+    const [one, other] = [newChain(), newChain()];
+    const requests = [
+      { script: "printf a", link: one() },
+      { script: "exit 3", link: one() },
+      { script: "printf b", link: other() },
+      { script: "printf c", link: one() },
+      { script: "printf d" },
+      { script: "printf e", link: one() },
+    ];
+    expect(answers(requests, terminal)).toEqual(["a:0", ":3", "b:0", ":1000", "d:0", ":1000"]);
+  });
+
+  test("a new shell does not take up a chain in the middle", () => {
+    expect(answers([{ script: "printf a", link: { chain: 0, position: 1 } }])).toEqual([":1000"]);
+  });
+
+  test("tidy queries share a subshell, and nothing else does", () => {
+    const show = 'printf "[$x]"';
+    const requests = [tidy("x=1; cd /tmp; cat; false"), tidy(`${show}$PWD`), { script: show }];
+    expect(answers(requests)).toEqual([":1", "[1]/:0", "[]:0"]);
+  });
+
+  test("one that exits after all ends the shell", () => {
+    expect(answers([tidy("printf a"), tidy("exit"), { script: "printf b" }])).toEqual(["a:0"]);
+  });
+
+  test("shared functions are sent once", () => {
+    const write = createRequestWriter("T", false);
+    const request = { script: `${walk.text}\nc3x_go /usr && printf '%s' "$PWD"` };
+    const [first, second] = [write([request], 1), write([request], 2)];
+    expect(run(first + second)).toEqual(["/usr:0", "/usr:0"]);
+    expect(second.length).toBeLessThan(300);
+  });
+});

@@ -1,0 +1,47 @@
+/**
+ * @module File names by patterns: `*`, `?`, `[…]`, `{a,b}`, and `**` for any number of directories.
+ */
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { checkConfiguredPath } from "../../../platform/files/boundary.ts";
+import { globRegExp } from "../../regexp/glob.ts";
+import { isGoRegExp } from "../../regexp/go-regexp.ts";
+import { type FunctionError, functionError } from "../function-definition.ts";
+
+/** The regular files below `directory` whose relative path, with `/`, matches. A directory that is not there has none. */
+export function matchingFiles(directory: string, pattern: string): readonly string[] | FunctionError {
+  const matcher = globRegExp(pattern.replace(/^\.\//, ""));
+  if (!isGoRegExp(matcher)) return syntaxError;
+  const found: string[] = [];
+  const visit = (relative: string): void => {
+    for (const name of names(join(directory, relative))) {
+      const path = relative === "" ? name : `${relative}/${name}`;
+      if (!isReadable(join(directory, path))) continue;
+      const status = statSync(join(directory, path), { throwIfNoEntry: false });
+      if (status?.isDirectory()) visit(path);
+      else if (status?.isFile() && matcher.test(path)) found.push(path);
+    }
+  };
+  visit("");
+  return found;
+}
+
+/** With `-untrusted`, `.git` and links that leave the checkout match nothing. */
+function isReadable(path: string): boolean {
+  try {
+    checkConfiguredPath(path, "read");
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function names(directory: string): readonly string[] {
+  try {
+    return readdirSync(directory).sort();
+  } catch {
+    return [];
+  }
+}
+
+const syntaxError = functionError("failed to glob pattern: syntax error in pattern");

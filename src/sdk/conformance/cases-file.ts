@@ -1,0 +1,102 @@
+/**
+ * @module `conformance.json`: the objects that a plug-in is tested with (docs/plugins.md).
+ */
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { didYouMean } from "../../diagnostics/nearest.ts";
+import { quoted } from "../../diagnostics/quoted.ts";
+import type { LifeCase } from "../testing/life-case.ts";
+import { isJsonObject, readJsonFile } from "../../plugins/json-file.ts";
+import { PluginError } from "../../plugins/program/plugin-error.ts";
+import type { PlainObject } from "../../values/plain.ts";
+
+export interface CasesFile {
+  readonly cases: readonly Case[];
+  /** Settings of an `ssh` block. Unset: this machine is the host. */
+  readonly ssh?: PlainObject;
+  /** Names of the variables that the plug-in may have, if it declares them. */
+  readonly environment?: readonly string[];
+}
+
+/** As {@link LifeCase}, with `{root}` in texts. `edited` and `another` have only the settings that differ. */
+interface Case {
+  readonly settings: PlainObject;
+  readonly proof: string;
+  readonly vanish: string;
+  readonly prepare?: string;
+  readonly edited?: PlainObject;
+  readonly another?: PlainObject;
+  readonly drift?: string;
+  readonly drifted?: readonly string[];
+}
+
+const forms = {
+  object: isJsonObject,
+  list: Array.isArray,
+  string: (json: unknown) => typeof json === "string",
+};
+type Shape = Readonly<Record<string, keyof typeof forms>>;
+
+const fileShape: Shape = { cases: "list", ssh: "object", environment: "list" };
+const caseShape: Shape = {
+  settings: "object",
+  proof: "string",
+  vanish: "string",
+  prepare: "string",
+  edited: "object",
+  another: "object",
+  drift: "string",
+  drifted: "list",
+};
+
+/** @throws PluginError */
+export function readCases(path: string): CasesFile {
+  const read = readJsonFile(path);
+  if (!("json" in read)) throw new PluginError(read);
+  const problem = fileProblem(read.json);
+  if (problem === undefined) return read.json as CasesFile;
+  throw new PluginError(
+    errorDiagnostic("Invalid test cases", `${path}: ${problem} conn3x plugin new writes an example.`),
+  );
+}
+
+function fileProblem(json: unknown): string | undefined {
+  if (json === undefined) return "There is no such file.";
+  const problem = shapeProblem(json, fileShape, ["cases"]);
+  if (problem !== undefined) return problem;
+  const { cases } = json as CasesFile;
+  if (cases.length === 0) return "It has no case.";
+  return cases.map((one) => shapeProblem(one, caseShape, ["settings", "proof", "vanish"])).find(Boolean);
+}
+
+function shapeProblem(json: unknown, shape: Shape, required: readonly string[]): string | undefined {
+  if (!isJsonObject(json)) return `An object with ${required.map(quoted).join(", ")} is expected.`;
+  for (const name of [...Object.keys(json), ...required]) {
+    if (!Object.hasOwn(shape, name))
+      return `There is no key ${quoted(name)}.${didYouMean(name, Object.keys(shape))}`;
+    if (!forms[shape[name]!](json[name])) return `${quoted(name)} has to be a JSON ${shape[name]}.`;
+  }
+  return undefined;
+}
+
+const rooted =
+  <T>(json: T) =>
+  (root: string): T =>
+    JSON.parse(JSON.stringify(json), (_, part) =>
+      typeof part === "string" ? part.replaceAll("{root}", root) : part,
+    );
+
+export function lifeCaseOf(type: string, title: string, given: Case): LifeCase {
+  const { settings, proof, vanish, prepare = "true", edited, another = {}, drift, drifted = [] } = given;
+  const [known] = Object.keys(another);
+  return {
+    type,
+    title,
+    settings: rooted(settings),
+    proof: rooted(proof),
+    vanish: rooted(vanish),
+    prepare: rooted(prepare),
+    ...(edited && { edited: rooted({ ...settings, ...edited }) }),
+    ...(known !== undefined && { known, another: rooted({ ...settings, ...another }) }),
+    ...(drift !== undefined && { drift: { script: rooted(drift), paths: drifted } }),
+  };
+}

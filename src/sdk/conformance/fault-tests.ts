@@ -1,0 +1,117 @@
+/**
+ * @module What only a program can get wrong: memory between calls, garbage, being killed, being left waiting.
+ * The tests use the calls that the contract suite has made before them.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { ProtobufWriter } from "../../platform/grpc/protobuf-writer.ts";
+import type { Fixture } from "../testing/fixture.ts";
+import type { Stored } from "../testing/harness.ts";
+import { startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
+import type { Launch } from "../../plugins/program/launch.ts";
+import { methodName } from "../../plugins/program/method.ts";
+import { PluginError } from "../../plugins/program/plugin-error.ts";
+import { service } from "../../plugins/resource/service.ts";
+import { isNull } from "../../values/value.ts";
+import { expect, test } from "./runner.ts";
+import type { PluginUnderTest, RecordedCall } from "./subject.ts";
+
+const garbage = Buffer.from("ffffffff0a000d0affffffffffffff", "hex");
+const empty = Buffer.alloc(0);
+
+const oneOfEachMethod = (calls: readonly RecordedCall[]) => [
+  ...new Map(calls.map((call) => [call.path, call])).values(),
+];
+
+export function messageTests(subject: PluginUnderTest): void {
+  const expectAgain = ({ path, request, answer }: RecordedCall) =>
+    expect(Buffer.from(subject.plugin.send(path, request)).toString("latin1"), methodName(path)).toBe(
+      Buffer.from(answer).toString("latin1"),
+    );
+  /** @throws for any fault but a gRPC status */
+  const statusOf = (path: string, request: Uint8Array): string => {
+    try {
+      subject.plugin.send(path, request);
+      return "OK";
+    } catch (error) {
+      if (error instanceof PluginError && error.status !== undefined) return error.status;
+      throw error;
+    }
+  };
+
+  test("a new process gives the same answers, asked in reverse order", async () => {
+    await subject.restart();
+    subject.calls.toReversed().forEach(expectAgain);
+  });
+
+  test("a request may have 5 MiB, and fields of a later version", () => {
+    const later = new ProtobufWriter();
+    later.delimited(1000, Buffer.alloc(5 * 2 ** 20));
+    for (const call of oneOfEachMethod(subject.calls))
+      expectAgain({ ...call, request: Buffer.concat([call.request, later.bytes()]) });
+  });
+
+  test("garbage and unknown methods are refused, and it goes on", () => {
+    expect(statusOf(`${service.plan.path}Later`, empty)).toBe("UNIMPLEMENTED");
+    for (const call of oneOfEachMethod(subject.calls)) {
+      expect(statusOf(call.path, garbage), methodName(call.path)).not.toBe("OK");
+      expectAgain(call);
+    }
+  });
+
+  test("garbage from a host makes an object unreadable", () => {
+    const { path, request, response } = service.parse;
+    const { subjects } = request.decode(subject.calls.find((call) => call.path === path)?.request ?? empty);
+    const { found } = response.decode(
+      subject.plugin.send(path, request.encode({ subjects, stdout: garbage })),
+    );
+    expect(found.filter(({ unreadable }) => unreadable === undefined)).toEqual([]);
+  });
+}
+
+export function killTests(subject: PluginUnderTest, fixture: Fixture): void {
+  test("killed in each call: the error names it, and the next run finishes the work", async () => {
+    const before = subject.calls.length;
+    await wholeLife(fixture, (run) => run());
+    for (const { path } of oneOfEachMethod(subject.calls.slice(before))) {
+      let failure = "no error";
+      subject.killedIn = path;
+      await wholeLife(fixture, (run) =>
+        run().catch(async (error: unknown) => {
+          failure = String(error);
+          await subject.restart();
+          return run();
+        }),
+      );
+      expect(failure, methodName(path)).toContain(`Plug-in ${subject.launch.name} has crashed`);
+    }
+  });
+}
+
+/** Create, edit and removal, each a run from what the one before has stored. */
+async function wholeLife(
+  fixture: Fixture,
+  carryOut: (run: () => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const { row, stage, root, driver, settings, edited, isProven } = fixture;
+  await stage().shell(row.vanish!(root()));
+  let stored: Stored | undefined;
+  for (const [i, wanted] of [settings(), ...(row.edited ? [edited()] : []), undefined].entries()) {
+    await carryOut(async () => {
+      const applied = await driver().apply(stored, wanted);
+      stored = isNull(applied.state) ? undefined : applied;
+      expect(applied.diagnostics).toEqual([]);
+    });
+    expect(await isProven(), "the case's proof").toBe(i === 0);
+  }
+}
+
+/** As while a person reads a plan. Its process is started now, and waits while the other tests run. */
+export async function silenceTest(launch: Launch, seconds: number): Promise<void> {
+  const idle = await startBlockingPlugin(launch);
+  const schema = idle.send(service.getSchema.path, empty);
+  const end = Date.now() + seconds * 1000;
+  test(`it still answers after ${seconds} s of silence`, async () => {
+    await sleep(Math.max(0, end - Date.now()));
+    expect(idle.send(service.getSchema.path, empty)).toEqual(schema);
+  });
+}

@@ -1,0 +1,35 @@
+/**
+ * @module The contract suite's stage on a real host, for kinds that must not be tried on the developer's machine.
+ */
+import { configuredLogin } from "../../core/index.ts";
+import type { Stage } from "../testing/fixture.ts";
+import { asConfigured } from "../testing/harness.ts";
+import { sshBlock } from "../../host/login/index.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import { quote } from "../../host/shell/script.ts";
+import { createSessionPool, type Session } from "../../host/ssh/index.ts";
+import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { afterAll, beforeAll, expect } from "./runner.ts";
+
+/** @param ssh settings of an `ssh` block */
+export function hostStage(ssh: PlainObject): () => Stage {
+  const sessions = createSessionPool();
+  let session: Session;
+  let base: string;
+  const makeDirectory = async (parent: string): Promise<string> => {
+    const { status, stdout } = await session.run({ script: `mktemp -d ${quote(parent)}/conn3x-test-XXXXXX` });
+    expect(status, "the status of mktemp on the host").toBe(0);
+    return stdout.toString().trim();
+  };
+  const shell = async (script: string) => (await session.run({ script })).status;
+  beforeAll(async () => {
+    const block = fromPlain(asConfigured(sshBlock, ssh), schemaType(sshBlock));
+    const login = configuredLogin({ sshDefaults: undefined, circuitLogins: undefined }, block);
+    if ("problem" in login) throw new Error(login.problem);
+    session = sessions.session(login);
+    base = await makeDirectory("/tmp");
+  });
+  afterAll(() => sessions.close());
+  afterAll(() => base && shell(`rm -rf -- ${quote(base)}`));
+  return () => ({ ssh, shell, makeRoot: () => makeDirectory(base) });
+}

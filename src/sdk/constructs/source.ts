@@ -1,0 +1,140 @@
+/**
+ * @module JavaScript values → HCL expressions. Strings are literal, except for the placeholders and CDK tokens in them.
+ */
+import type { IConstruct } from "constructs";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { SourceFile } from "../../diagnostics/source.ts";
+import { parseExpression, parseTemplate } from "../../lang/hcl/parse/parse.ts";
+import { eachPart, noNames } from "../../lang/hcl/parts.ts";
+import { printExpression } from "../../lang/hcl/print/print.ts";
+import type { Expression, TemplatePart } from "../../lang/hcl/tree.ts";
+import { isIdentifier } from "../../values/identifier.ts";
+import { expressions, hasPlaceholder, placeholderPattern, rendererOf } from "./placeholder.ts";
+import { SynthesisError, targetOf } from "./target.ts";
+
+/** How both CDKs encode tokens in strings: `tokens/private/encoding.ts` in either. */
+const tokenPattern = /[$#&]\{TfToken\[[\w:.-]+\]\}|-\d\.\d+e\+2\d\d/;
+const computedPart = new RegExp(`(${placeholderPattern.source}|${tokenPattern.source})`);
+const strip = { left: false, right: false };
+const nowhere = { file: new SourceFile("", ""), start: 0, end: 0 };
+
+/** @throws SynthesisError for what HCL has no value for, and for syntax errors in `expr` */
+export const treeOf = (value: unknown, scope: IConstruct): Expression => parse(sourceOf(value, scope), scope);
+
+export function sourceOf(value: unknown, scope: IConstruct): string {
+  if (typeof value === "string") return stringSource(value, scope);
+  const render = expressions.get(Object(value));
+  if (render !== undefined) return render(scope);
+  const { tokens } = targetOf(scope);
+  if (tokens?.isToken(value)) return resolvedSource(tokens.resolve(value, scope), scope);
+  return dataSource(value, scope, sourceOf);
+}
+
+/** The source of a value, in parentheses where an operator next to it could split it. */
+export function operandOf(value: unknown, scope: IConstruct): string {
+  const tree = treeOf(value, scope);
+  const source = printExpression(tree);
+  return ["unary", "binary", "conditional", "splat"].includes(tree.kind) ? `(${source})` : source;
+}
+
+/** HCL that somebody wrote, with any line breaks, comments and heredocs, in a form that can stand inside other HCL. */
+export function embeddable(source: string, scope: IConstruct): string {
+  const enclosed = parse(`(${source}\n)`, scope);
+  const tree = enclosed.kind === "parentheses" ? enclosed.inner : enclosed;
+  if (tree.kind === "template") return templateSource(tree.parts);
+  const printed = printExpression(tree);
+  const endsInHeredoc = /\n[\w-]+$/.test(printed);
+  return endsInHeredoc ? printExpression(enclosed) : printed;
+}
+
+/**
+ * Within quotes, the source of a value would become text, and a string would close them and become code.
+ *
+ * @param pieces the HCL around the values of an `expr`
+ * @throws SynthesisError unless each value stands where an expression can
+ */
+export function requireOperandsBetween(pieces: readonly string[], scope: IConstruct): void {
+  const marker = "conn3x_operand";
+  let missing = pieces.length - 1;
+  const count = (part: Expression): void => {
+    if (part.kind === "variable" && part.name === marker) missing--;
+    eachPart(part, noNames, count);
+  };
+  if (missing > 0) count(parse(`(${pieces.join(`(${marker})`)}\n)`, scope));
+  if (missing > 0)
+    throw new SynthesisError(
+      scope,
+      'A value in expr is inside quotes, a heredoc or a comment. Pass it by itself: expr`format("web-%s", ${host.name})`.',
+    );
+}
+
+function dataSource(value: unknown, scope: IConstruct, inner: typeof sourceOf): string {
+  if (value === null || typeof value === "boolean" || typeof value === "bigint" || Number.isFinite(value))
+    return String(value);
+  if (Array.isArray(value)) return `[${Array.from(value, (item) => inner(item, scope)).join(", ")}]`;
+  if (!isPlainObject(value)) {
+    const what = Object(value) === value ? `An instance of ${Object(value).constructor.name}` : String(value);
+    throw new SynthesisError(
+      scope,
+      `${what} is not a value. Use strings, numbers, booleans, null, arrays, plain objects and expressions.`,
+    );
+  }
+  const keySource = (key: string) => {
+    if (isIdentifier(key) && key !== "for") return key;
+    return computedPart.test(key) ? `(${inner(key, scope)})` : inner(key, scope);
+  };
+  const items = Object.entries(value)
+    .filter(([, item]) => item !== undefined)
+    .map(([key, item]) => `${keySource(key)} = ${inner(item, scope)}`);
+  return `{ ${items.join(", ")} }`;
+}
+
+/** Also those of another realm: Jest runs tests in one. */
+function isPlainObject(value: unknown): value is object {
+  if (typeof value !== "object" || value === null) return false;
+  const prototype = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+function stringSource(text: string, scope: IConstruct): string {
+  const parts = text.split(computedPart).flatMap((part, index): TemplatePart[] => {
+    const source = index % 2 === 1 ? computedSource(part, scope) : undefined;
+    if (source !== undefined)
+      return [{ kind: "interpolation", expression: parse(source, scope), strip, ...nowhere }];
+    if (hasPlaceholder(part))
+      throw new SynthesisError(
+        scope,
+        "A string function has changed an expression, whose value is not known yet. Let the engine do it: expr`upper(${host.name})`.",
+      );
+    return part === "" ? [] : [{ kind: "literal", value: part, ...nowhere }];
+  });
+  return templateSource(parts);
+}
+
+function computedSource(part: string, scope: IConstruct): string | undefined {
+  const { tokens } = targetOf(scope);
+  return rendererOf(part)?.(scope) ?? (tokens && resolvedSource(tokens.resolve(part, scope), scope));
+}
+
+/** What a CDK has resolved contains placeholders where they were arguments of its functions. */
+function resolvedSource(value: unknown, scope: IConstruct): string {
+  if (typeof value !== "string") return dataSource(value ?? null, scope, resolvedSource);
+  const template = value.replace(placeholderPattern, (found) => `\${${sourceOf(found, scope)}}`);
+  return templateSource(checked(parseTemplate(new SourceFile("", template)), scope).parts);
+}
+
+function templateSource(parts: readonly TemplatePart[]): string {
+  const [first] = parts;
+  if (parts.length === 1 && first?.kind === "interpolation") return printExpression(first.expression);
+  return printExpression({ kind: "template", form: "quoted", parts, ...nowhere });
+}
+
+const parse = (source: string, scope: IConstruct): Expression =>
+  checked(parseExpression(new SourceFile("", `${source}\n`)), scope).expression;
+
+/** The message does not quote the source, which may have a secret in it. */
+function checked<T extends { readonly diagnostics: readonly Diagnostic[] }>(parsed: T, scope: IConstruct): T {
+  const problem = parsed.diagnostics.find(({ severity }) => severity === "error");
+  if (problem === undefined) return parsed;
+  throw new SynthesisError(scope, `An expression is not valid HCL. ${problem.summary}: ${problem.detail}`);
+}

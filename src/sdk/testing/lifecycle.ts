@@ -1,0 +1,142 @@
+/**
+ * @module Every kind through its whole life on a host: create, nothing to do, drift, repair, edit, removal.
+ */
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { createProvider } from "../../core/create-provider.ts";
+import { createSessionPool } from "../../host/ssh/session-pool.ts";
+import { valuesEqual } from "../../values/equal.ts";
+import { formatPath } from "../../values/path.ts";
+import { isNull } from "../../values/value.ts";
+import { createFixture, type Fixture, field, type Stage } from "./fixture.ts";
+import { type ContractProvider, inProcess, type Stored } from "./harness.ts";
+import type { LifeCase } from "./life-case.ts";
+import { configurationTests, failureTests, replacementTests, unknownValueTests } from "./protocol-tests.ts";
+
+const openInProcess = (): ContractProvider => inProcess(createProvider({ sessions: createSessionPool() }));
+
+/**
+ * @param stage gives the host; called in tests and hooks only
+ * @param cases rows of the tables
+ * @param open gives the provider. Default: the core in this process
+ * @param more defines further tests of a row. They find its object on the host
+ */
+export function lifecycleSuite(
+  stage: () => Stage,
+  cases: readonly LifeCase[],
+  open: () => ContractProvider | Promise<ContractProvider> = openInProcess,
+  more?: (fixture: Fixture) => void,
+): void {
+  let provider: ContractProvider;
+  beforeAll(async () => {
+    provider = await open();
+  });
+  afterAll(() => provider.close());
+
+  describe.each(cases.map((row) => [[row.type, row.title].join(" ").trim(), row] as const))(
+    "%s",
+    (_, row) => {
+      const fixture = createFixture(row, stage, () => provider);
+      wholeLifeTests(fixture);
+      outsideChangeTests(fixture);
+      unknownValueTests(fixture);
+      configurationTests(fixture);
+      replacementTests(fixture);
+      failureTests(fixture);
+      more?.(fixture);
+    },
+  );
+}
+
+function wholeLifeTests(fixture: Fixture): void {
+  const { row, stage, provider, root, settings, edited, isProven, provable, driver, created, expectReason } =
+    fixture;
+
+  test("create, nothing to do, drift, repair, nothing to do, edit, removal", async () => {
+    const made = await created();
+    expect(made.diagnostics).toEqual([]);
+    expect(await isProven()).toBe(provable);
+    const revision = field(made.state, "revision");
+    expect(revision).toMatch(/^[0-9a-f]{16}$/);
+
+    const quiet = await driver().read(made);
+    expect(valuesEqual(quiet.state, made.state)).toBe(true);
+    expect((await driver().apply(quiet, settings())).decision).toMatchObject({
+      action: "none",
+      drift: [],
+    });
+
+    const repaired = row.drift === undefined ? quiet : await driftAndRepair(row.drift, quiet);
+    const changed = row.edited === undefined ? repaired : await edit(repaired);
+    expect(await isProven()).toBe(provable && row.edited === undefined);
+
+    const removed = await driver().apply(changed, undefined);
+    expect(removed.diagnostics).toEqual([]);
+    expect(isNull((await driver().read(changed)).state)).toBe(!row.staysWhenRemoved);
+    expect(await isProven()).toBe(false);
+  });
+
+  async function edit(stored: Stored): Promise<Stored> {
+    const changed = await driver().apply(stored, edited());
+    expect(changed.diagnostics).toEqual([]);
+    expect(changed.decision).toMatchObject({ action: "update", drift: [] });
+    expectReason(changed.decision, row.editedBecause ?? "config");
+    return changed;
+  }
+
+  async function driftAndRepair(drift: NonNullable<LifeCase["drift"]>, stored: Stored): Promise<Stored> {
+    expect(await stage().shell(drift.script(root()))).toBe(0);
+    const drifted = await driver().read(stored);
+    const repaired = await driver().apply(drifted, settings());
+    expect(repaired.diagnostics).toEqual([]);
+    expect(repaired.decision.action).toBe("update");
+    expectReason(repaired.decision, "drift");
+    if (provider().givesReasons)
+      expect(repaired.decision.drift.map(({ path }) => formatPath(path))).toEqual(drift.paths);
+    expect(await isProven()).toBe(provable);
+    expect(field(repaired.state, "revision")).not.toBe(field(stored.state, "revision"));
+    expect((await driver().apply(await driver().read(repaired), settings())).decision.action).toBe("none");
+    return repaired;
+  }
+}
+
+function outsideChangeTests(fixture: Fixture): void {
+  const { row, stage, root, settings, isProven, provable, driver, created, expectReason } = fixture;
+
+  const { drift, vanish } = row;
+  test.skipIf(drift === undefined)("drift that goes away leaves no trace", async () => {
+    const made = await created();
+    await stage().shell(drift!.script(root()));
+    const drifted = await driver().read(made);
+    await driver().apply(made, settings());
+    // The repair was made from a state that knew nothing of the drift: apply converges from what it finds.
+    await stage().shell(drift!.script(root()));
+    const again = await driver().read(drifted);
+    expectReason((await driver().plan(again, settings())).decision, "drift");
+    await driver().apply(again, settings());
+    const back = await driver().read(again);
+    expect((await driver().plan(back, settings())).decision.action).toBe("none");
+    expect(back.private).toEqual(made.private);
+  });
+
+  test.skipIf(vanish === undefined)("what vanished from the host is gone, and made again", async () => {
+    const made = await created();
+    expect(await stage().shell(vanish!(root()))).toBe(0);
+    expect(isNull((await driver().read(made)).state)).toBe(true);
+    await created();
+    expect(await isProven()).toBe(provable);
+  });
+
+  test.skipIf(row.staysWhenRemoved)(
+    "removal keeps what was there before, unless told otherwise",
+    async () => {
+      const made = await created();
+      const adopted = await created();
+      expect((await driver().apply(adopted, undefined)).diagnostics).toEqual([]);
+      expect(await isProven()).toBe(provable);
+      const deletable = await driver().apply(adopted, { ...settings(), on_remove: "delete" });
+      expect(field(deletable.state, "revision")).toBe(field(adopted.state, "revision"));
+      await driver().apply(deletable, undefined);
+      expect(isNull((await driver().read(made)).state)).toBe(true);
+    },
+  );
+}

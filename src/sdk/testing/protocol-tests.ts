@@ -1,0 +1,189 @@
+/**
+ * @module Contract tests of the plugin protocol's rules (docs/dev/rules.md): unknown values, replacement, failures.
+ */
+import { expect, test } from "vitest";
+import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { isConfigurable, schemaType } from "../../values/schema/schema.ts";
+import { formatPath } from "../../values/path.ts";
+import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
+import { isNull, Unknown } from "../../values/value.ts";
+import { type Fixture, field } from "./fixture.ts";
+import { asConfigured, type Stored } from "./harness.ts";
+
+export function unknownValueTests(fixture: Fixture): void {
+  const { row, stage, provider, root, settings, edited, isProven, provable, driver, created } = fixture;
+
+  /** Everything that can be configured, one by one and all at once, as not known yet. */
+  const unknownOnes = (config: PlainObject): readonly PlainObject[] => {
+    const { attributes } = provider().schema.resources.get(row.type)!;
+    const names = Object.keys(attributes).filter(
+      (name) => isConfigurable(attributes[name]!) && name !== row.known,
+    );
+    const set = names.filter((name) => (config[name] ?? null) !== null);
+    const without = (some: readonly string[]) => ({
+      ...config,
+      ...Object.fromEntries(some.map((name) => [name, new Unknown()])),
+    });
+    const ssh = { ...stage().ssh, address: new Unknown() };
+    return [...set.map((name) => without([name])), without(set), { ...config, ssh }];
+  };
+
+  test("A1, A2: what is not known yet holds back nothing that is known, and turns out as planned", async () => {
+    for (const before of unknownOnes(settings())) {
+      expect(await driver().planTwice(undefined, before, settings())).toBe("create");
+      if (row.known === undefined) continue;
+      const { planned } = await driver().plan(undefined, before);
+      expect(field(planned, row.known)).toEqual(settings()[row.known]);
+    }
+    const made = await created();
+    for (const before of unknownOnes(settings())) await driver().planTwice(made, before, settings());
+    for (const before of row.edited === undefined ? [] : unknownOnes(edited()))
+      await driver().planTwice(made, before, edited());
+    if (row.known === undefined) return;
+    const renamed = { ...settings(), [row.known]: new Unknown() };
+    await driver().planTwice(made, renamed, settings());
+  });
+
+  test("A3: what was not known is applied", async () => {
+    const known = row.known === undefined ? {} : { [row.known]: settings()[row.known]! };
+    const unknown = Object.fromEntries(
+      Object.keys(row.settings(root())).map((name) => [name, new Unknown()]),
+    );
+    const made = await driver().apply(undefined, settings(), { ...unknown, ...known, ssh: stage().ssh });
+    expect(made.diagnostics).toEqual([]);
+    if (!row.staysWhenRemoved) expect(await isProven()).toBe(provable);
+    expect((await driver().plan(await driver().read(made), settings())).decision.action).toBe("none");
+  });
+}
+
+export function configurationTests(fixture: Fixture): void {
+  const { row, stage, provider, root, settings, driver, created } = fixture;
+
+  test("E1, E4, E7, E8: whatever is configured, and no longer is", async () => {
+    const { attributes, blocks } = provider().schema.resources.get(row.type)!;
+    const names = Object.keys(attributes).filter((name) => isConfigurable(attributes[name]!));
+    const unknown = Object.fromEntries(names.map((name) => [name, new Unknown()]));
+    const { ssh } = stage();
+    const through = { ...ssh, bastion: [{ address: new Unknown() }, { address: "b", user: "x" }] };
+    for (const login of [ssh, { ...ssh, address: new Unknown() }, through])
+      await driver().plan(undefined, { ...unknown, ssh: login });
+    const made = await created();
+    await driver().plan(made, { ...settings(), ssh: through });
+    if (blocks.drift !== undefined) {
+      const watched = await driver().apply(made, { ...settings(), drift: { mode: "warn", ignore: [] } });
+      expect(watched.diagnostics).toEqual([]);
+      await driver().plan(watched, settings());
+    }
+    const enabled = await driver().apply(made, { ...settings(), when: true });
+    expect(enabled.diagnostics).toEqual([]);
+    for (const name of [...Object.keys(row.settings(root())), "when"]) {
+      const { [name]: _, ...rest }: PlainObject = { ...settings(), when: true };
+      if (await isValid(rest)) await driver().plan(enabled, rest);
+    }
+  });
+
+  const isValid = async (plain: PlainObject): Promise<boolean> => {
+    const schema = provider().schema.resources.get(row.type)!;
+    if (Object.entries(schema.attributes).some(([name, { required }]) => required && !(name in plain)))
+      return false;
+    const config = fromPlain(asConfigured(schema, plain), schemaType(schema));
+    return !hasErrors(await provider().validate(row.type, config));
+  };
+}
+
+export function replacementTests(fixture: Fixture): void {
+  const { row, stage, provider, root, settings, isProven, provable, driver, created } = fixture;
+
+  test.skipIf(row.another === undefined)("E10, E11: another object takes its place", async () => {
+    // What an earlier test left would count as somebody else's.
+    await stage().shell(row.vanish?.(root()) ?? "true");
+    const made = await created();
+    const another = { ...row.another!(root()), ssh: stage().ssh };
+    const reports = provider().givesReasons;
+    const before = (await driver().plan(made, another)).requiresReplace.map(formatPath);
+    const by = row.anotherBy ?? row.known!;
+    expect(before).toEqual([by]);
+    for (const [name, value] of Object.entries(row.otherIdentities ?? {})) {
+      const { requiresReplace } = await driver().plan(made, { ...settings(), [name]: value });
+      expect(requiresReplace.map(formatPath)).toEqual([name]);
+    }
+    const later = { ...another, [by]: new Unknown() };
+    for (const known of [another, { ...another, [by]: settings()[by]! }])
+      expect(await driver().planTwice(made, later, known)).toBe("create");
+    const replaced = await driver().apply(made, another);
+    expect(replaced.diagnostics).toEqual([]);
+    expect(replaced.decision.action).toBe("replace");
+    expect(field(replaced.state, "revision")).not.toBe(field(made.state, "revision"));
+    expect((await driver().plan(await driver().read(replaced), another)).decision.action).toBe("none");
+    if (!row.staysWhenRemoved) expect(await isProven()).toBe(false);
+    await driver().apply(replaced, undefined);
+    if (row.staysWhenRemoved) return;
+
+    // What was there before is not ours to delete, however it ends.
+    await created();
+    const adopted = await created();
+    const instead = await driver().apply(adopted, another);
+    expect(instead.decision).toMatchObject({
+      action: "replace",
+      ...(reports && { keeps: "there_before" }),
+    });
+    expect(await isProven()).toBe(provable);
+    await driver().apply(instead, undefined);
+    await driver().apply(made, undefined);
+  });
+}
+
+export function failureTests(fixture: Fixture): void {
+  const { row, stage, provider, root, settings, edited, driver, created } = fixture;
+
+  test("R6: what fails keeps what is stored", async () => {
+    const made = await driver().apply(undefined, settings());
+    const down = { ...stage().ssh, port: 1, connect_timeout: 2 };
+    const schema = provider().schema.resources.get(row.type)!;
+    const plain = {
+      ...(toPlain(made.state) as PlainObject),
+      ssh: asConfigured(schema.blocks.ssh!, down),
+    };
+    const removing = "on_remove" in schema.attributes ? { on_remove: "delete" } : {};
+    const state = fromPlain({ ...plain, ...removing }, schemaType(schema));
+    const stored = { ...made, state };
+    const removed = await driver().apply(stored, undefined);
+    if (removed.diagnostics.length > 0) expect(removed.state).toEqual(state);
+    if (row.edited === undefined || row.editedRunsNothing) return;
+    const changed = await driver().apply(stored, { ...row.edited(root()), ssh: down });
+    expect(changed.diagnostics).toMatchObject([{ severity: "error", summary: "Host does not answer" }]);
+    expect(changed.state).toEqual(state);
+  });
+
+  test("planning and reading change nothing on the host", async () => {
+    const list = `ls -laiRc '${root()}'`;
+    const untouched = async (work: () => Promise<unknown>) => {
+      expect(await stage().shell(`${list} >'${root()}.before'`)).toBe(0);
+      await work();
+      expect(await stage().shell(`${list} | cmp - '${root()}.before'`)).toBe(0);
+    };
+    await untouched(() => driver().plan(undefined, settings()));
+    const made = await created();
+    await untouched(async () => driver().plan(await driver().read(made), edited()));
+  });
+
+  test("a host that does not answer keeps what is stored, with a warning", async () => {
+    const made = await created();
+    const elsewhere = { ...stage().ssh, port: 1, connect_timeout: 2 };
+    const schema = provider().schema.resources.get(row.type)!;
+    const plain = toPlain(made.state) as PlainObject;
+    const ssh = asConfigured(schema.blocks.ssh!, elsewhere);
+    const moved: Stored = {
+      state: fromPlain({ ...plain, ssh }, schemaType(schema)),
+      private: made.private,
+    };
+    const read = await driver().read(moved);
+    expect(read.state).toEqual(moved.state);
+    const warning = { severity: "warning", summary: "Host does not answer" };
+    expect(read.diagnostics).toMatchObject(row.isNeverRead ? [] : [warning]);
+    if (row.needsNoHost) return;
+    const failed = await driver().apply(undefined, { ...settings(), ssh: elsewhere });
+    expect(isNull(failed.state)).toBe(true);
+    expect(failed.diagnostics).toMatchObject([{ severity: "error", summary: "Host does not answer" }]);
+  });
+}
