@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { schemaType } from "../src/values/schema/schema.ts";
 import { fromPlain, type Plain, toPlain } from "../src/values/plain.ts";
+import { schemaType } from "../src/values/schema/schema.ts";
 import { nullValue } from "../src/values/value.ts";
 import { applyResourceChange } from "./rpc/apply-resource-change.ts";
 import { callFunction } from "./rpc/call-function.ts";

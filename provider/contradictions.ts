@@ -15,8 +15,8 @@ import {
   wantedSettings,
 } from "../src/core/index.ts";
 import { hasErrors } from "../src/diagnostics/diagnostic.ts";
-import { isConfigurable } from "../src/values/schema/schema.ts";
 import { at } from "../src/values/path.ts";
+import { isConfigurable } from "../src/values/schema/schema.ts";
 import { isNull, type Value } from "../src/values/value.ts";
 import { getPath } from "../src/values/walk.ts";
 

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { PlanRequest, PlanResponse, Provider } from "../src/core/index.ts";
-import { factsSchema } from "../src/resources/facts/schema.ts";
+import { factsSchema } from "../src/resources/data/facts/schema.ts";
 import { fieldsOf } from "../src/revision/proposal.ts";
-import { schemaType } from "../src/values/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../src/values/plain.ts";
+import { schemaType } from "../src/values/schema/schema.ts";
 import { isUnknown } from "../src/values/value.ts";
 import { deferringChangeableFacts } from "./first-facts.ts";
 

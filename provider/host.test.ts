@@ -5,10 +5,10 @@
 import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { createProvider } from "../src/core/create-provider.ts";
 import { type DemoHost, startDemoHost } from "../src/cli/demo/host/demo-host.ts";
-import { createSocketDirectory } from "../src/platform/grpc/socket.ts";
+import { createProvider } from "../src/core/create-provider.ts";
 import { createSessionPool } from "../src/host/ssh/session-pool.ts";
+import { createSocketDirectory } from "../src/platform/grpc/socket.ts";
 import { findEngines, titled } from "../test/engines/engine.ts";
 import { actionOf, instanceOf } from "../test/engines/json.ts";
 import { openWorkspace, type RunResult, type Workspace } from "../test/engines/workspace.ts";

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { createProvider } from "../src/core/create-provider.ts";
-import { kinds as shippedKinds } from "../src/resources/index.ts";
-import type { Kind } from "../src/resources/kind.ts";
 import { createSessionPool } from "../src/host/ssh/session-pool.ts";
+import type { Kind } from "../src/resources/framework/kind.ts";
+import { kinds as shippedKinds } from "../src/resources/index.ts";
 import { loggingDefects } from "./logged-defects.ts";
 
 it("a defect that became a diagnostic is in the log with its trace, and an expected failure is not", async () => {

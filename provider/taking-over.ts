@@ -6,9 +6,9 @@
 import type { PlanResponse, Provider } from "../src/core/index.ts";
 import { warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
 import { fieldsOf } from "../src/revision/proposal.ts";
-import { isConfigurable, type ResourceSchema } from "../src/values/schema/schema.ts";
 import { valuesEqual } from "../src/values/equal.ts";
 import { unmarkDeep } from "../src/values/marks.ts";
+import { isConfigurable, type ResourceSchema } from "../src/values/schema/schema.ts";
 import { isNull, type Value } from "../src/values/value.ts";
 import { isWhollyKnown } from "../src/values/walk.ts";
 

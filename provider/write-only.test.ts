@@ -1,9 +1,9 @@
 /** Engines say whether they keep write-only settings out of what they store: one that does not is given none. */
 import { expect, test } from "vitest";
 import { createProvider } from "../src/core/create-provider.ts";
-import { schemaType } from "../src/values/schema/schema.ts";
 import { createSessionPool } from "../src/host/ssh/session-pool.ts";
 import { fromPlain, type PlainObject } from "../src/values/plain.ts";
+import { schemaType } from "../src/values/schema/schema.ts";
 import { validateResourceConfig } from "./rpc/validate-resource-config.ts";
 import { toWireValue } from "./wire/values.ts";
 

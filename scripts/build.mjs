@@ -73,7 +73,10 @@ async function buildLibraries() {
     build({ ...common, ...testing, external: [...common.external, "vitest"] }),
   ]);
   await writeFile("dist/types/sdk/constructs/kinds.generated.d.ts", constructKinds("declarations"));
-  await writeFile("dist/types/sdk/constructs/circuits.generated.d.ts", await constructCircuits("declarations"));
+  await writeFile(
+    "dist/types/sdk/constructs/circuits.generated.d.ts",
+    await constructCircuits("declarations"),
+  );
   await writeFile("dist/conn3x.1", manPage(version));
 }
 

@@ -2,8 +2,8 @@
  * @module CallFunction: the result of `provider::conn3x::…`. This one call fails with a text instead of diagnostics.
  */
 
-import { field, message, nested, repeated, string } from "../../src/platform/grpc/protobuf.ts";
 import { callProviderFunction, providerFunctions } from "../../src/host/inventory/functions.ts";
+import { field, message, nested, repeated, string } from "../../src/platform/grpc/protobuf.ts";
 import { dynamicType } from "../../src/values/type.ts";
 import { dynamicValue, value } from "../wire/messages.ts";
 import { fromKnownWireValue, toWireValue } from "../wire/values.ts";

@@ -2,8 +2,8 @@
  * @module GetMetadata: what the provider has, without schemas.
  */
 
-import { field, message, nested, repeated, string } from "../../src/platform/grpc/protobuf.ts";
 import { providerFunctions } from "../../src/host/inventory/functions.ts";
+import { field, message, nested, repeated, string } from "../../src/platform/grpc/protobuf.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { diagnostics, serverCapabilities } from "../wire/messages.ts";
 import { capabilities } from "./capabilities.ts";

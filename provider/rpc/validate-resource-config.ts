@@ -3,9 +3,9 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { field, message, nested, string } from "../../src/platform/grpc/protobuf.ts";
+import { at } from "../../src/values/path.ts";
 import type { BlockSchema } from "../../src/values/schema/schema.ts";
 import { writeOnlySettings } from "../../src/values/schema/write-only.ts";
-import { at } from "../../src/values/path.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { getPath } from "../../src/values/walk.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";

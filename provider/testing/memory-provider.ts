@@ -7,6 +7,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import type { PlanRequest, PlanResponse, Provider, ReadRequest } from "../../src/core/provider.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import type { Action } from "../../src/revision/decision.ts";
+import { valuesEqual } from "../../src/values/equal.ts";
+import { fromJson, jsonText, parseJson, toJson } from "../../src/values/json/json.ts";
+import { at } from "../../src/values/path.ts";
 import {
   dynamic,
   number,
@@ -16,9 +19,6 @@ import {
   stringList,
   stringMap,
 } from "../../src/values/schema/schema.ts";
-import { valuesEqual } from "../../src/values/equal.ts";
-import { fromJson, jsonText, parseJson, toJson } from "../../src/values/json/json.ts";
-import { at } from "../../src/values/path.ts";
 import { numberType, stringType, type Type } from "../../src/values/type.ts";
 import {
   isNull,

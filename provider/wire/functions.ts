@@ -2,6 +2,7 @@
  * @module Signatures of functions on the wire.
  */
 
+import { type ProviderParameter, providerFunctions } from "../../src/host/inventory/functions.ts";
 import {
   bytes,
   enumeration,
@@ -13,7 +14,6 @@ import {
   repeated,
   string,
 } from "../../src/platform/grpc/protobuf.ts";
-import { type ProviderParameter, providerFunctions } from "../../src/host/inventory/functions.ts";
 import { dynamicType } from "../../src/values/type.ts";
 import { markdownText } from "./messages.ts";
 import { toWireType } from "./schemas.ts";

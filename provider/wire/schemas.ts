@@ -1,8 +1,9 @@
 /**
  * @module Schemas on the wire.
  */
-import type { AttributeSchema, BlockSchema } from "../../src/values/schema/schema.ts";
+
 import { jsonText, typeToJson } from "../../src/values/json/json.ts";
+import type { AttributeSchema, BlockSchema } from "../../src/values/schema/schema.ts";
 import type { Type } from "../../src/values/type.ts";
 import { listNesting, markdownText, singleNesting, type WireBlock, type WireSchema } from "./messages.ts";
 

@@ -3,8 +3,8 @@
  */
 
 import { errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { type Plan, planHasChanges, readSavedPlan } from "../engine/index.ts";
 import { chosenEngine } from "../engine/external/program/program.ts";
+import { type Plan, planHasChanges, readSavedPlan } from "../engine/index.ts";
 import type { Context, ExitCode } from "./command.ts";
 import type { FlagSpec } from "./command-line/option.ts";
 import { optionsOfPlanning, variablesOfPlanning } from "./command-line/saved-plan-options.ts";

@@ -5,9 +5,9 @@
 import { existsSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { settingsFile } from "../plugins/settings-file.ts";
 import { optimizeLater } from "../platform/v8/flags.ts";
 import { keepHeapSmall } from "../platform/v8/heap.ts";
+import { settingsFile } from "../plugins/settings-file.ts";
 import type { ExitCode } from "./command.ts";
 import { type Parsed, parseCommandLine } from "./command-line/command-line.ts";
 import { environmentArgumentsProblem } from "./command-line/environment-arguments.ts";

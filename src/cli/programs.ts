@@ -4,8 +4,8 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { startNoPrograms } from "../platform/process/start.ts";
 import { chosenEngine } from "../engine/external/program/program.ts";
+import { startNoPrograms } from "../platform/process/start.ts";
 import type { Command } from "./command.ts";
 import type { Options } from "./command-line/option.ts";
 import type { EngineOption, GlobalOption, HostLogOption } from "./command-line/shared-options.ts";

@@ -7,6 +7,7 @@ import { resolve } from "node:path";
 import type { Configuration } from "../compiler/index.ts";
 import { isAboutWholeHost, isUnreachable } from "../core/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
+import { chosenEngine } from "../engine/external/program/program.ts";
 import {
   defaultParallelism,
   type EventSink,
@@ -21,7 +22,6 @@ import {
   type VariableInput,
   withoutReads,
 } from "../engine/index.ts";
-import { chosenEngine } from "../engine/external/program/program.ts";
 import type { Context, ExitCode } from "./command.ts";
 import { analyzingOptions } from "./command-line/analyzer-options.ts";
 import type { FlagSpec, Options } from "./command-line/option.ts";

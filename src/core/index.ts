@@ -22,7 +22,7 @@ export type {
 } from "./provider.ts";
 export { version } from "./version.ts";
 
-export type { RealNames } from "../resources/reading.ts";
+export type { RealNames } from "../resources/framework/reading.ts";
 
 // State that several providers share in one run.
 export { createPlannedChanges } from "./plan/planned-changes.ts";

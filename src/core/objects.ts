@@ -3,9 +3,9 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import type { ResourceSchema } from "../values/schema/schema.ts";
 import { memoize } from "../values/memoize.ts";
 import { fromPlain, type Plain, type PlainObject, plainEntries, toPlain } from "../values/plain.ts";
+import type { ResourceSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 import { isEntries, rebuild } from "../values/walk.ts";
 

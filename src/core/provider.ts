@@ -6,10 +6,10 @@
  * them). `private` is opaque to callers, who store it with the instance and pass it on.
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { RealNames } from "../resources/reading.ts";
+import type { RealNames } from "../resources/framework/reading.ts";
 import type { Decision, DependencyChange, PropertyChange } from "../revision/decision.ts";
-import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import type { Path } from "../values/path.ts";
+import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 
 export interface ProviderSchema {

@@ -4,9 +4,9 @@
 
 import { expect, test } from "vitest";
 import { sshBlock } from "../host/login/index.ts";
-import { hostResource } from "../resources/settings.ts";
-import { schemaType } from "../values/schema/schema.ts";
+import { hostResource } from "../resources/framework/settings.ts";
 import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
+import { schemaType } from "../values/schema/schema.ts";
 import { upgradeState } from "./stored/upgrade-state.ts";
 import { validateBlock } from "./validate/validate.ts";
 

@@ -2,9 +2,9 @@
  * @module The id of an instance's object in events.
  */
 
-import { withFollowing } from "../values/schema/sensitive-parts.ts";
 import type { MarkedPath } from "../values/marks.ts";
 import { at, within } from "../values/path.ts";
+import { withFollowing } from "../values/schema/sensitive-parts.ts";
 import type { Value } from "../values/value.ts";
 import { isEntries } from "../values/walk.ts";
 import type { LoadedType } from "./evaluate/load.ts";

@@ -9,8 +9,6 @@ import { inModule } from "../values/address.ts";
 import { groupBy } from "../values/group-by.ts";
 import { isNull } from "../values/value.ts";
 import { isEntries } from "../values/walk.ts";
-import { hostWindow } from "./plan/host-window.ts";
-import { configuredLogins } from "./plan/logins.ts";
 import { Inventory, inventoryOf } from "./evaluate/hosts/inventory.ts";
 import { type Loaded, type LoadedResource, load } from "./evaluate/load.ts";
 import { configurationsOf } from "./evaluate/modules/module-tree.ts";
@@ -22,6 +20,8 @@ import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { nothingKnown } from "./evaluate/resources/resource-values.ts";
 import { subjectOf } from "./evaluate/resources/subject.ts";
 import type { VariableInput } from "./evaluate/variables/variable-input.ts";
+import { hostWindow } from "./plan/host-window.ts";
+import { configuredLogins } from "./plan/logins.ts";
 import type { SelectionNames } from "./select/names.ts";
 import { selectionOf } from "./select/selection.ts";
 

@@ -3,10 +3,10 @@
  */
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { workOrder } from "./apply/work-order.ts";
-import type { Decided } from "./plan/decided.ts";
 import type { Loaded } from "./evaluate/load.ts";
 import type { Problems } from "./evaluate/problems.ts";
 import { dependencyOrder } from "./graph/order.ts";
+import type { Decided } from "./plan/decided.ts";
 import type { StateFile } from "./state/state.ts";
 
 /** Batches of hosts, and hosts that go on by themselves, must not wait for what waits for all of them. */

@@ -5,6 +5,11 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { resourceAddress } from "../values/address.ts";
 import { act } from "./apply/act.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
+import { type Loaded, load } from "./evaluate/load.ts";
+import { functionsFor } from "./evaluate/names/functions.ts";
+import { Problems } from "./evaluate/problems.ts";
+import { configureProvider } from "./evaluate/resources/provider-config.ts";
+import { subjectOf } from "./evaluate/resources/subject.ts";
 import { decide } from "./plan/decide.ts";
 import type { Decided } from "./plan/decided.ts";
 import type { DecideOptions } from "./plan/planning.ts";
@@ -17,11 +22,6 @@ import {
   movesOf,
   onlyMoves,
 } from "./plan/stored/moves.ts";
-import { type Loaded, load } from "./evaluate/load.ts";
-import { functionsFor } from "./evaluate/names/functions.ts";
-import { Problems } from "./evaluate/problems.ts";
-import { configureProvider } from "./evaluate/resources/provider-config.ts";
-import { subjectOf } from "./evaluate/resources/subject.ts";
 import type { Plan } from "./plan.ts";
 import { refuseEndlessWaiting, refuseForeign } from "./refusals.ts";
 import { askedFor, asPlanned, type RunOptions } from "./run-options.ts";

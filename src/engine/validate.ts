@@ -11,12 +11,6 @@ import type { InstanceKey } from "../values/address.ts";
 import { isUnknown } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import { attemptsOf } from "./apply/attempts.ts";
-import { reporter } from "./plan/instance-reporter.ts";
-import { type Share, sharedValues, withSharedLogin } from "./plan/objects/shared-values.ts";
-import { evaluateNamedValues, evaluateOutputs } from "./plan/outputs.ts";
-import type { ConfiguredObject } from "./plan/plan-instance.ts";
-import { configuredObject } from "./plan/plan-instance.ts";
-import { checkImports } from "./plan/stored/imports.ts";
 import { alreadyReported } from "./evaluate/already-reported.ts";
 import { namingHosts } from "./evaluate/failing-hosts.ts";
 import { checkCircuitHosts, type UsableHosts, usableHosts } from "./evaluate/hosts/circuit-hosts.ts";
@@ -39,6 +33,12 @@ import { type Subject, subjectOf } from "./evaluate/resources/subject.ts";
 import { checkRootVariables } from "./evaluate/variables/given-values.ts";
 import type { VariableInput } from "./evaluate/variables/variable-input.ts";
 import { withoutSecrets } from "./evaluate/without-secrets.ts";
+import { reporter } from "./plan/instance-reporter.ts";
+import { type Share, sharedValues, withSharedLogin } from "./plan/objects/shared-values.ts";
+import { evaluateNamedValues, evaluateOutputs } from "./plan/outputs.ts";
+import type { ConfiguredObject } from "./plan/plan-instance.ts";
+import { configuredObject } from "./plan/plan-instance.ts";
+import { checkImports } from "./plan/stored/imports.ts";
 
 export interface ValidateOptions {
   /**

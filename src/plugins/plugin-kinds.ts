@@ -1,7 +1,7 @@
 /**
  * @module Whether what a plug-in exports are kinds that can be used.
  */
-import type { Kind } from "../resources/kind.ts";
+import type { Kind } from "../resources/framework/kind.ts";
 
 /** Names of kinds are names of blocks and parts of resource types. */
 export const isKindName = (name: string): boolean => /^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$/.test(name);

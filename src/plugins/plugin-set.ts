@@ -1,8 +1,9 @@
 /**
  * @module The kinds and processes that the plug-ins of one configuration have added, to be taken away together.
  */
+
+import type { Kind } from "../resources/framework/kind.ts";
 import { addKind, removeKind } from "../resources/index.ts";
-import type { Kind } from "../resources/kind.ts";
 import type { BlockingPlugin } from "./program/blocking-plugin.ts";
 
 export class PluginSet {

@@ -1,9 +1,10 @@
 /**
  * @module The differences between the four objects of one instance: configured, last applied, observed, planned.
  */
-import { attributesOf, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
+
 import { valuesEqual } from "../values/equal.ts";
 import { at, type Path } from "../values/path.ts";
+import { attributesOf, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown } from "../values/value.ts";
 import { differences } from "./compare.ts";
 import type { PropertyChange } from "./decision.ts";

@@ -1,4 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { formatPath } from "../values/path.ts";
+import { fromPlain, type PlainObject } from "../values/plain.ts";
 import {
   bool,
   dynamic,
@@ -8,8 +10,6 @@ import {
   string,
   stringMap,
 } from "../values/schema/schema.ts";
-import { formatPath } from "../values/path.ts";
-import { fromPlain, type PlainObject } from "../values/plain.ts";
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
 import { type DecidingKind, decide } from "./decide.ts";
 

@@ -4,9 +4,9 @@
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { hasErrors } from "../diagnostics/diagnostic.ts";
-import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../values/schema/schema.ts";
 import { at, type Path, pathEquals } from "../values/path.ts";
 import { type Plain, toPlain } from "../values/plain.ts";
+import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../values/schema/schema.ts";
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../values/walk.ts";
 import { type Comparison, compareObjects, topName } from "./comparison.ts";

@@ -2,8 +2,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { kinds } from "../resources/index.ts";
-import { bool, type ResourceSchema, schemaType, string, stringList } from "../values/schema/schema.ts";
 import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
+import { bool, type ResourceSchema, schemaType, string, stringList } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, type Value } from "../values/value.ts";
 import { decide } from "./decide.ts";
 import { checkIgnored } from "./ownership.ts";

@@ -8,12 +8,12 @@
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import { nearest } from "../diagnostics/nearest.ts";
-import { ownableSettings, whyNotOwnable } from "../values/schema/ownable.ts";
-import { attributesOf, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
-import { writeOnlySettings } from "../values/schema/write-only.ts";
 import { valuesEqual } from "../values/equal.ts";
 import { at } from "../values/path.ts";
 import { isPlainObject, toPlain } from "../values/plain.ts";
+import { ownableSettings, whyNotOwnable } from "../values/schema/ownable.ts";
+import { attributesOf, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
+import { writeOnlySettings } from "../values/schema/write-only.ts";
 import { isNull, type Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import { isOtherContent } from "./other-content.ts";

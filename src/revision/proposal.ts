@@ -3,8 +3,8 @@
  * object where the provider fills it.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type AttributeSchema, attributesOf, type BlockSchema } from "../values/schema/schema.ts";
 import { toPlain } from "../values/plain.ts";
+import { type AttributeSchema, attributesOf, type BlockSchema } from "../values/schema/schema.ts";
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 

@@ -1,8 +1,9 @@
 /**
  * @module Why an instance changes, as data.
  */
-import type { BlockSchema } from "../values/schema/schema.ts";
+
 import type { Path } from "../values/path.ts";
+import type { BlockSchema } from "../values/schema/schema.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import { type Comparison, topName } from "./comparison.ts";
 import type { DependencyChange, PropertyChange, Reason } from "./decision.ts";

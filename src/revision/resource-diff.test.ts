@@ -1,8 +1,8 @@
 /** What a kind's plan logic may do (P1 to P3), and what becomes of one that does more. */
 import { describe, expect, test } from "vitest";
-import { type ResourceSchema, schemaType, string, stringMap } from "../values/schema/schema.ts";
 import { at } from "../values/path.ts";
 import { fromPlain, type PlainObject } from "../values/plain.ts";
+import { type ResourceSchema, schemaType, string, stringMap } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
 import { type DecidingKind, decide, decideDelete } from "./decide.ts";
 import type { ResourceDiff } from "./resource-diff.ts";

@@ -3,10 +3,10 @@
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { valuesEqual } from "../values/equal.ts";
 import { at, formatPath, type Path } from "../values/path.ts";
 import { fromPlain, type Plain, toPlain } from "../values/plain.ts";
+import { type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown, unknownValue, type Value } from "../values/value.ts";
 import { getPath, isWhollyKnown } from "../values/walk.ts";
 import { type Fields, sameOnHost } from "./proposal.ts";

@@ -4,6 +4,7 @@
  */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
 import {
   bool,
   dynamic,
@@ -13,7 +14,6 @@ import {
   string,
   stringMap,
 } from "../values/schema/schema.ts";
-import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
 import { type DecidingKind, decide } from "./decide.ts";
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type ResourceSchema, schemaType, string } from "../values/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../values/plain.ts";
+import { type ResourceSchema, schemaType, string } from "../values/schema/schema.ts";
 import { fieldsOf } from "./proposal.ts";
 import { mintRevision, touchesHost } from "./revision.ts";
 

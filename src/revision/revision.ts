@@ -2,8 +2,8 @@
  * @module The revision of an instance: when it stays, and what a new one is (C1–C5).
  */
 import { customAlphabet } from "nanoid";
-import { absentBlock, attributesOf, type BlockSchema } from "../values/schema/schema.ts";
 import { valuesEqual } from "../values/equal.ts";
+import { absentBlock, attributesOf, type BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 import { isElements } from "../values/walk.ts";
 import { type Fields, fieldsOf } from "./proposal.ts";

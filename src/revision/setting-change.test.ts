@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { expect, test } from "vitest";
-import { type BlockSchema, string } from "../values/schema/schema.ts";
 import { at } from "../values/path.ts";
+import { type BlockSchema, string } from "../values/schema/schema.ts";
 import { listOf, stringType } from "../values/type.ts";
 import { listValue, stringValue, Unknown, unknownValue } from "../values/value.ts";
 import { settingChanges } from "./setting-change.ts";

@@ -3,9 +3,9 @@
  * from everything that prints, logs or serialises it.
  */
 import { inspect } from "node:util";
-import type { BlockSchema } from "../values/schema/schema.ts";
 import { formatPath, type Path, within } from "../values/path.ts";
 import { type Plain, toPlain } from "../values/plain.ts";
+import type { BlockSchema } from "../values/schema/schema.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import type { PropertyChange } from "./decision.ts";
 

@@ -1,8 +1,9 @@
 /**
  * @module Whether a host is still as the plan saw it (P5).
  */
-import type { BlockSchema } from "../values/schema/schema.ts";
+
 import { valuesEqual } from "../values/equal.ts";
+import type { BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 import { contradiction } from "./agreement.ts";
 import { isOtherContent, standInFor } from "./other-content.ts";

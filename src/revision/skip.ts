@@ -1,9 +1,10 @@
 /**
  * @module Instances that a `when` leaves out: they are in the state, and nothing is read or changed on their host.
  */
-import { attributesOf, type BlockSchema } from "../values/schema/schema.ts";
+
 import { valuesEqual } from "../values/equal.ts";
 import { at } from "../values/path.ts";
+import { attributesOf, type BlockSchema } from "../values/schema/schema.ts";
 import { boolType } from "../values/type.ts";
 import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import type { Fields } from "./proposal.ts";

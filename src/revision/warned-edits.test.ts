@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { hostResource } from "../resources/settings.ts";
-import { bool, schemaType, string } from "../values/schema/schema.ts";
+import { hostResource } from "../resources/framework/settings.ts";
 import { fromPlain } from "../values/plain.ts";
+import { bool, schemaType, string } from "../values/schema/schema.ts";
 import { settingsOfOthers } from "./ownership.ts";
 import { fieldsOf } from "./proposal.ts";
 

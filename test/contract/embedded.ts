@@ -5,10 +5,10 @@
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
+import { type DemoHost, type DemoHostOptions, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { loadConfiguration } from "../../src/compiler/source/load.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
-import { type DemoHost, type DemoHostOptions, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import type { ApplyOutcome } from "../../src/engine/apply-outcome.ts";
 import type { Event } from "../../src/engine/event.ts";
@@ -16,8 +16,8 @@ import type { Plan } from "../../src/engine/plan.ts";
 import { type Run, startRun } from "../../src/engine/run.ts";
 import type { SelectionNames } from "../../src/engine/select/names.ts";
 import { lockPath } from "../../src/engine/state/lock.ts";
-import { kinds } from "../../src/resources/index.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { kinds } from "../../src/resources/index.ts";
 
 export interface Embedded {
   readonly host: DemoHost;

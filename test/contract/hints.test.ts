@@ -4,8 +4,8 @@
  */
 import { describe, expect, test } from "vitest";
 import { kinds } from "../../src/resources/index.ts";
-import { showValues } from "../../src/values/schema/schema.ts";
 import type { Plain, PlainObject } from "../../src/values/plain.ts";
+import { showValues } from "../../src/values/schema/schema.ts";
 import { contracts } from "./kinds.ts";
 
 const steps = [...kinds.values()].filter((kind) => kind.role === "step");

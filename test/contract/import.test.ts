@@ -6,14 +6,14 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
-import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
-import { createDriver } from "../../src/sdk/testing/harness.ts";
 import { sshBlock } from "../../src/host/login/index.ts";
-import { schemaType } from "../../src/values/schema/schema.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { createDriver } from "../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain.ts";
+import { schemaType } from "../../src/values/schema/schema.ts";
 import { isWhollyKnown } from "../../src/values/walk.ts";
 
 let host: DemoHost;

@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { keptOnRemoval } from "../../src/core/apply/keeps.ts";
 import { noPrivateData } from "../../src/core/stored/private-data.ts";
-import type { LifeCase } from "../../src/sdk/testing/life-case.ts";
 import { kinds } from "../../src/resources/index.ts";
+import type { LifeCase } from "../../src/sdk/testing/life-case.ts";
 import type { LifePart } from "./kind-contract.ts";
 import { contracts, labCases, lifeCases } from "./kinds.ts";
 

@@ -5,11 +5,11 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import type { Stage } from "../../src/sdk/testing/fixture.ts";
 import { createDriver, type Stored } from "../../src/sdk/testing/harness.ts";
-import { schemaType } from "../../src/values/schema/schema.ts";
-import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { fromPlain, type PlainObject } from "../../src/values/plain.ts";
+import { schemaType } from "../../src/values/schema/schema.ts";
 import type { OwnedCase } from "./kind-contract.ts";
 
 /** @param stage gives the host; called in tests only */

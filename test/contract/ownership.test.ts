@@ -16,17 +16,17 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
-import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
-import { createDriver, type Driver } from "../../src/sdk/testing/harness.ts";
-import { schemaType } from "../../src/values/schema/schema.ts";
 import type { Script } from "../../src/host/shell/script.ts";
 import { HostError } from "../../src/host/ssh/host-error.ts";
 import type { Session, SessionPool } from "../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { createDriver, type Driver } from "../../src/sdk/testing/harness.ts";
 import { formatPath } from "../../src/values/path.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain.ts";
+import { schemaType } from "../../src/values/schema/schema.ts";
 import { isUnknown, Unknown, type Value } from "../../src/values/value.ts";
 
 let host: DemoHost;

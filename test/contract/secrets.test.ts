@@ -4,8 +4,8 @@
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { selectInstances } from "../../src/cli/state/stored.ts";
-import { readState } from "../../src/engine/state/read-state.ts";
 import { storedInstances, storedValue } from "../../src/engine/json/stored-instances.ts";
+import { readState } from "../../src/engine/state/read-state.ts";
 import { at } from "../../src/values/path.ts";
 import { isMarked, type Value } from "../../src/values/value.ts";
 import { getPath } from "../../src/values/walk.ts";

@@ -18,14 +18,14 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
-import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
-import { asConfigured, createDriver, type Stored } from "../../src/sdk/testing/harness.ts";
-import { schemaType } from "../../src/values/schema/schema.ts";
 import type { SessionPool } from "../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { asConfigured, createDriver, type Stored } from "../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject } from "../../src/values/plain.ts";
+import { schemaType } from "../../src/values/schema/schema.ts";
 import { nullValue } from "../../src/values/value.ts";
 import { type Embedded, openEmbedded } from "./embedded.ts";
 

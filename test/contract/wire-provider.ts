@@ -18,8 +18,8 @@ import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { bool, bytes, field, message } from "../../src/platform/grpc/protobuf.ts";
 import type { ContractProvider } from "../../src/sdk/testing/harness.ts";
 import { actionOf } from "../../src/sdk/testing/rules.ts";
-import { schemaType } from "../../src/values/schema/schema.ts";
 import type { Path } from "../../src/values/path.ts";
+import { schemaType } from "../../src/values/schema/schema.ts";
 import { nullValue, type Value } from "../../src/values/value.ts";
 
 const typeOf = (name: string) => schemaType(providerSchema.resources.get(name)!);

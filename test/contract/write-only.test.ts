@@ -6,12 +6,12 @@ import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { PlanResponse, Provider } from "../../src/core/provider.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { contradiction } from "../../src/revision/agreement.ts";
 import { demoStage } from "../../src/sdk/testing/demo-stage.ts";
 import { asConfigured, createDriver, type Stored } from "../../src/sdk/testing/harness.ts";
-import { contradiction } from "../../src/revision/agreement.ts";
-import { schemaType } from "../../src/values/schema/schema.ts";
-import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { fromPlain, isPlainObject, type PlainObject, toPlain } from "../../src/values/plain.ts";
+import { schemaType } from "../../src/values/schema/schema.ts";
 import { Unknown, type Value } from "../../src/values/value.ts";
 
 const type = "conn3x_file";

@@ -9,11 +9,11 @@
  */
 import { loadConfiguration } from "../../src/compiler/source/load.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
+import { startExternalRun } from "../../src/engine/external/run/external-run.ts";
 import { planHasChanges } from "../../src/engine/plan.ts";
 import { type Run, startRun } from "../../src/engine/run.ts";
-import { kinds } from "../../src/resources/index.ts";
-import { startExternalRun } from "../../src/engine/external/run/external-run.ts";
 import { keepHeapSmall } from "../../src/platform/v8/heap.ts";
+import { kinds } from "../../src/resources/index.ts";
 import { type LocalSessions, localSessions } from "./local-sessions.ts";
 import { peakMemory } from "./peak-memory.ts";
 

@@ -8,8 +8,8 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import { type ValidateJson, validateJson } from "../../src/diagnostics/json.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { validateConfiguration } from "../../src/engine/validate.ts";
-import { kinds } from "../../src/resources/index.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { kinds } from "../../src/resources/index.ts";
 import { findEngines, titled } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
 

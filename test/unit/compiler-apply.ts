@@ -6,8 +6,8 @@ import { compileFiles } from "../../src/compiler/testing/compile-files.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { startRun } from "../../src/engine/run.ts";
-import { kinds } from "../../src/resources/index.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { kinds } from "../../src/resources/index.ts";
 
 /** @returns what was planned and done, without complaints: `create conn3x_file.web__note["web1"]` */
 export async function applyText(text: string, statePath: string): Promise<readonly string[]> {

@@ -6,8 +6,8 @@ import { compileFiles } from "../../src/compiler/testing/compile-files.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { validateConfiguration } from "../../src/engine/validate.ts";
-import { kinds } from "../../src/resources/index.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { kinds } from "../../src/resources/index.ts";
 
 const variable = 'variable "e" {\n  type      = string\n  ephemeral = true\n}\n';
 const circuit = (body: string, more = ""): string =>

@@ -39,7 +39,8 @@ test("every exported value is used by another file", () => {
       users.set(word, (users.get(word) ?? new Set()).add(name));
   const exported = files
     .filter(
-      ({ name }) => name.startsWith("src/") && !/^src\/sdk\/(api|kind)\/index\.ts$|\.generated\.ts$/.test(name),
+      ({ name }) =>
+        name.startsWith("src/") && !/^src\/sdk\/(api|kind)\/index\.ts$|\.generated\.ts$/.test(name),
     )
     .flatMap(({ name, text }) =>
       [...text.matchAll(/^export (?:async )?(?:const|function\*?|class|let) (\w+)/gm)].map(

@@ -8,8 +8,8 @@ import { afterAll, expect, test } from "vitest";
 import { loadConfiguration } from "../../src/compiler/source/load.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { startRun } from "../../src/engine/run.ts";
-import { kinds } from "../../src/resources/index.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { kinds } from "../../src/resources/index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-places-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -6,14 +6,14 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { loadConfiguration } from "../../src/compiler/source/load.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
-import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { startRun } from "../../src/engine/run.ts";
-import { kinds } from "../../src/resources/index.ts";
 import type { Login } from "../../src/host/ssh/login/login.ts";
 import type { Session } from "../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { kinds } from "../../src/resources/index.ts";
 
 let host: DemoHost;
 let directory: string;

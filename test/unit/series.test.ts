@@ -18,10 +18,10 @@ import type { Provider } from "../../src/core/provider.ts";
 import type { Event } from "../../src/engine/event.ts";
 import { startRun } from "../../src/engine/run.ts";
 import { journalPath } from "../../src/engine/state/store.ts";
-import { kinds } from "../../src/resources/index.ts";
-import type { Kind } from "../../src/resources/kind.ts";
-import { linkKind } from "../../src/resources/link/link.ts";
 import { HostError, type Login, type Session } from "../../src/host/ssh/index.ts";
+import { linkKind } from "../../src/resources/files/link/link.ts";
+import type { Kind } from "../../src/resources/framework/kind.ts";
+import { kinds } from "../../src/resources/index.ts";
 import { localSessions } from "../engines/local-sessions.ts";
 
 let directory: string;

@@ -11,9 +11,9 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import { hasErrors } from "../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { validateConfiguration } from "../../src/engine/validate.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { parseFile } from "../../src/lang/hcl/parse/parse.ts";
 import { kinds } from "../../src/resources/index.ts";
-import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 
 const fixtures = join(import.meta.dirname, "../fixtures/circuits");
 const provider = createProvider({ sessions: createSessionPool() });

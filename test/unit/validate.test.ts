@@ -8,8 +8,8 @@ import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import type { VariableInput } from "../../src/engine/evaluate/variables/variable-input.ts";
 import { validateConfiguration } from "../../src/engine/validate.ts";
-import { kinds } from "../../src/resources/index.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { kinds } from "../../src/resources/index.ts";
 
 interface Found {
   readonly text: readonly Diagnostic[];

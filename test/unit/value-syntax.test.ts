@@ -6,10 +6,10 @@ import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { validateResource } from "../../src/core/validate/validate.ts";
 import { kinds } from "../../src/resources/index.ts";
-import { formatOptionsFile } from "../../src/resources/kernel_module/files.ts";
-import { type AttributeSchema, schemaType, showValues } from "../../src/values/schema/schema.ts";
+import { formatOptionsFile } from "../../src/resources/system/kernel_module/files.ts";
 import { formatPath } from "../../src/values/path.ts";
 import { fromPlain, type Plain, type PlainObject } from "../../src/values/plain.ts";
+import { type AttributeSchema, schemaType, showValues } from "../../src/values/schema/schema.ts";
 import { contracts } from "../contract/kinds.ts";
 
 /** The line boundaries other than a line feed in the table of `str.splitlines` in Python's documentation. */

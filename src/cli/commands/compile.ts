@@ -24,10 +24,10 @@ import {
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { validateHosts } from "../../engine/index.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
 import { grantAccess, isBoundaryError, isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import { findWorkingTree } from "../../platform/files/checkout.ts";
 import { kinds } from "../../resources/index.ts";
-import { createSessionPool } from "../../host/ssh/index.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, ValueSpec } from "../command-line/option.ts";
 

@@ -5,10 +5,10 @@
 import { createInterface } from "node:readline";
 import { providerSchema } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { type Console, openConsole, peekState } from "../../engine/index.ts";
-import { createSessionPool } from "../../host/ssh/index.ts";
 import { chosenEngine } from "../../engine/external/program/program.ts";
 import { consoleOfEngine } from "../../engine/external/state/external-console.ts";
+import { type Console, openConsole, peekState } from "../../engine/index.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
 import { showValue } from "../../values/show.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";

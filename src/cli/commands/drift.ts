@@ -4,10 +4,10 @@
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
-import { defaultParallelism, look, type Plan } from "../../engine/index.ts";
-import { type UrnOf, urnsIn } from "../../engine/json/urn-of.ts";
 import { chosenEngine } from "../../engine/external/program/program.ts";
 import { externalLook } from "../../engine/external/state/external-look.ts";
+import { defaultParallelism, look, type Plan } from "../../engine/index.ts";
+import { type UrnOf, urnsIn } from "../../engine/json/urn-of.ts";
 import { formatPath } from "../../values/path.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { poolOptions } from "../command-line/pool-options.ts";

@@ -14,11 +14,11 @@ import {
 } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { systemErrorSentence, systemErrorText } from "../../diagnostics/system-error.ts";
+import { formatText } from "../../lang/hcl/format/format.ts";
+import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import { checkAccess, grantAccess, isBoundaryError } from "../../platform/files/boundary.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import { writeFileSync } from "../../platform/files/write.ts";
-import { formatText } from "../../lang/hcl/format/format.ts";
-import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
 

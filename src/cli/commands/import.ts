@@ -3,9 +3,9 @@
  */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { importInstance } from "../../engine/index.ts";
 import { chosenEngine } from "../../engine/external/program/program.ts";
 import { importWithEngine } from "../../engine/external/state/external-import.ts";
+import { importInstance } from "../../engine/index.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { poolOptions } from "../command-line/pool-options.ts";
 import type {

@@ -3,8 +3,8 @@
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
+import type { KindReference } from "../../resources/framework/kind.ts";
 import { documentedKinds } from "../../resources/index.ts";
-import type { KindReference } from "../../resources/kind.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { kindCall, kindList, kindText } from "../reference/kind-text.ts";
 

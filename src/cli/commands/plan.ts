@@ -4,10 +4,10 @@
 
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { type Plan, planHasChanges } from "../../engine/index.ts";
-import { replaceFile } from "../../platform/files/replace-file.ts";
-import { planJson } from "../../engine/json/plan-json.ts";
 import { chosenEngine } from "../../engine/external/program/program.ts";
+import { type Plan, planHasChanges } from "../../engine/index.ts";
+import { planJson } from "../../engine/json/plan-json.ts";
+import { replaceFile } from "../../platform/files/replace-file.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options, ValueSpec } from "../command-line/option.ts";
 import type { EngineOption, PlanModeOption, RunOption } from "../command-line/shared-options.ts";

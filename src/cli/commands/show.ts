@@ -3,6 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { chosenEngine } from "../../engine/external/program/program.ts";
 import { outputValues, readSavedPlan, type StateFile, subjectOf } from "../../engine/index.ts";
 import { planJson } from "../../engine/json/plan-json.ts";
 import { stateJson } from "../../engine/json/state-json.ts";
@@ -12,7 +13,6 @@ import {
   storedInstances,
   storedValue,
 } from "../../engine/json/stored-instances.ts";
-import { chosenEngine } from "../../engine/external/program/program.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options } from "../command-line/option.ts";
 import type {

@@ -7,6 +7,8 @@ import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { inFileOrder } from "../../diagnostics/file-order.ts";
 import { validateJson } from "../../diagnostics/json.ts";
+import { validateWithEngine } from "../../engine/external/program/engine-commands.ts";
+import { chosenEngine } from "../../engine/external/program/program.ts";
 import {
   configurationsOf,
   type ForeignBlock,
@@ -14,10 +16,8 @@ import {
   validateConfiguration,
   validateHosts,
 } from "../../engine/index.ts";
-import { kinds } from "../../resources/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
-import { validateWithEngine } from "../../engine/external/program/engine-commands.ts";
-import { chosenEngine } from "../../engine/external/program/program.ts";
+import { kinds } from "../../resources/index.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, GivenLists } from "../command-line/option.ts";
 import type { EngineOption } from "../command-line/shared-options.ts";

@@ -7,8 +7,8 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { sourceFrom, unreadable } from "../../diagnostics/source-bytes.ts";
 import type { VariableInput } from "../../engine/index.ts";
-import { readRegularSync } from "../../platform/files/read-regular.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
+import { readRegularSync } from "../../platform/files/read-regular.ts";
 
 /** Values of variables from one source, or from all. */
 export interface ReadVariables {

@@ -6,8 +6,8 @@ import { readFile, realpath } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Colors } from "picocolors/types";
-import { mkdtempSync, rm, rmSync, writeFile } from "../../platform/files/write.ts";
 import { createSessionPool, resolveLogin } from "../../host/ssh/index.ts";
+import { mkdtempSync, rm, rmSync, writeFile } from "../../platform/files/write.ts";
 import { circuitText, configPath, files, templateText } from "./circuit.ts";
 import { type DemoHost, startDemoHost } from "./host/demo-host.ts";
 

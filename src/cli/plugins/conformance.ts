@@ -3,8 +3,8 @@
  */
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
-import type * as Suite from "../../sdk/conformance/conformance.ts";
 import { visible } from "../../diagnostics/visible.ts";
+import type * as Suite from "../../sdk/conformance/conformance.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { parseDuration, type ValueSpec } from "../command-line/option.ts";
 

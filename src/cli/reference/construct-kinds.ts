@@ -2,9 +2,9 @@
  * @module The kinds of `conn3x/constructs` in TypeScript, made from their schemas.
  */
 import { sshBlock } from "../../host/login/index.ts";
+import type { KindReference } from "../../resources/framework/kind.ts";
+import { driftBlock } from "../../resources/framework/settings.ts";
 import { documentedKinds } from "../../resources/index.ts";
-import type { KindReference } from "../../resources/kind.ts";
-import { driftBlock } from "../../resources/settings.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { handlerBlock, isFacts } from "./kind-page.ts";
 import { comment, type Form, inForm, objectType, typeText } from "./type-text.ts";

@@ -1,7 +1,7 @@
 /**
  * @module The page of a step kind or handler kind.
  */
-import type { KindReference } from "../../resources/kind.ts";
+import type { KindReference } from "../../resources/framework/kind.ts";
 import { code, fenced, page } from "./markdown.ts";
 import { attributesTable, settingsTable } from "./settings.ts";
 

@@ -3,7 +3,7 @@
  */
 
 import { displayWidth, wrap } from "../../diagnostics/visible.ts";
-import type { KindReference } from "../../resources/kind.ts";
+import type { KindReference } from "../../resources/framework/kind.ts";
 import { whyNotOwnable } from "../../values/schema/ownable.ts";
 import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
 import { friendlyConstraint } from "../../values/type-text.ts";

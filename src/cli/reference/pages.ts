@@ -2,9 +2,9 @@
  * @module The reference of step kinds and commands, made from the definitions that the program itself uses.
  */
 import { sshBlock } from "../../host/login/index.ts";
+import type { KindReference } from "../../resources/framework/kind.ts";
+import { driftBlock } from "../../resources/framework/settings.ts";
 import { documentedKinds } from "../../resources/index.ts";
-import type { KindReference } from "../../resources/kind.ts";
-import { driftBlock } from "../../resources/settings.ts";
 import { commandSet } from "../commands.ts";
 import { commandPage, commandPath } from "./command-page.ts";
 import { dataPage } from "./data-page.ts";

@@ -1,10 +1,10 @@
 /** What plans show of instances that come from another address, or are taken over from their host. */
 import pico from "picocolors";
 import { expect, test } from "vitest";
-import type { PlannedChange } from "../../engine/plan.ts";
-import { configurationOf } from "../../engine/testing/configuration.ts";
 import { planJson } from "../../engine/json/plan-json.ts";
 import { urnsIn } from "../../engine/json/urn-of.ts";
+import type { PlannedChange } from "../../engine/plan.ts";
+import { configurationOf } from "../../engine/testing/configuration.ts";
 import { uiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";
 import { change, type Given, plan } from "./testing/planned.ts";

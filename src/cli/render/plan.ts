@@ -5,8 +5,8 @@
 import type { Colors } from "picocolors/types";
 import { visible, wrapped } from "../../diagnostics/visible.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
-import type { Action } from "../../revision/decision.ts";
 import { changesHost } from "../../engine/json/effect.ts";
+import type { Action } from "../../revision/decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { withMark } from "../../values/marks.ts";
 import type { Value } from "../../values/value.ts";

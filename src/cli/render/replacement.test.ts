@@ -1,9 +1,9 @@
 /** How replacements are shown: which half comes first, what is done in between, and what they left. */
 import pico from "picocolors";
 import { describe, expect, it } from "vitest";
-import { configurationOf } from "../../engine/testing/configuration.ts";
 import { planJson } from "../../engine/json/plan-json.ts";
 import { urnsIn } from "../../engine/json/urn-of.ts";
+import { configurationOf } from "../../engine/testing/configuration.ts";
 import { at } from "../../values/path.ts";
 import { stringType } from "../../values/type.ts";
 import { unknownValue } from "../../values/value.ts";

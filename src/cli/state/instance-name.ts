@@ -2,9 +2,9 @@
  * @module Names of instances in arguments and output: an address, or the longer name that includes the workspace.
  */
 
-import { type UrnOf, urnsIn } from "../../engine/json/urn-of.ts";
 import { chosenEngine } from "../../engine/external/program/program.ts";
 import { selectedWorkspace } from "../../engine/external/program/workspace.ts";
+import { type UrnOf, urnsIn } from "../../engine/json/urn-of.ts";
 import { formatAddress } from "../../values/address.ts";
 import { defaultWorkspace, parseUrn } from "../../values/urn.ts";
 import type { Options } from "../command-line/option.ts";

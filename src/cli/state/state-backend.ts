@@ -3,8 +3,8 @@
  */
 
 import type { Configuration } from "../../compiler/index.ts";
-import { type Peeked, peekState, type StateBackend, usableBackend } from "../../engine/index.ts";
 import { chosenEngine } from "../../engine/external/program/program.ts";
+import { type Peeked, peekState, type StateBackend, usableBackend } from "../../engine/index.ts";
 import { type Options, parseDuration } from "../command-line/option.ts";
 import type { EngineOption, LockOption, StateOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";

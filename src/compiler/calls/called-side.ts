@@ -2,8 +2,9 @@
  * @module What a directory with circuits without hosts gets from the compiler: its side of the interface, and the hosts of
  * each such circuit.
  */
-import type { Expression } from "../../lang/hcl/tree.ts";
+
 import { jumpHostSecrets, jumpHostSettingNames, plainSettings } from "../../host/login/index.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { type Builder, buildAt } from "../lower/build.ts";

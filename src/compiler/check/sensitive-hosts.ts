@@ -3,8 +3,8 @@
  */
 
 import type { Report } from "../../diagnostics/report.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
 import { sensitiveHosts } from "../../host/login/index.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { answersOfLocals } from "../hosts/local-answers.ts";
 import type { NamedValues } from "../hosts/shapes.ts";
 

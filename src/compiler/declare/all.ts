@@ -6,8 +6,8 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Block, Body } from "../../lang/hcl/tree.ts";
 import { providerBlock } from "../../host/login/index.ts";
+import type { Block, Body } from "../../lang/hcl/tree.ts";
 import { checkSettings } from "../check/settings.ts";
 import type {
   AnalyzerBlock,

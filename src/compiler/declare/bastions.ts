@@ -5,8 +5,8 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
 import { jumpHostSecrets, jumpHostSettingNames, jumpHostWithoutAddress } from "../../host/login/index.ts";
+import type { Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
 import { isNullLiteral, literalKey } from "../hosts/literal.ts";
 import { buildAt } from "../lower/build.ts";
 import { readBody } from "./body-reader.ts";

@@ -3,7 +3,7 @@
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
-import type { Kind } from "../../resources/kind.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
 import type { Annotated, Circuit, ModuleCall, Retries } from "../model.ts";
 
 /** What the compiler needs to know about a kind. */

@@ -4,7 +4,6 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Attribute, Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
 import {
   adviceOf,
   checkJumpHosts,
@@ -14,6 +13,7 @@ import {
   sharedSshSettings,
   warnOfRepeatedJumpHosts,
 } from "../../host/login/index.ts";
+import type { Attribute, Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
 import { givenSettings, givenText } from "../hosts/given-text.ts";
 import { literalKey } from "../hosts/literal.ts";
 import { jumpHostsOfBlocks } from "./bastions.ts";

@@ -1,8 +1,9 @@
 /**
  * @module What the text of an expression shows of a setting of a host or a login, without evaluating it.
  */
-import type { Expression } from "../../lang/hcl/tree.ts";
+
 import type { Given, GivenEntry } from "../../host/login/index.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { literalKind } from "../check/literal-values.ts";
 import { isNullLiteral, literalKey, literalString } from "./literal.ts";
 

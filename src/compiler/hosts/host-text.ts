@@ -5,8 +5,14 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
+import {
+  badHostName,
+  checkHost,
+  isHostName,
+  namelessHost,
+  sharedSshSettings,
+} from "../../host/login/index.ts";
 import type { Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
-import { badHostName, checkHost, isHostName, namelessHost, sharedSshSettings } from "../../host/login/index.ts";
 import { buildAt } from "../lower/build.ts";
 import { givenText } from "./given-text.ts";
 import { isNullLiteral, literalKey } from "./literal.ts";

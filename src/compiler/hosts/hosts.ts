@@ -7,13 +7,13 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Expression, For, ObjectExpression } from "../../lang/hcl/tree.ts";
 import {
   hostNamePattern,
   jumpHostSettingNames,
   secretSettings,
   sharedSshSettings,
 } from "../../host/login/index.ts";
+import type { Expression, For, ObjectExpression } from "../../lang/hcl/tree.ts";
 import { jumpHostSecretsIn, jumpHostSettingsIn } from "../declare/bastions.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import { visitExpression } from "../lower/rewrite.ts";

@@ -3,7 +3,6 @@
  * block that sets any of them. Settings further out are another jump path, not a part of this one.
  */
 
-import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import {
   type JumpPathSetting,
   jumpHostSecretName,
@@ -11,6 +10,7 @@ import {
   jumpHostSettingNames,
   jumpPathSettings,
 } from "../../host/login/index.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalJumpHosts } from "../declare/bastions.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import { isNullLiteral, literalKey } from "./literal.ts";

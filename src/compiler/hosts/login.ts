@@ -8,13 +8,13 @@
 
 import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import {
   isJumpPathSetting,
   type JumpPathSetting,
   jumpPathSettings,
   plainSettings,
 } from "../../host/login/index.ts";
+import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { jumpHostSettingsIn } from "../declare/bastions.ts";
 import type { SshDeclaration } from "../declare/declaration.ts";
 import { type Builder, buildAt } from "../lower/build.ts";

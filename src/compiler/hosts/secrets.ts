@@ -8,7 +8,6 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
 import {
   entryMember,
   entryName,
@@ -18,6 +17,7 @@ import {
   secretInModule,
   secretSettings,
 } from "../../host/login/index.ts";
+import type { Expression } from "../../lang/hcl/tree.ts";
 import { isOurs, type LocalValues } from "../check/ours.ts";
 import { jumpHostSecretsIn, jumpHostSettingsIn } from "../declare/bastions.ts";
 import type {

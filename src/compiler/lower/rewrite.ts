@@ -2,7 +2,15 @@
  * @module Replaces or visits the nodes of an expression, with the names that enclosing `for` expressions bind.
  */
 import { type BoundNames, eachPart, noNames, withNames } from "../../lang/hcl/parts.ts";
-import type { Block, Body, Expression, For, ObjectItem, SplatStep, TemplatePart } from "../../lang/hcl/tree.ts";
+import type {
+  Block,
+  Body,
+  Expression,
+  For,
+  ObjectItem,
+  SplatStep,
+  TemplatePart,
+} from "../../lang/hcl/tree.ts";
 
 /**
  * Called for every expression, outermost first.

@@ -1,7 +1,7 @@
 /**
  * @module For tests: a few kinds that do not change when the real ones do.
  */
-import { hostResource, onRemove } from "../../resources/settings.ts";
+import { hostResource, onRemove } from "../../resources/framework/settings.ts";
 import { dynamic, string } from "../../values/schema/schema.ts";
 import type { KindDeclaration, KindRegistry } from "../declare/declaration.ts";
 

@@ -3,8 +3,8 @@
  */
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { RenewLogins } from "../../resources/operation.ts";
 import { type Access, HostError, type Session } from "../../host/ssh/index.ts";
+import type { RenewLogins } from "../../resources/framework/operation.ts";
 
 export type Note = Report | undefined;
 

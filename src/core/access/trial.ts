@@ -3,9 +3,9 @@
  */
 import { randomBytes } from "node:crypto";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { ScriptOperation, TrialOperation } from "../../resources/operation.ts";
 import { abortTrial, beginTrial, confirmTrial } from "../../host/shell/trial.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import type { ScriptOperation, TrialOperation } from "../../resources/framework/operation.ts";
 import { Failure } from "../context.ts";
 import { type Note, renewWhere } from "./renew-logins.ts";
 

@@ -2,7 +2,7 @@
  * @module Builds the responses of an apply that are the same for all kinds.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Kind } from "../../resources/kind.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";

@@ -3,8 +3,8 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
-import type { ActionKind } from "../../resources/kind.ts";
-import { runsLast } from "../../resources/triggers.ts";
+import type { ActionKind } from "../../resources/framework/kind.ts";
+import { runsLast } from "../../resources/framework/triggers.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { isNull } from "../../values/value.ts";

@@ -3,7 +3,7 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf, isElsewhere } from "../../host/login/index.ts";
-import type { Found } from "../../resources/reading.ts";
+import type { Found } from "../../resources/framework/reading.ts";
 import { ownershipOf, settingsOfOthers } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";

@@ -7,9 +7,9 @@
  */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { changedSincePlan } from "../../revision/since-plan.ts";
-import type { Session } from "../../host/ssh/index.ts";
 import { isNull } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import { type Context, Failure } from "../context.ts";

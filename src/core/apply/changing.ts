@@ -1,7 +1,7 @@
 /**
  * @module The changes behind an update, as its kind gets them when it acts (X5).
  */
-import type { Kind } from "../../resources/kind.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
 import { compareObjects } from "../../revision/comparison.ts";
 import type { Changing } from "../../revision/decide.ts";
 import { settingsOfOthers } from "../../revision/ownership.ts";

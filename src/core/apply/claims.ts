@@ -2,7 +2,7 @@
  * @module Prepares objects for a kind: which stored settings were configured (`StepKind.claims`), and the current values of
  * settings that only permit something (`StepKind.advice`).
  */
-import type { Going } from "../../resources/kind.ts";
+import type { Going } from "../../resources/framework/kind.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";

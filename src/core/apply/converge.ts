@@ -3,15 +3,15 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
-import type { Effect } from "../../resources/kind.ts";
-import type { CommandAnswer, Operation } from "../../resources/operation.ts";
-import type { Found } from "../../resources/reading.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import type { Effect } from "../../resources/framework/kind.ts";
+import type { CommandAnswer, Operation } from "../../resources/framework/operation.ts";
+import type { Found } from "../../resources/framework/reading.ts";
 import { settingsOfOthers } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
-import { hideValues, showValues } from "../../values/schema/schema.ts";
-import type { Session } from "../../host/ssh/index.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { hideValues, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import type { Context } from "../context.ts";
 import { withDeclaredMembers, withoutSharedMembers } from "../members/track-members.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Operation } from "../../resources/operation.ts";
 import { script } from "../../host/shell/script.ts";
 import type { Runner, RunRequest, Session } from "../../host/ssh/session.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
 import type { Failure } from "../context.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { outwaitLeftRunning } from "./left-running.ts";

@@ -3,8 +3,8 @@
  */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
-import type { Operation } from "../../resources/operation.ts";
 import type { Runner, RunRequest, Session } from "../../host/ssh/index.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
 import { Failure } from "../context.ts";
 import { pause as standardPause } from "./pause.ts";
 import { requestOf } from "./perform.ts";

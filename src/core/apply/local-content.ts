@@ -3,9 +3,9 @@
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { readRegular, sizeOfRegular, streamFile } from "../../platform/files/read-regular.ts";
-import type { LocalContent } from "../../resources/operation.ts";
 import type { StreamedContent } from "../../host/ssh/index.ts";
+import { readRegular, sizeOfRegular, streamFile } from "../../platform/files/read-regular.ts";
+import type { LocalContent } from "../../resources/framework/operation.ts";
 import { Failure } from "../context.ts";
 import { hashFile } from "../read/local-files.ts";
 

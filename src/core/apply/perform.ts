@@ -4,13 +4,13 @@
 
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
+import { type Chain, newChain, type RunRequest, type Session } from "../../host/ssh/index.ts";
 import type {
   CommandAnswer,
   CommandOperation,
   Operation,
   ScriptOperation,
-} from "../../resources/operation.ts";
-import { type Chain, newChain, type RunRequest, type Session } from "../../host/ssh/index.ts";
+} from "../../resources/framework/operation.ts";
 import { renewLogins } from "../access/renew-logins.ts";
 import { runTrial } from "../access/trial.ts";
 import { Failure } from "../context.ts";

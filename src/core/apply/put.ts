@@ -1,7 +1,7 @@
 /**
  * @module Carries out the operations that write files.
  */
-import type { PutOperation } from "../../resources/operation.ts";
+
 import {
   ChainBroken,
   type ChainLink,
@@ -10,6 +10,7 @@ import {
   notWritten,
   type Session,
 } from "../../host/ssh/index.ts";
+import type { PutOperation } from "../../resources/framework/operation.ts";
 import { localContent } from "./local-content.ts";
 
 /** How an operation is ordered with other requests to the fact shell. */

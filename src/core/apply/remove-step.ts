@@ -3,10 +3,10 @@
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
-import { keptAnswer } from "../../resources/operation.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import { keptAnswer } from "../../resources/framework/operation.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
-import type { Session } from "../../host/ssh/index.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type Context, sessionFor } from "../context.ts";
 import { recordRemovedMembers, withDeclaredMembers, withRemovableMembers } from "../members/track-members.ts";

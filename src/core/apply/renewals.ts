@@ -2,7 +2,7 @@
  * @module Tracks services that this run has just started or restarted, so that redundant handlers are skipped: a reload after
  * either, and a restart after a start. Any later change on the host ends that.
  */
-import type { Renewal, Start } from "../../resources/kind.ts";
+import type { Renewal, Start } from "../../resources/framework/kind.ts";
 
 export interface Renewals {
   /**

@@ -3,10 +3,10 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Found } from "../../resources/reading.ts";
-import { attributesOf, hideValues, type Show } from "../../values/schema/schema.ts";
+import type { Found } from "../../resources/framework/reading.ts";
 import { at, formatPath } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { attributesOf, hideValues, type Show } from "../../values/schema/schema.ts";
 import { Failure } from "../context.ts";
 import { type AnyStep, exactNames, isOurs } from "../read/ours.ts";
 

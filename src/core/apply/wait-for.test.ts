@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
-import type { WaitOperation } from "../../resources/operation.ts";
 import { script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
+import type { WaitOperation } from "../../resources/framework/operation.ts";
 import { Failure } from "../context.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { waitFor } from "./wait-for.ts";

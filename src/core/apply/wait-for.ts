@@ -2,8 +2,8 @@
  * @module Waits for something on a host by asking again and again, so that neither a lost connection nor a reboot ends it.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { CommandAnswer, Question, WaitOperation } from "../../resources/operation.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import type { CommandAnswer, Question, WaitOperation } from "../../resources/framework/operation.ts";
 import { Failure } from "../context.ts";
 import { askHost, writtenUnless } from "../hosts/ask-host.ts";
 import { pause as standardPause } from "./pause.ts";

@@ -2,8 +2,9 @@
  * @module Asks a host one question: our own scripts in the fact shell, the user's scripts on a channel of their own;
  * and URLs from here.
  */
-import type { CommandAnswer, Question } from "../../resources/operation.ts";
+
 import { notWritten, type Session, type Written } from "../../host/ssh/index.ts";
+import type { CommandAnswer, Question } from "../../resources/framework/operation.ts";
 import { askUrl } from "./ask-url.ts";
 
 export interface Asking {

@@ -1,7 +1,7 @@
 /**
  * @module Asks a URL from the controller.
  */
-import type { CommandAnswer, UrlQuestion } from "../../resources/operation.ts";
+import type { CommandAnswer, UrlQuestion } from "../../resources/framework/operation.ts";
 
 /** Seconds for one answer. */
 const patience = 10;

@@ -5,10 +5,10 @@
 import { describe, expect, test } from "vitest";
 import { contracts } from "../../../test/contract/kinds.ts";
 import { providerBlock } from "../../host/login/index.ts";
-import { kinds } from "../../resources/index.ts";
-import { schemaType } from "../../values/schema/schema.ts";
 import { HostError, type Session, type SessionPool } from "../../host/ssh/index.ts";
+import { kinds } from "../../resources/index.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
 import { createProvider } from "../create-provider.ts";
 import { scriptedSession } from "../testing/session.ts";

@@ -4,12 +4,12 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import { circuitLogin, sshBlock } from "../../host/login/index.ts";
-import type { StepKind } from "../../resources/kind.ts";
-import { type BlockSchema, schemaType, showValues } from "../../values/schema/schema.ts";
+import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { type BlockSchema, schemaType, showValues } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { getPath, isEntries } from "../../values/walk.ts";
 import { type Context, diagnosticOf, Failure, sessionFor } from "../context.ts";

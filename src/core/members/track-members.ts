@@ -5,13 +5,13 @@
  * Two instances with exactly the same members are one object. The rules for whole objects decide about its adoption and removal.
  */
 import { hostOf } from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import type { Found } from "../../resources/framework/reading.ts";
+import { sameSet } from "../../resources/framework/string-sets.ts";
 import { kinds } from "../../resources/index.ts";
-import type { Kind } from "../../resources/kind.ts";
-import type { Found } from "../../resources/reading.ts";
-import { sameSet } from "../../resources/string-sets.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
-import type { Session } from "../../host/ssh/index.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";

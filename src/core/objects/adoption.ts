@@ -4,8 +4,8 @@
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { jumpPathOf } from "../../host/login/index.ts";
+import type { Found } from "../../resources/framework/reading.ts";
 import { kinds } from "../../resources/index.ts";
-import type { Found } from "../../resources/reading.ts";
 import type { Decision } from "../../revision/decision.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";

@@ -2,12 +2,12 @@
  * @module What is needed of an instance to find contradictions between instances.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { RealNames } from "../../resources/reading.ts";
+import type { RealNames } from "../../resources/framework/reading.ts";
 import { ownershipOf } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
-import { attributesOf, type ResourceSchema } from "../../values/schema/schema.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
+import { attributesOf, type ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 

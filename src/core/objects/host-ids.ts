@@ -1,8 +1,8 @@
 /**
  * @module Adds the ids that a kind derives from its facts to the names that a read reports.
  */
-import type { Identifier } from "../../resources/kind.ts";
-import { type Found, foundAs } from "../../resources/reading.ts";
+import type { Identifier } from "../../resources/framework/kind.ts";
+import { type Found, foundAs } from "../../resources/framework/reading.ts";
 import type { PlainObject } from "../../values/plain.ts";
 
 /** Returns the key of `RealNames` under which the `Identifier.alias` of an id is stored. */

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
-import { schemaType } from "../../values/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { schemaType } from "../../values/schema/schema.ts";
 import { withHostIds } from "./host-ids.ts";
 import { findRetentions, type ManagedObject } from "./object-claims.ts";
 

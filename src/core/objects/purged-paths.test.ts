@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
-import { schemaType } from "../../values/schema/schema.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { schemaType } from "../../values/schema/schema.ts";
 import type { Holder } from "./holder.ts";
 import { purgeConflicts } from "./purged-paths.ts";
 import { claimsOf } from "./shared-paths.ts";

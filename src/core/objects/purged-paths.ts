@@ -5,12 +5,12 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { endpointText } from "../../host/login/index.ts";
-import { excludedBy } from "../../resources/local-tree.ts";
-import { badGlob } from "../../resources/regexp.ts";
-import { hideValues } from "../../values/schema/schema.ts";
+import { excludedBy } from "../../resources/framework/local-tree.ts";
+import { badGlob } from "../../resources/framework/regexp.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { at } from "../../values/path.ts";
+import { hideValues } from "../../values/schema/schema.ts";
 import { type Holder, named, pointing } from "./holder.ts";
 import { type Claim, hidesPath, knownSetting } from "./shared-paths.ts";
 

@@ -4,15 +4,15 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { endpointOf, endpointText, jumpPathOf } from "../../host/login/index.ts";
-import type { RealNames } from "../../resources/reading.ts";
+import type { RealNames } from "../../resources/framework/reading.ts";
 import { fieldsOf, sameMeaning } from "../../revision/proposal.ts";
-import type { AttributeSchema, ResourceSchema } from "../../values/schema/schema.ts";
-import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { at, type PathStep } from "../../values/path.ts";
 import { fromPlain, toPlain } from "../../values/plain.ts";
+import type { AttributeSchema, ResourceSchema } from "../../values/schema/schema.ts";
+import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
 import { type Holder, isSkipped, named, pointing, wantedSettings } from "./holder.ts";

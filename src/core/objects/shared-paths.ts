@@ -6,14 +6,14 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { type Endpoint, endpointOf, endpointText, jumpPathOf } from "../../host/login/index.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
-import { fillPath, settingsOfPath } from "../../values/schema/derived-path.ts";
-import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
-import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at } from "../../values/path.ts";
 import { type Plain, toPlain } from "../../values/plain.ts";
+import { fillPath, settingsOfPath } from "../../values/schema/derived-path.ts";
+import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
+import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { type Holder, isSkipped, named, pointing } from "./holder.ts";

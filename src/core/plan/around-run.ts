@@ -2,8 +2,8 @@
  * @module What plan checks know of the run as a whole.
  */
 import { hostOf } from "../../host/login/index.ts";
-import type { Around } from "../../resources/kind.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import type { Around } from "../../resources/framework/kind.ts";
 import type { Context } from "../context.ts";
 
 /** Call it after the host has answered: only then is the login known. */

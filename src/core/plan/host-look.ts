@@ -3,8 +3,8 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
-import type { HostLook } from "../../resources/kind.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import type { HostLook } from "../../resources/framework/kind.ts";
 import type { Context } from "../context.ts";
 
 /** @throws HostError when the host cannot be asked */

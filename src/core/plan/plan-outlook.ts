@@ -2,8 +2,8 @@
  * @module What is seen of a host while planning a change.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Besides, Going } from "../../resources/kind.ts";
-import type { Found, RealNames } from "../../resources/reading.ts";
+import type { Besides, Going } from "../../resources/framework/kind.ts";
+import type { Found, RealNames } from "../../resources/framework/reading.ts";
 import type { Decision } from "../../revision/decision.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";

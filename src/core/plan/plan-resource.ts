@@ -2,10 +2,10 @@
  * @module Plans one instance: `src/revision` decides; here the settings of all kinds are filled in, and the host is checked.
  */
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import { isElsewhere } from "../../host/login/index.ts";
-import type { Kind, LocalFiles } from "../../resources/kind.ts";
-import type { LocalTree } from "../../resources/local-tree.ts";
+import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
+import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
+import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import { type DecisionInput, decide, decideDelete, type Outcome } from "../../revision/decide.ts";
 import type { Decision } from "../../revision/decision.ts";
 import { fieldsOf } from "../../revision/proposal.ts";

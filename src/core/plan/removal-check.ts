@@ -3,12 +3,12 @@
  */
 
 import { hostOf } from "../../host/login/index.ts";
-import type { Kind } from "../../resources/kind.ts";
-import { lastingAsWarnings } from "../../resources/obstacles.ts";
+import { HostError, type Session } from "../../host/ssh/index.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import { lastingAsWarnings } from "../../resources/framework/obstacles.ts";
 import type { Decision } from "../../revision/decision.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
-import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { sshOf } from "../apply/applied.ts";

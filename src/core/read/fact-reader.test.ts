@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import type { StepKind } from "../../resources/kind.ts";
-import { AnswerError, type Closer } from "../../resources/reading.ts";
-import { hostResource } from "../../resources/settings.ts";
 import { raw, script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
+import { AnswerError, type Closer } from "../../resources/framework/reading.ts";
+import { hostResource } from "../../resources/framework/settings.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createFactReader } from "./fact-reader.ts";
 

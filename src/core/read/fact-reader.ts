@@ -6,7 +6,8 @@
  */
 
 import { hostOf } from "../../host/login/index.ts";
-import type { StepKind } from "../../resources/kind.ts";
+import { HostError, type Session } from "../../host/ssh/index.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import {
   AnswerError,
   type Found,
@@ -16,9 +17,8 @@ import {
   type Lookup,
   type Query,
   type SplitQuery,
-} from "../../resources/reading.ts";
-import { lookup } from "../../resources/split-query.ts";
-import { HostError, type Session } from "../../host/ssh/index.ts";
+} from "../../resources/framework/reading.ts";
+import { lookup } from "../../resources/framework/split-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { askHost, withoutAnswer, writtenUnless } from "../hosts/ask-host.ts";
 import { withHostIds } from "../objects/host-ids.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Remembers the canonical names that hosts have reported for objects, such as `/run/x` for `/var/run/x`.
  */
-import type { RealNames } from "../../resources/reading.ts";
+import type { RealNames } from "../../resources/framework/reading.ts";
 
 export interface KnownNames {
   learn(host: string, names: RealNames | undefined): void;

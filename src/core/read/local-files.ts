@@ -6,8 +6,8 @@ import { createHash } from "node:crypto";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/boundary.ts";
 import { readRegular, sizeOfRegular, streamFile } from "../../platform/files/read-regular.ts";
-import type { Kind, LocalFile, LocalFiles } from "../../resources/kind.ts";
-import { largestCompared } from "../../resources/shown.ts";
+import type { Kind, LocalFile, LocalFiles } from "../../resources/framework/kind.ts";
+import { largestCompared } from "../../resources/framework/shown.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import type { Value } from "../../values/value.ts";
 

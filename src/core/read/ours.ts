@@ -1,7 +1,7 @@
 /**
  * @module Whether the object that was found on a host is that of an instance.
  */
-import type { StepKind } from "../../resources/kind.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 
 /** A kind of step, whatever its facts are. */

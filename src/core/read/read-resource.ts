@@ -4,11 +4,11 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { endpointOf, hostOf } from "../../host/login/index.ts";
-import type { Found } from "../../resources/reading.ts";
+import { HostError, type Session } from "../../host/ssh/index.ts";
+import type { Found } from "../../resources/framework/reading.ts";
 import { ownershipOf } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
-import { HostError, type Session } from "../../host/ssh/index.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { sshOf } from "../apply/applied.ts";
 import { type Context, diagnosticOf, NotKnownYet, sessionFor } from "../context.ts";

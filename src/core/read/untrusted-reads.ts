@@ -6,8 +6,8 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
-import type { Besides } from "../../resources/kind.ts";
-import type { Found } from "../../resources/reading.ts";
+import type { Besides } from "../../resources/framework/kind.ts";
+import type { Found } from "../../resources/framework/reading.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { Failure } from "../context.ts";
 import type { FactReader, Readable } from "./fact-reader.ts";

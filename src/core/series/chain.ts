@@ -1,8 +1,9 @@
 /**
  * @module Operations that are sent without waiting for each other. The host runs each only if all before it have succeeded.
  */
-import type { Operation, PutOperation } from "../../resources/operation.ts";
+
 import { travelsInline } from "../../host/ssh/index.ts";
+import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
 import { smallLocalContent } from "../apply/local-content.ts";
 
 /**

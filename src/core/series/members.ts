@@ -1,8 +1,8 @@
 /**
  * @module Decides which steps at the head of a series go to the host together, and their operations.
  */
-import type { Found } from "../../resources/reading.ts";
-import type { DecidedStep } from "../../resources/series.ts";
+import type { Found } from "../../resources/framework/reading.ts";
+import type { DecidedStep } from "../../resources/framework/series.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { hasMoved, workOn } from "../apply/apply-step.ts";

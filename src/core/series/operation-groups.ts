@@ -1,8 +1,9 @@
 /**
  * @module Which operations are sent without waiting for each other, and which in one request.
  */
-import type { Operation } from "../../resources/operation.ts";
+
 import type { NewFilePut } from "../../host/ssh/index.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 import { isInlinePut } from "./chain.ts";
 

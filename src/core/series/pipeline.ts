@@ -3,9 +3,9 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { CommandAnswer } from "../../resources/operation.ts";
-import { resolvedKey } from "../../resources/series.ts";
 import { ChainBroken, HostError, newChain } from "../../host/ssh/index.ts";
+import type { CommandAnswer } from "../../resources/framework/operation.ts";
+import { resolvedKey } from "../../resources/framework/series.ts";
 import { type After, afterOperations, asFound, readAgain } from "../apply/converge.ts";
 import { performAtOnce } from "../apply/perform.ts";
 import { settled } from "../settled.ts";

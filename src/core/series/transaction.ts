@@ -3,7 +3,7 @@
  * not as wanted afterwards are applied one by one, up to the first that fails.
  */
 
-import type { Found } from "../../resources/reading.ts";
+import type { Found } from "../../resources/framework/reading.ts";
 import {
   type After,
   afterOperations,

@@ -1,7 +1,7 @@
 /**
  * @module Decides which members of a series share a write: edits of one file that follow each other replace it once.
  */
-import type { Operation, PutOperation } from "../../resources/operation.ts";
+import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 import { decideOperations } from "../apply/converge.ts";
 import type { Member } from "./members.ts";

@@ -5,11 +5,11 @@
  * The plugin protocol gives a plan only the refreshed object, so without it edits could not be distinguished from drift.
  */
 import { fieldsOf } from "../../revision/proposal.ts";
-import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { fromJson, type Json, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import { isJsonObject } from "../../values/json/json-text.ts";
 import { memoizeByText } from "../../values/memoize.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 
 export interface PrivateData {

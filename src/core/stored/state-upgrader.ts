@@ -3,12 +3,12 @@
  * that is read and checked once.
  */
 import { fieldsOf } from "../../revision/proposal.ts";
-import type { BlockSchema } from "../../values/schema/schema.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
 import { type JsonObject, newJsonObject, nextJson } from "../../values/json/json-text.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at } from "../../values/path.ts";
+import type { BlockSchema } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import { setPath } from "../../values/walk.ts";
 import { storedValue, upgradeState } from "./upgrade-state.ts";

@@ -2,10 +2,15 @@
  * @module Stored objects, of whatever version, as values of today's schema.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { attributesOf, type BlockSchema, type ResourceSchema, schemaType } from "../../values/schema/schema.ts";
 import { fromJson, type Json, parseJson } from "../../values/json/json.ts";
 import { isJsonObject } from "../../values/json/json-text.ts";
 import { formatPath } from "../../values/path.ts";
+import {
+  attributesOf,
+  type BlockSchema,
+  type ResourceSchema,
+  schemaType,
+} from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import { unfitSetting } from "../validate/validate-parts.ts";
 

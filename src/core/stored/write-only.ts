@@ -6,14 +6,14 @@
  * facts show of what a host has. So a refresh compares without any secret leaving the host.
  */
 import { createHash } from "node:crypto";
-import type { Kind } from "../../resources/kind.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import type { ResourceSchema } from "../../values/schema/schema.ts";
-import { writeOnlySettings } from "../../values/schema/write-only.ts";
 import { at } from "../../values/path.ts";
 import { isPlainObject, type Plain, type PlainObject, toPlain } from "../../values/plain.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
+import { writeOnlySettings } from "../../values/schema/write-only.ts";
 import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import type { AnyStep } from "../read/ours.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { kinds } from "../../resources/index.ts";
-import { number, schemaType, string, stringList, stringMap } from "../../values/schema/schema.ts";
 import { createSessionPool } from "../../host/ssh/session-pool.ts";
+import { kinds } from "../../resources/index.ts";
 import { fromPlain, type Plain } from "../../values/plain.ts";
+import { number, schemaType, string, stringList, stringMap } from "../../values/schema/schema.ts";
 import { stringType } from "../../values/type.ts";
 import { unknownValue } from "../../values/value.ts";
 import { createProvider } from "../create-provider.ts";

@@ -4,9 +4,14 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
-import { type AttributeSchema, attributesOf, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import { toPlain } from "../../values/plain.ts";
+import {
+  type AttributeSchema,
+  attributesOf,
+  type BlockSchema,
+  isConfigurable,
+} from "../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries, isWhollyFinite } from "../../values/walk.ts";
 

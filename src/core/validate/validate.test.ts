@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { sshBlock } from "../../host/login/index.ts";
-import { schemaType } from "../../values/schema/schema.ts";
 import { fromPlain } from "../../values/plain.ts";
+import { schemaType } from "../../values/schema/schema.ts";
 import { stringType } from "../../values/type.ts";
 import { nullValue, objectValue, stringValue, unknownValue, type Value } from "../../values/value.ts";
 import { isEntries } from "../../values/walk.ts";

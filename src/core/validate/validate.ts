@@ -5,9 +5,13 @@
 import { defect } from "../../diagnostics/defect.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { refusedEntry, secretInModule } from "../../host/login/index.ts";
-import type { Kind } from "../../resources/kind.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
 import { checkIgnored } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { memoize } from "../../values/memoize.ts";
+import { at, formatPath, type Path } from "../../values/path.ts";
+import { toPlain } from "../../values/plain.ts";
 import {
   type AttributeSchema,
   attributesOf,
@@ -15,10 +19,6 @@ import {
   hideValues,
   showValues,
 } from "../../values/schema/schema.ts";
-import { groupBy } from "../../values/group-by.ts";
-import { memoize } from "../../values/memoize.ts";
-import { at, formatPath, type Path } from "../../values/path.ts";
-import { toPlain } from "../../values/plain.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
 import { plainObject } from "../objects.ts";

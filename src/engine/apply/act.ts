@@ -8,6 +8,10 @@ import { resourceAddress, resourceNameOf } from "../../values/address.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
+import { functionsFor } from "../evaluate/names/functions.ts";
+import { PhaseValues } from "../evaluate/names/phase-values.ts";
+import { createWorld } from "../evaluate/names/world.ts";
+import { Problems } from "../evaluate/problems.ts";
 import { makeChecks, metConditions } from "../plan/checks/checks.ts";
 import { configuredConditions } from "../plan/checks/configured-checks.ts";
 import { conditionResult } from "../plan/checks/instance-conditions.ts";
@@ -17,10 +21,6 @@ import { setNotInEffect } from "../plan/left-out.ts";
 import { evaluateOutputs } from "../plan/outputs.ts";
 import { markedObject } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
-import { functionsFor } from "../evaluate/names/functions.ts";
-import { PhaseValues } from "../evaluate/names/phase-values.ts";
-import { createWorld } from "../evaluate/names/world.ts";
-import { Problems } from "../evaluate/problems.ts";
 import {
   type CheckResult,
   type ConfiguredCheck,

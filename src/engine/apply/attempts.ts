@@ -7,10 +7,10 @@ import type { Expression } from "../../lang/hcl/tree.ts";
 import type { BigFloat } from "../../values/big-float.ts";
 import type { Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { durationOf, notADuration } from "../evaluate/hosts/fleet.ts";
 import type { Self } from "../evaluate/names/self.ts";
 import type { World } from "../evaluate/names/world.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 export interface Attempts {
   /** The first one counted. */

@@ -3,8 +3,8 @@
  */
 
 import { groupBy } from "../../values/group-by.ts";
-import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { Fleet } from "../evaluate/hosts/fleet.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { fleetOf } from "./cells.ts";
 
 /**

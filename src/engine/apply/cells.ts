@@ -2,8 +2,9 @@
  * @module Divides the work on a resource by its circuit's `rollout` and `order`: into batches of hosts, into single hosts, or
  * not at all.
  */
-import type { PlannedInstance } from "../plan/planned-instance.ts";
+
 import type { Fleet } from "../evaluate/hosts/fleet.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 /** Part of a resource's instances that is begun together. */
 export interface Cell {

@@ -5,18 +5,18 @@ import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { contradiction } from "../../revision/agreement.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
-import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { unpack } from "../../values/packed.ts";
 import { formatPath } from "../../values/path.ts";
+import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
-import { configuredObject } from "../plan/plan-instance.ts";
-import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { Self } from "../evaluate/names/self.ts";
 import type { World } from "../evaluate/names/world.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
+import { configuredObject } from "../plan/plan-instance.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 export interface FinalPlan extends Pick<PlannedInstance, "marks" | "planned" | "plannedPrivate"> {
   /** Without marks. */

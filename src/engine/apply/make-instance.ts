@@ -8,11 +8,11 @@ import { pack } from "../../values/packed.ts";
 import { at } from "../../values/path.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/walk.ts";
-import { failedPostconditions, failedPreconditions } from "../plan/checks/instance-conditions.ts";
-import { markedObject, objectName, type PlannedInstance } from "../plan/planned-instance.ts";
 import type { Self } from "../evaluate/names/self.ts";
 import { expandResource, selfOf } from "../evaluate/resources/expansion.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
+import { failedPostconditions, failedPreconditions } from "../plan/checks/instance-conditions.ts";
+import { markedObject, objectName, type PlannedInstance } from "../plan/planned-instance.ts";
 import {
   type Acting,
   about,

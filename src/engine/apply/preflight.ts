@@ -11,9 +11,9 @@ import { valuesEqual } from "../../values/equal.ts";
 import { unpack } from "../../values/packed.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
+import { withoutSecrets } from "../evaluate/without-secrets.ts";
 import { hostWindow } from "../plan/host-window.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { withoutSecrets } from "../evaluate/without-secrets.ts";
 
 export interface Surprise {
   readonly instance: PlannedInstance;

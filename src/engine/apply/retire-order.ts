@@ -3,9 +3,9 @@
  * of that (U2). No batch of hosts waits for it, since what depends on it may be on hosts of later ones.
  */
 
+import type { LoadedResource } from "../evaluate/load.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { groupByResource } from "../plan/stored/destroy-order.ts";
-import type { LoadedResource } from "../evaluate/load.ts";
 import { allMadeName, allRetiredName, type Cell, cellOf, fleetOf, makeName, retireName } from "./cells.ts";
 import { dependentsOf, endingLast, type Work, type WorkGroup, type WorkToOrder } from "./work.ts";
 

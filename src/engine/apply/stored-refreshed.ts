@@ -1,8 +1,9 @@
 /**
  * @module Stores the result of reading an instance.
  */
-import type { Refreshed } from "../plan/stored/refresh.ts";
+
 import type { Loaded } from "../evaluate/load.ts";
+import type { Refreshed } from "../plan/stored/refresh.ts";
 import type { StateInstance } from "../state/state.ts";
 import { storedInstance } from "../state/stored-object.ts";
 

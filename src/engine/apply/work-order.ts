@@ -5,10 +5,10 @@
  */
 
 import { groupBy } from "../../values/group-by.ts";
-import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import type { Fleet } from "../evaluate/hosts/fleet.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import { allMadeName, type Cell, cellOf, cellsOf, fleetOf, madeName, makeName } from "./cells.ts";
 import { retireGroups } from "./retire-order.ts";
 import { findSeries, seriesTasks } from "./series/find-series.ts";

@@ -2,9 +2,9 @@
  * @module The work of a run, before it is ordered.
  */
 import type { SeriesCalls } from "../../core/index.ts";
-import type { PlannedInstance, PlannedRead } from "../plan/planned-instance.ts";
 import type { Fleet } from "../evaluate/hosts/fleet.ts";
 import type { Loaded } from "../evaluate/load.ts";
+import type { PlannedInstance, PlannedRead } from "../plan/planned-instance.ts";
 import type { TaskGroup } from "./schedule.ts";
 
 /**

@@ -4,9 +4,9 @@
  * https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 import { describeDataLoss } from "../../core/index.ts";
-import type { PlannedChange } from "../index.ts";
 import type { Action, Reason } from "../../revision/decision.ts";
 import { formatPath } from "../../values/path.ts";
+import type { PlannedChange } from "../index.ts";
 
 /** In the lines of the machine-readable UI. */
 export const actionWord: Record<Action, string> = {

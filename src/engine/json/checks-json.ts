@@ -2,8 +2,9 @@
  * @module What checks and conditions come to, as `tofu show -json` has it, of plans and states.
  * Source: https://opentofu.org/docs/internals/json-format/#checks-representation
  */
-import type { CheckResult, ConfiguredCheck } from "../index.ts";
+
 import { moduleText, parseAddress } from "../../values/address.ts";
+import type { CheckResult, ConfiguredCheck } from "../index.ts";
 
 /** Data for JSON; undefined where there are none. */
 export function checksData(checks: readonly ConfiguredCheck[] | undefined): readonly object[] | undefined {

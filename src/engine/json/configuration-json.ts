@@ -11,13 +11,13 @@ import {
   type Variable,
 } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
-import { Problems, readConstraint } from "../index.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { scopeOf } from "../../lang/eval/scope.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { typeToJson } from "../../values/json/json.ts";
 import type { Value } from "../../values/value.ts";
+import { Problems, readConstraint } from "../index.ts";
 import { exactJson } from "./exact-json.ts";
 import { bodyJson, expressionJson } from "./expression-json.ts";
 import { listText, objectText, plainText } from "./json-object.ts";

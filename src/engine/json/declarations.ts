@@ -4,12 +4,12 @@
 import { type Allowance, type Configuration, literalString, type Resource } from "../../compiler/index.ts";
 import { isSecretName } from "../../diagnostics/concealed.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { settingRange } from "../index.ts";
 import { references } from "../../lang/eval/references.ts";
 import type { Body, Expression } from "../../lang/hcl/tree.ts";
 import { callPathText, inModule, parseAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
+import { settingRange } from "../index.ts";
 import type { WrittenSetting } from "./snapshot.ts";
 
 export interface Declaration {

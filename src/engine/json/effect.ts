@@ -1,14 +1,15 @@
 /**
  * @module What a planned change comes to on its host, in the words of circuits.
  */
-import type { PlannedChange } from "../index.ts";
+
 import { kinds } from "../../resources/index.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
-import { isObservable } from "../../values/schema/schema.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
+import { isObservable } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
+import type { PlannedChange } from "../index.ts";
 
 /**
  * - `new`, `updated`, `replaced`, `removed`: as the word says

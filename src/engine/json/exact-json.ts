@@ -1,13 +1,14 @@
 /**
  * @module Values as OpenTofu's JSON has them: exact numbers, sensitive ones in clear, and without what is not known yet.
  */
-import { escapeLikeGo, jsonString } from "../index.ts";
+
 import { BigFloat } from "../../values/big-float.ts";
 import { jsonText, toJson } from "../../values/json/json.ts";
 import { sortedEntries } from "../../values/set-order.ts";
 import { numberType } from "../../values/type.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
+import { escapeLikeGo, jsonString } from "../index.ts";
 
 /** JSON text on one line. What is unknown is left out of objects and null in lists. */
 export function exactJson(value: Value | undefined): string {

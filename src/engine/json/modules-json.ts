@@ -3,9 +3,9 @@
  * Source: https://opentofu.org/docs/internals/json-format/#values-representation
  */
 import { providerSource } from "../../compiler/index.ts";
-import { compareKeys } from "../index.ts";
 import { type InstanceAddress, type ModuleStep, moduleText, parseAddress } from "../../values/address.ts";
 import { compareText } from "../../values/set-order.ts";
+import { compareKeys } from "../index.ts";
 import { listText, objectText, plainText } from "./json-object.ts";
 import type { UrnOf } from "./urn-of.ts";
 

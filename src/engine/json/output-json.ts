@@ -1,8 +1,9 @@
 /**
  * @module Outputs as `tofu output -json` prints them.
  */
-import { escapeLikeGo, jsonString, layOut, type StateOutput } from "../index.ts";
+
 import { compareText } from "../../values/set-order.ts";
+import { escapeLikeGo, jsonString, layOut, type StateOutput } from "../index.ts";
 
 /** All: name → sensitive, type, value; laid out. */
 export function outputsJson(outputs: ReadonlyMap<string, StateOutput>): string {

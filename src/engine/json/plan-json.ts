@@ -7,11 +7,11 @@
 
 import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
-import { type Plan, type PlannedChange, planHasChanges, stateToolVersion } from "../index.ts";
 import type { Decision, PropertyChange } from "../../revision/decision.ts";
 import { at, type Path } from "../../values/path.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
+import { type Plan, type PlannedChange, planHasChanges, stateToolVersion } from "../index.ts";
 import { actionReason, actionsOf, reasonData } from "./action-words.ts";
 import { checksData } from "./checks-json.ts";
 import { configurationJson } from "./configuration-json.ts";

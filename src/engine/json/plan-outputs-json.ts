@@ -2,11 +2,12 @@
  * @module Outputs of a plan as OpenTofu's JSON has them.
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
-import type { OutputChange } from "../index.ts";
+
 import { valuesEqual } from "../../values/equal.ts";
 import { typeToJson } from "../../values/json/json.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
+import type { OutputChange } from "../index.ts";
 import { exactJson } from "./exact-json.ts";
 import { objectText, plainText } from "./json-object.ts";
 import { unknownMask } from "./value-mask.ts";

@@ -4,12 +4,12 @@
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation (`relevant_attributes`)
  */
 import { type Configuration, expressionsOf, type ModuleCall } from "../../compiler/index.ts";
-import type { Plan } from "../index.ts";
 import { type Reference, references } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { formatAddress, inModule, type ModuleStep, parseAddress, withKey } from "../../values/address.ts";
 import type { PathStep } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
+import type { Plan } from "../index.ts";
 
 export interface RelevantAttribute {
   /** Address of a resource, or of an instance where the expression names one. */

@@ -4,10 +4,10 @@
 import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import { isSecretName } from "../../diagnostics/concealed.ts";
-import { type Plan, rootEvaluator } from "../index.ts";
 import { at } from "../../values/path.ts";
 import { isNull, objectValue } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
+import { type Plan, rootEvaluator } from "../index.ts";
 import { providerLogin } from "./declarations.ts";
 import { exactJson } from "./exact-json.ts";
 import type { JsonObject, Snapshot } from "./snapshot.ts";

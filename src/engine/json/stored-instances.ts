@@ -4,6 +4,13 @@
 
 import { providerSchema } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { instanceAddress } from "../../values/address.ts";
+import { isConversionError } from "../../values/convert.ts";
+import { fromJson, parseJson } from "../../values/json/json.ts";
+import { markPaths } from "../../values/marks.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import { compareText } from "../../values/set-order.ts";
+import type { Value } from "../../values/value.ts";
 import {
   compareKeys,
   readSensitivePaths,
@@ -13,13 +20,6 @@ import {
   sensitiveIn,
   withFollowing,
 } from "../index.ts";
-import { schemaType } from "../../values/schema/schema.ts";
-import { instanceAddress } from "../../values/address.ts";
-import { isConversionError } from "../../values/convert.ts";
-import { fromJson, parseJson } from "../../values/json/json.ts";
-import { markPaths } from "../../values/marks.ts";
-import { compareText } from "../../values/set-order.ts";
-import type { Value } from "../../values/value.ts";
 
 /** An instance, or a deposed object, which has the address of its instance. */
 export interface StoredInstance {

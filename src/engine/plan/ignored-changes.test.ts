@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { type BlockSchema, schemaType, string, stringList, stringMap } from "../../values/schema/schema.ts";
 import { at, type Path } from "../../values/path.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
+import { type BlockSchema, schemaType, string, stringList, stringMap } from "../../values/schema/schema.ts";
 import { withStored } from "./ignored-changes.ts";
 
 const schema: BlockSchema = {

@@ -3,8 +3,9 @@
  * Source: https://opentofu.org/docs/language/meta-arguments/lifecycle/#ignore_changes, and what `tofu plan` 1.12 does
  * with elements of maps that are on one side only.
  */
-import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
+
 import type { Path, PathStep } from "../../values/path.ts";
+import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { nullValue, objectValue, type Value } from "../../values/value.ts";
 import { getStep, isEntries, rebuild } from "../../values/walk.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { providerSchema } from "../../core/create-provider.ts";
-import { schemaType } from "../../values/schema/schema.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
+import { schemaType } from "../../values/schema/schema.ts";
 import { load } from "../evaluate/load.ts";
 import { functionsFor } from "../evaluate/names/functions.ts";
 import { Problems } from "../evaluate/problems.ts";

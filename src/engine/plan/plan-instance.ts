@@ -11,10 +11,10 @@ import {
 } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Decision, DependencyChange, Reason } from "../../revision/decision.ts";
-import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { containsHidden, type MarkedPath, unmarkDeep } from "../../values/marks.ts";
 import { pack } from "../../values/packed.ts";
+import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { LoadedResource, LoadedType } from "../evaluate/load.ts";
 import type { Self } from "../evaluate/names/self.ts";

@@ -4,11 +4,11 @@
 
 import type { RealNames } from "../../core/index.ts";
 import type { Decision } from "../../revision/decision.ts";
-import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { type InstanceKey, instanceAddress, resourceNameOf } from "../../values/address.ts";
 import { type MarkedPath, markPaths, withMarks } from "../../values/marks.ts";
 import type { Packed } from "../../values/packed.ts";
 import { formatPath, type Path, within } from "../../values/path.ts";
+import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 import type { LoadedResource, LoadedType } from "../evaluate/load.ts";

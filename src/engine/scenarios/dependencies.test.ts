@@ -8,13 +8,13 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createProvider } from "../../core/create-provider.ts";
 import { scriptedSession } from "../../core/testing/session.ts";
-import type { Kind, StepKind } from "../../resources/kind.ts";
-import { nothingToRead } from "../../resources/nothing-to-read.ts";
-import { hostResource } from "../../resources/settings.ts";
+import type { Kind, StepKind } from "../../resources/framework/kind.ts";
+import { nothingToRead } from "../../resources/framework/nothing-to-read.ts";
+import { hostResource } from "../../resources/framework/settings.ts";
 import type { Changing } from "../../revision/decide.ts";
 import type { ChangeAnswer } from "../../revision/decision.ts";
-import { string } from "../../values/schema/schema.ts";
 import { formatPath } from "../../values/path.ts";
+import { string } from "../../values/schema/schema.ts";
 import { startRun } from "../run.ts";
 import { configurationOf } from "../testing/configuration.ts";
 

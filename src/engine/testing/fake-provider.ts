@@ -14,10 +14,16 @@ import type {
 } from "../../core/provider.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Decision, ReasonKind } from "../../revision/decision.ts";
-import { type BlockSchema, dynamic, type ResourceSchema, schemaType, string } from "../../values/schema/schema.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import type { Path } from "../../values/path.ts";
+import {
+  type BlockSchema,
+  dynamic,
+  type ResourceSchema,
+  schemaType,
+  string,
+} from "../../values/schema/schema.ts";
 import { stringType } from "../../values/type.ts";
 import {
   isNull,

@@ -5,20 +5,20 @@
 import { isDeepStrictEqual } from "node:util";
 import { createProvider } from "../../core/create-provider.ts";
 import type { Provider } from "../../core/provider.ts";
-import { askFacts } from "../../resources/facts/ask.ts";
-import { factsKind } from "../../resources/facts/facts.ts";
-import type { Kind, StepKind } from "../../resources/kind.ts";
-import { nothingToRead } from "../../resources/nothing-to-read.ts";
-import { serviceActionKind } from "../../resources/service_action/service-action.ts";
-import { hostResource, onRemove } from "../../resources/settings.ts";
-import { stepTriggers } from "../../resources/triggers.ts";
-import { string } from "../../values/schema/schema.ts";
 import { script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import type { Login } from "../../host/ssh/login/login.ts";
 import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
 import type { Answer, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
+import { askFacts } from "../../resources/data/facts/ask.ts";
+import { factsKind } from "../../resources/data/facts/facts.ts";
+import type { Kind, StepKind } from "../../resources/framework/kind.ts";
+import { nothingToRead } from "../../resources/framework/nothing-to-read.ts";
+import { hostResource, onRemove } from "../../resources/framework/settings.ts";
+import { stepTriggers } from "../../resources/framework/triggers.ts";
+import { serviceActionKind } from "../../resources/services/service_action/service-action.ts";
+import { string } from "../../values/schema/schema.ts";
 
 const text = { describe: "" };
 

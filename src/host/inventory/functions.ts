@@ -5,11 +5,11 @@
 import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { didYouMean } from "../../diagnostics/nearest.ts";
-import { configuredHosts, UnusableFile } from "../ssh/index.ts";
 import { at, type Path } from "../../values/path.ts";
 import { fromPlain, isPlainObject, type Plain, type PlainObject, toPlain } from "../../values/plain.ts";
 import { dynamicType, stringType, type Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
+import { configuredHosts, UnusableFile } from "../ssh/index.ts";
 import { ansibleHosts, type HostOptions } from "./ansible/hosts.ts";
 import { InventoryError } from "./inventory-error.ts";
 

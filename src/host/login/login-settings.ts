@@ -2,9 +2,9 @@
  * @module From `ssh` blocks to the settings of a login.
  */
 
-import type { Bastion, GivenLogin, Login } from "../ssh/index.ts";
 import { isPlainObject, type Plain, toPlain } from "../../values/plain.ts";
 import { Unknown, type Value } from "../../values/value.ts";
+import type { Bastion, GivenLogin, Login } from "../ssh/index.ts";
 import { isJumpPathSetting, jumpHostSecretName, jumpPathSettings } from "./jump-path.ts";
 
 /** Why there is no login: whole sentences. */

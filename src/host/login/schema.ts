@@ -11,8 +11,8 @@ import {
   type Show,
   string,
 } from "../../values/schema/schema.ts";
-import { badHostName, badUserName } from "../shell/login-names.ts";
 import { mapOf, stringType } from "../../values/type.ts";
+import { badHostName, badUserName } from "../shell/login-names.ts";
 
 /** Seconds: not negative. */
 const seconds = (value: number) =>

@@ -5,7 +5,6 @@
 
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Expression, FunctionCall } from "../hcl/tree.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { unmark, unmarkDeep, withMarks } from "../../values/marks.ts";
 import { formatPath, within } from "../../values/path.ts";
@@ -13,6 +12,7 @@ import { markedStrings, registerSecrets } from "../../values/secrets/secret-regi
 import type { Type } from "../../values/type.ts";
 import { isNull, isUnknown, type Mark, unknownValue, type Value } from "../../values/value.ts";
 import { isElements, isWhollyKnown } from "../../values/walk.ts";
+import type { Expression, FunctionCall } from "../hcl/tree.ts";
 import { anything, type Evaluator, failed } from "./evaluator.ts";
 import {
   type EagerFunction,

@@ -3,13 +3,13 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Conditional } from "../hcl/tree.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { boolType, type Type, typeEquals } from "../../values/type.ts";
 import { friendlyName } from "../../values/type-text.ts";
 import { unify } from "../../values/unify.ts";
 import { type Data, isUnknown, Unknown, type Value } from "../../values/value.ts";
+import type { Conditional } from "../hcl/tree.ts";
 import { anything, type Evaluator, failed, type Outcome, withMarksOf } from "./evaluator.ts";
 
 export function evaluateConditional(expression: Conditional, at: Evaluator): Value {

@@ -6,10 +6,10 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
-import type { Expression, TemplatePart } from "../hcl/tree.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { dynamicType } from "../../values/type.ts";
 import { boolValue, nullValue, numberValue, tupleValue, type Value } from "../../values/value.ts";
+import type { Expression, TemplatePart } from "../hcl/tree.ts";
 import { evaluateCall } from "./call.ts";
 import { evaluateConditional } from "./conditional.ts";
 import { type Evaluator, failed, mostItems, type Outcome } from "./evaluator.ts";

@@ -6,10 +6,10 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Expression } from "../hcl/tree.ts";
 import { withMarks } from "../../values/marks.ts";
 import { dynamicType } from "../../values/type.ts";
 import { type Mark, unknownValue, type Value } from "../../values/value.ts";
+import type { Expression } from "../hcl/tree.ts";
 import type { Scope } from "./scope.ts";
 
 export interface Evaluator {

@@ -1,12 +1,13 @@
 /**
  * @module `[for …]` and `{for …}`.
  */
-import type { Expression, For } from "../hcl/tree.ts";
+
 import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
 import { boolType, stringType } from "../../values/type.ts";
 import { friendlyName } from "../../values/type-text.ts";
 import { isUnknown, type Mark, objectValue, tupleValue, type Value } from "../../values/value.ts";
+import type { Expression, For } from "../hcl/tree.ts";
 import { anything, type Evaluator, failed, mostItems, withMarksOf } from "./evaluator.ts";
 import { type Item, itemsOf } from "./iteration.ts";
 import { innerScope } from "./scope.ts";

@@ -1,11 +1,12 @@
 /**
  * @module `{ key = value }`
  */
-import type { Expression, ObjectExpression } from "../hcl/tree.ts";
+
 import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
 import { stringType } from "../../values/type.ts";
 import { isUnknown, type Mark, objectValue, stringValue, type Value } from "../../values/value.ts";
+import type { Expression, ObjectExpression } from "../hcl/tree.ts";
 import { anything, type Evaluator, failed } from "./evaluator.ts";
 
 /** An object. A key that is not known yet leaves all of it unknown; of equal keys the last one counts. */

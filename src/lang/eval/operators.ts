@@ -2,12 +2,12 @@
  * @module Arithmetic, comparison and logic.
  */
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import type { Binary, BinaryOperator, Expression, Unary } from "../hcl/tree.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
 import { boolType, numberType, type Type } from "../../values/type.ts";
 import { boolValue, isUnknown, numberValue, unknownValue, type Value } from "../../values/value.ts";
+import type { Binary, BinaryOperator, Expression, Unary } from "../hcl/tree.ts";
 import { equalValues } from "./equality.ts";
 import { type Evaluator, failed, type Outcome, withMarksOf } from "./evaluator.ts";
 

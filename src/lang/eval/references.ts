@@ -2,9 +2,9 @@
  * @module What an expression refers to, found without evaluating it.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
+import type { PathStep } from "../../values/path.ts";
 import { type BoundNames, eachPart, noNames } from "../hcl/parts.ts";
 import type { Expression } from "../hcl/tree.ts";
-import type { PathStep } from "../../values/path.ts";
 
 /** A name from outside of the expression, and the steps after it that are there to be read: `var.a["b"][0]`. */
 export interface Reference {

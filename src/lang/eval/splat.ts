@@ -2,10 +2,10 @@
  * @module `source[*].name` and `source.*.name`: the same steps on each element.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Splat, SplatStep } from "../hcl/tree.ts";
 import { listOf, type Type, tupleOf, typeEquals } from "../../values/type.ts";
 import { isUnknown, tupleValue, unknownValue, type Value } from "../../values/value.ts";
 import { isElements } from "../../values/walk.ts";
+import type { Splat, SplatStep } from "../hcl/tree.ts";
 import { attributeOf, elementOf } from "./access.ts";
 import { anything, type Evaluator, failed, withMarksOf } from "./evaluator.ts";
 

@@ -3,12 +3,12 @@
  */
 
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { TemplateFor, TemplateIf, TemplatePart } from "../hcl/tree.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
 import { registerSecrets } from "../../values/secrets/secret-registry.ts";
 import { stringType } from "../../values/type.ts";
 import { type Mark, stringValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
+import type { TemplateFor, TemplateIf, TemplatePart } from "../hcl/tree.ts";
 import { choose } from "./conditional.ts";
 import { type Evaluator, failed, type Outcome, withMarksOf } from "./evaluator.ts";
 import { iterated, withItem } from "./for-expression.ts";

@@ -2,10 +2,10 @@
  * @module Names and what follows them: `var.network[0].name`, `conn3x_file.web__config[each.key].revision`.
  */
 import { didYouMean } from "../../diagnostics/nearest.ts";
-import type { AttributeAccess, Expression, IndexAccess, Variable } from "../hcl/tree.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import type { PathStep } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
+import type { AttributeAccess, Expression, IndexAccess, Variable } from "../hcl/tree.ts";
 import { attributeOf, elementOf } from "./access.ts";
 import { type Evaluator, failed } from "./evaluator.ts";
 

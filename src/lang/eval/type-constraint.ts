@@ -7,7 +7,6 @@
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Expression, FunctionCall, ObjectExpression, Tuple } from "../hcl/tree.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import {
   boolType,
@@ -22,6 +21,7 @@ import {
   tupleOf,
 } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
+import type { Expression, FunctionCall, ObjectExpression, Tuple } from "../hcl/tree.ts";
 import type { Defaults } from "./defaults.ts";
 import { evaluate } from "./evaluate.ts";
 import { scopeOf } from "./scope.ts";

@@ -2,7 +2,7 @@
  * @module The operations that a kind's program asks for: Operate, Remove.
  */
 import { visibleLine } from "../../diagnostics/visible.ts";
-import type { Operation, PutOperation, Refusal } from "../../resources/operation.ts";
+import type { Operation, PutOperation, Refusal } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { shellText } from "./answers.ts";
 import { BadAnswer, type Call, ReportedError } from "./client.ts";

@@ -2,10 +2,10 @@
  * @module Checks and converts the values in a plug-in's answers. Every function throws `BadAnswer`.
  */
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { AttributeSchema } from "../../values/schema/schema.ts";
 import { fromJson } from "../../values/json/json.ts";
 import { isJsonObject, type Json, tryParseJson } from "../../values/json/json-text.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain.ts";
+import type { AttributeSchema } from "../../values/schema/schema.ts";
 import type { Type } from "../../values/type.ts";
 import { friendlyName } from "../../values/type-text.ts";
 import { BadAnswer } from "./client.ts";

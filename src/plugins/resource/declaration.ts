@@ -3,13 +3,13 @@
  */
 import { quoted } from "../../diagnostics/quoted.ts";
 import { visible } from "../../diagnostics/visible.ts";
-import type { Identifier } from "../../resources/kind.ts";
-import { hostResource, onRemove } from "../../resources/settings.ts";
-import { fillPath, settingsOfPath } from "../../values/schema/derived-path.ts";
-import type { AttributeSchema, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
+import type { Identifier } from "../../resources/framework/kind.ts";
+import { hostResource, onRemove } from "../../resources/framework/settings.ts";
 import { typeFromJson } from "../../values/json/json.ts";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { fillPath, settingsOfPath } from "../../values/schema/derived-path.ts";
+import type { AttributeSchema, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
 import { hasDynamic, type Type } from "../../values/type.ts";
 import { isKindName } from "../plugin-kinds.ts";
 import { type OwnAttributes, ownAttribute, typedValue } from "./answers.ts";

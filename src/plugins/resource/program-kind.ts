@@ -1,7 +1,7 @@
 /**
  * @module A program `conn3x-resource-NAME` as a kind like any other: each function of the kind is a call.
  */
-import type { Kind } from "../../resources/kind.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
 import type { Send } from "../program/method.ts";
 import { actingParts } from "./acting.ts";
 import { callerOf } from "./client.ts";

@@ -4,9 +4,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { visibleLine } from "../../diagnostics/visible.ts";
-import type { StepKind } from "../../resources/kind.ts";
-import { AnswerError, type Facts, type Found } from "../../resources/reading.ts";
 import { script } from "../../host/shell/script.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
+import { AnswerError, type Facts, type Found } from "../../resources/framework/reading.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type OwnAttributes, settingsIn, shellText } from "./answers.ts";
 import { BadAnswer, type Call } from "./client.ts";

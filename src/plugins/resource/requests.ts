@@ -2,13 +2,13 @@
  * @module What a kind's functions are given, as parts of requests. All of it is passed on but the login's secrets (X12).
  */
 import { secretSettings } from "../../host/login/index.ts";
+import type { Around } from "../../resources/framework/kind.ts";
+import type { Found } from "../../resources/framework/reading.ts";
 import { kinds } from "../../resources/index.ts";
-import type { Around } from "../../resources/kind.ts";
-import type { Found } from "../../resources/reading.ts";
 import { topName } from "../../revision/comparison.ts";
 import type { Changing } from "../../revision/decide.ts";
-import type { BlockSchema } from "../../values/schema/schema.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
+import type { BlockSchema } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import { actions, type WireFound, type WireValue } from "./service.ts";
 

@@ -2,10 +2,10 @@
  * @module Write-only attributes of a kind that is a program. Its facts have the fingerprint of each under the attribute's name.
  */
 import { createHash } from "node:crypto";
-import { type BlockSchema, bool } from "../../values/schema/schema.ts";
-import { writeOnlySettings } from "../../values/schema/write-only.ts";
 import { isJsonObject, tryParseJson } from "../../values/json/json-text.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { type BlockSchema, bool } from "../../values/schema/schema.ts";
+import { writeOnlySettings } from "../../values/schema/write-only.ts";
 import type { WireAttribute } from "./service.ts";
 
 export const intactName = (name: string): string => `${name}_intact`;

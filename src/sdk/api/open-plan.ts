@@ -21,9 +21,9 @@ import {
   usableBackend,
   type VariableInput,
 } from "../../engine/index.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
 import { loadPlugins } from "../../plugins/load-plugins.ts";
 import { kinds } from "../../resources/index.ts";
-import { createSessionPool } from "../../host/ssh/index.ts";
 
 export interface PlanOptions extends Omit<SelectionNames, "skipped"> {
   /** Values of input variables: texts as for `-var`, anything else as JSON has it. */

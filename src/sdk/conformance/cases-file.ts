@@ -4,10 +4,10 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { LifeCase } from "../testing/life-case.ts";
 import { isJsonObject, readJsonFile } from "../../plugins/json-file.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import type { LifeCase } from "../testing/life-case.ts";
 
 export interface CasesFile {
   readonly cases: readonly Case[];

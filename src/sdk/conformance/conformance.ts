@@ -3,17 +3,17 @@
  */
 import { basename, resolve } from "node:path";
 import { createProvider } from "../../core/index.ts";
-import { demoStage } from "../testing/demo-stage.ts";
-import { createFixture } from "../testing/fixture.ts";
-import { inProcess } from "../testing/harness.ts";
-import { lifecycleSuite } from "../testing/lifecycle.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
 import { startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
 import { launchOf, withDeclared } from "../../plugins/program/launch.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { readManifest } from "../../plugins/program/plugin-process.ts";
 import { programKind } from "../../plugins/resource/program-kind.ts";
 import { addKind } from "../../resources/index.ts";
-import { createSessionPool } from "../../host/ssh/index.ts";
+import { demoStage } from "../testing/demo-stage.ts";
+import { createFixture } from "../testing/fixture.ts";
+import { inProcess } from "../testing/harness.ts";
+import { lifecycleSuite } from "../testing/lifecycle.ts";
 import { lifeCaseOf, readCases } from "./cases-file.ts";
 import { killTests, messageTests, silenceTest } from "./fault-tests.ts";
 import { hostStage } from "./host-stage.ts";

@@ -4,14 +4,14 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { ProtobufWriter } from "../../platform/grpc/protobuf-writer.ts";
-import type { Fixture } from "../testing/fixture.ts";
-import type { Stored } from "../testing/harness.ts";
 import { startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
 import type { Launch } from "../../plugins/program/launch.ts";
 import { methodName } from "../../plugins/program/method.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { service } from "../../plugins/resource/service.ts";
 import { isNull } from "../../values/value.ts";
+import type { Fixture } from "../testing/fixture.ts";
+import type { Stored } from "../testing/harness.ts";
 import { expect, test } from "./runner.ts";
 import type { PluginUnderTest, RecordedCall } from "./subject.ts";
 

@@ -2,13 +2,13 @@
  * @module The contract suite's stage on a real host, for kinds that must not be tried on the developer's machine.
  */
 import { configuredLogin } from "../../core/index.ts";
-import type { Stage } from "../testing/fixture.ts";
-import { asConfigured } from "../testing/harness.ts";
 import { sshBlock } from "../../host/login/index.ts";
-import { schemaType } from "../../values/schema/schema.ts";
 import { quote } from "../../host/shell/script.ts";
 import { createSessionPool, type Session } from "../../host/ssh/index.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import type { Stage } from "../testing/fixture.ts";
+import { asConfigured } from "../testing/harness.ts";
 import { afterAll, beforeAll, expect } from "./runner.ts";
 
 /** @param ssh settings of an `ssh` block */

@@ -17,7 +17,7 @@
  *   }),
  * ];
  */
-import type { ActionKind, Kind, StepKind } from "../../resources/kind.ts";
+import type { ActionKind, Kind, StepKind } from "../../resources/framework/kind.ts";
 import type { Plain } from "../../values/plain.ts";
 
 // Problems.
@@ -39,8 +39,14 @@ export type {
   Renewal,
   Start,
   StepKind,
-} from "../../resources/kind.ts";
-export { AnswerError, type Closer, type Facts, type Found, type Look } from "../../resources/reading.ts";
+} from "../../resources/framework/kind.ts";
+export {
+  AnswerError,
+  type Closer,
+  type Facts,
+  type Found,
+  type Look,
+} from "../../resources/framework/reading.ts";
 // What is done on a host, as data.
 export type {
   CommandAnswer,
@@ -52,8 +58,8 @@ export type {
   Refusal,
   ScriptOperation,
   WaitOperation,
-} from "../../resources/operation.ts";
-export { hostResource, onRemove } from "../../resources/settings.ts";
+} from "../../resources/framework/operation.ts";
+export { hostResource, onRemove } from "../../resources/framework/settings.ts";
 // Decisions.
 export type { ChangeQuestion, Changing } from "../../revision/decide.ts";
 export type { ChangeAnswer } from "../../revision/decision.ts";

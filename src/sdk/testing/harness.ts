@@ -5,10 +5,10 @@ import { expect } from "vitest";
 import type { PlanResponse, Provider } from "../../core/provider.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Action, Decision } from "../../revision/decision.ts";
-import { type BlockSchema, schemaType } from "../../values/schema/schema.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { jsonText, toJson } from "../../values/json/json.ts";
 import { fromPlain, isPlainObject, type PlainObject } from "../../values/plain.ts";
+import { type BlockSchema, schemaType } from "../../values/schema/schema.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { checkPlan, checkResult, checkSecondPlan, checkStored } from "./rules.ts";
 

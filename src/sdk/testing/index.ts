@@ -6,7 +6,7 @@
  */
 import { createProvider } from "../../core/index.ts";
 import { addKind } from "../../resources/index.ts";
-import type { Kind } from "../../resources/kind.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import type { Stage } from "./fixture.ts";
 import { inProcess } from "./harness.ts";

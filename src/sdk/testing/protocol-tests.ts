@@ -3,9 +3,9 @@
  */
 import { expect, test } from "vitest";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { isConfigurable, schemaType } from "../../values/schema/schema.ts";
 import { formatPath } from "../../values/path.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
+import { isConfigurable, schemaType } from "../../values/schema/schema.ts";
 import { isNull, Unknown } from "../../values/value.ts";
 import { type Fixture, field } from "./fixture.ts";
 import { asConfigured, type Stored } from "./harness.ts";

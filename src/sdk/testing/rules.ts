@@ -5,11 +5,11 @@
 import { expect } from "vitest";
 import type { PlanResponse } from "../../core/provider.ts";
 import type { Action } from "../../revision/decision.ts";
-import { type BlockSchema, type ResourceSchema, schemaType } from "../../values/schema/schema.ts";
-import { writeOnlySettings } from "../../values/schema/write-only.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { encodeMsgpack } from "../../values/msgpack/msgpack.ts";
 import { formatPath, type Path } from "../../values/path.ts";
+import { type BlockSchema, type ResourceSchema, schemaType } from "../../values/schema/schema.ts";
+import { writeOnlySettings } from "../../values/schema/write-only.ts";
 import { typeEquals } from "../../values/type.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries, isWhollyKnown } from "../../values/walk.ts";

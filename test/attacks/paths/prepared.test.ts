@@ -6,9 +6,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { fileData } from "../../../src/resources/data/file.ts";
-import { schemaType } from "../../../src/values/schema/schema.ts";
+import { fileData } from "../../../src/resources/data/sources/file.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { busyboxFirst, softwareStage, unpack } from "../../e2e/software/stage.ts";
 import { describeLab } from "../../lab/for-tests.ts";

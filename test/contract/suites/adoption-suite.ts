@@ -3,13 +3,13 @@
  */
 import { expect, onTestFinished, test } from "vitest";
 import { createProvider, plansAdoption } from "../../../src/core/index.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
+import { kinds } from "../../../src/resources/index.ts";
 import type { Stage } from "../../../src/sdk/testing/fixture.ts";
 import { asConfigured, createDriver } from "../../../src/sdk/testing/harness.ts";
 import type { LifeCase } from "../../../src/sdk/testing/life-case.ts";
-import { kinds } from "../../../src/resources/index.ts";
-import { schemaType } from "../../../src/values/schema/schema.ts";
-import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { fromPlain } from "../../../src/values/plain.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";
 
 export function adoptionSuite(stage: () => Stage, cases: readonly LifeCase[], tags: string[] = []): void {

@@ -2,11 +2,11 @@
  * @module All that a row of a shipped kind goes through: its life, an import, and runs that are killed.
  */
 import { afterAll, test } from "vitest";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
+import { kinds } from "../../../src/resources/index.ts";
 import type { Stage } from "../../../src/sdk/testing/fixture.ts";
 import type { LifeCase } from "../../../src/sdk/testing/life-case.ts";
 import { lifecycleSuite } from "../../../src/sdk/testing/lifecycle.ts";
-import { kinds } from "../../../src/resources/index.ts";
-import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { checkImport } from "./imported.ts";
 import { checkKills } from "./killed.ts";
 import { subjectOf } from "./subject.ts";

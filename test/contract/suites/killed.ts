@@ -4,8 +4,8 @@
  */
 import { expect } from "vitest";
 import type { Provider } from "../../../src/core/provider.ts";
-import { createDriver, type Stored } from "../../../src/sdk/testing/harness.ts";
 import { abortLeftTrial } from "../../../src/host/shell/trial.ts";
+import { createDriver, type Stored } from "../../../src/sdk/testing/harness.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";
 import { isWhollyKnown, rebuild } from "../../../src/values/walk.ts";

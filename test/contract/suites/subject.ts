@@ -3,10 +3,10 @@
  */
 import { expect } from "vitest";
 import { createProvider } from "../../../src/core/create-provider.ts";
+import { HostError, type Session, type SessionPool } from "../../../src/host/ssh/index.ts";
 import type { Stage } from "../../../src/sdk/testing/fixture.ts";
 import { type Applied, createDriver, type Stored } from "../../../src/sdk/testing/harness.ts";
 import type { LifeCase } from "../../../src/sdk/testing/life-case.ts";
-import { HostError, type Session, type SessionPool } from "../../../src/host/ssh/index.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 
 export type Subject = ReturnType<typeof subjectOf>;

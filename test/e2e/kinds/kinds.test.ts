@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { schemaType } from "../../../src/values/schema/schema.ts";
 import { fromPlain, toPlain } from "../../../src/values/plain.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
 

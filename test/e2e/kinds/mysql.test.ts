@@ -1,7 +1,7 @@
 /** The kinds for MySQL against Debian's MariaDB. */
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { kinds } from "../../../src/resources/index.ts";
 import { quote } from "../../../src/host/shell/script.ts";
+import { kinds } from "../../../src/resources/index.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { mysql } from "../../contract/database-rows.ts";
 import { describeLab } from "../../lab/for-tests.ts";

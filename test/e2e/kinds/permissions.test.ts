@@ -1,6 +1,6 @@
 /** `permissions` against the host's chmod, and against its users. */
 import { expect, test } from "vitest";
-import { setPermissions } from "../../../src/resources/permissions/operate.ts";
+import { setPermissions } from "../../../src/resources/files/permissions/operate.ts";
 import { parseModeChange } from "../../../src/values/file-mode.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";

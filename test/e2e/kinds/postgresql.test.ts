@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { kinds } from "../../../src/resources/index.ts";
 import { quote } from "../../../src/host/shell/script.ts";
+import { kinds } from "../../../src/resources/index.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { psql } from "../../contract/database-rows.ts";
 import { describeLab } from "../../lab/for-tests.ts";

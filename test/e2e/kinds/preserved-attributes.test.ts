@@ -1,6 +1,6 @@
 /** Edits keep a file's mode, owner, ACL and extended attributes with GNU coreutils, uutils and BusyBox. */
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { accountFiles } from "../../../src/resources/accounts/account-files.ts";
+import { accountFiles } from "../../../src/resources/access/shared/accounts/account-files.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { busyboxFirst, softwareStage, unpack, uutilsFirst } from "../software/stage.ts";
 

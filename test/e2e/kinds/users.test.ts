@@ -1,9 +1,9 @@
 /** Users, groups and the files in their `~/.ssh`: the faults that the kinds' doc comments name. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { sshBlock } from "../../../src/host/login/index.ts";
-import { accountFiles } from "../../../src/resources/accounts/account-files.ts";
-import { schemaType } from "../../../src/values/schema/schema.ts";
+import { accountFiles } from "../../../src/resources/access/shared/accounts/account-files.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";

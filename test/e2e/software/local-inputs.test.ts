@@ -1,8 +1,8 @@
 /** The shared check of who can modify a tree, and the kinds that use it for an input on the host. */
 import { beforeAll, describe, expect, test } from "vitest";
-import { checkOwnedPath } from "../../../src/resources/paths/owned-inputs.ts";
-import { requireTrustedTrees } from "../../../src/resources/paths/trusted-tree.ts";
 import { script } from "../../../src/host/shell/script.ts";
+import { checkOwnedPath } from "../../../src/resources/framework/paths/owned-inputs.ts";
+import { requireTrustedTrees } from "../../../src/resources/framework/paths/trusted-tree.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { softwareStage, unpack } from "./stage.ts";

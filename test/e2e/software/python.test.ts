@@ -1,7 +1,7 @@
 /** `python_environment` with pip and wheels that the test makes. */
 import { beforeAll, expect, test } from "vitest";
-import { schemaType } from "../../../src/values/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
 import { describeLab } from "../../lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";

@@ -2,11 +2,11 @@
  * @module What the tests of the kinds that install software share: shorthands over `kindStage`, and shell text that prepares a host.
  */
 import { expect } from "vitest";
-import type { Stored } from "../../../src/sdk/testing/harness.ts";
 import { sshBlock } from "../../../src/host/login/index.ts";
-import { schemaType } from "../../../src/values/schema/schema.ts";
+import type { Stored } from "../../../src/sdk/testing/harness.ts";
 import { jsonText, toJson } from "../../../src/values/json/json.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
 import { kindStage } from "../kind-stage.ts";
 
 export function softwareStage() {

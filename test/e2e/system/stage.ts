@@ -4,8 +4,8 @@
 import { expect } from "vitest";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { Stored } from "../../../src/sdk/testing/harness.ts";
-import { schemaType } from "../../../src/values/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
 import { kindStage } from "../kind-stage.ts";
 
 export function systemStage() {

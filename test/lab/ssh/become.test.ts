@@ -2,13 +2,13 @@
  * @module Becoming another user on real hosts: sudo, doas and su, with passwords, prompts and terminals of every sort.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { asUser } from "../../../src/resources/as-user.ts";
 import { raw, script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
+import { asUser } from "../../../src/resources/framework/as-user.ts";
 import { whyNoLab } from "../available.ts";
 import { describeLab, labHosts } from "../for-tests.ts";
 import { exercise, text } from "./exercise.ts";

@@ -14,8 +14,8 @@ import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider, type Provider } from "../../../src/core/index.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { look, type Plan, type Run, startRun } from "../../../src/engine/index.ts";
-import { kinds } from "../../../src/resources/index.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
+import { kinds } from "../../../src/resources/index.ts";
 
 /** Call in a test. `ROOT` stands for the directory, in steps and in what is shown. What begins with a resource or an import is a whole configuration. */
 export function localCircuit(hosts: readonly string[] = ["h1"], wrap = (provider: Provider) => provider) {

@@ -11,9 +11,9 @@ import { diagnosticJson } from "../../../src/diagnostics/json.ts";
 import { renderDiagnostic } from "../../../src/diagnostics/render.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { validateConfiguration } from "../../../src/engine/validate.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import type { BlockSchema } from "../../../src/values/schema/schema.ts";
-import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { places, secret, secretNumber } from "./places.ts";
 
 const provider = createProvider({ sessions: createSessionPool() });

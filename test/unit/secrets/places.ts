@@ -1,8 +1,9 @@
 /**
  * @module Circuits with a secret in every place where a value can stand, most of which are wrong there.
  */
+
+import type { Kind } from "../../../src/resources/framework/kind.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import type { Kind } from "../../../src/resources/kind.ts";
 
 /** The value of the sensitive variable `pw`, and what literals of secret settings hold. */
 export const secret = "S3CRET";

@@ -13,8 +13,8 @@ import { diagnosticJson } from "../../../src/diagnostics/json.ts";
 import { renderDiagnostic } from "../../../src/diagnostics/render.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { validateConfiguration } from "../../../src/engine/validate.ts";
-import { kinds } from "../../../src/resources/index.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
+import { kinds } from "../../../src/resources/index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-values-"));
 afterAll(() => rmSync(directory, { recursive: true }));

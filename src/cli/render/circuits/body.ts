@@ -4,12 +4,12 @@
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
-import { kinds } from "../../../resources/index.ts";
-import type { AttributeSchema } from "../../../values/schema/schema.ts";
 import type { Effect } from "../../../engine/json/effect.ts";
+import { kinds } from "../../../resources/index.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
 import { containsHidden } from "../../../values/marks.ts";
 import { fromPlain } from "../../../values/plain.ts";
+import type { AttributeSchema } from "../../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { isElements } from "../../../values/walk.ts";
 import { type Line, line } from "../line.ts";

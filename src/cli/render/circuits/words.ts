@@ -4,9 +4,9 @@
  */
 import { describeDataLoss } from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
+import type { Effect } from "../../../engine/json/effect.ts";
 import { kinds } from "../../../resources/index.ts";
 import type { Reason } from "../../../revision/decision.ts";
-import type { Effect } from "../../../engine/json/effect.ts";
 import { formatPath, type Path } from "../../../values/path.ts";
 import { formerInstance, memberText } from "../member-name.ts";
 import { keeping, listed } from "../reason.ts";

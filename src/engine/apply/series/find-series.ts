@@ -6,8 +6,8 @@ import { instanceAddress } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { unpack } from "../../../values/packed.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
-import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
+import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import type { SeriesWork, WorkToOrder } from "../work.ts";
 
 interface Series {

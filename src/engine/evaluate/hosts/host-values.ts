@@ -7,9 +7,6 @@ import type { NamedExpression } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { nearest } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
-import { evaluate } from "../../../lang/eval/evaluate.ts";
-import type { Scope } from "../../../lang/eval/scope.ts";
-import type { Expression } from "../../../lang/hcl/tree.ts";
 import {
   badHostName,
   checkHost,
@@ -20,11 +17,19 @@ import {
   type ReportOfHost,
   sensitiveHosts,
 } from "../../../host/login/index.ts";
-import { type AttributeSchema, type BlockSchema, hideValues, showValues } from "../../../values/schema/schema.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
+import type { Expression } from "../../../lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsMark, unmark, unmarkDeep } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
 import { toPlain } from "../../../values/plain.ts";
+import {
+  type AttributeSchema,
+  type BlockSchema,
+  hideValues,
+  showValues,
+} from "../../../values/schema/schema.ts";
 import { isMarked, isNull, type Value } from "../../../values/value.ts";
 import { isElements, isEntries, isWhollyFinite, isWhollyKnown } from "../../../values/walk.ts";
 import { type HostRanges, hostRanges } from "./host-ranges.ts";

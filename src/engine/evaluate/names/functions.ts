@@ -2,13 +2,13 @@
  * @module The language's functions, for a configuration.
  */
 import { resolve } from "node:path";
-import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
-import { functionTable } from "../../../lang/eval/functions/table.ts";
 import {
   callProviderFunction,
   type ProviderFunction,
   providerFunctions,
 } from "../../../host/inventory/functions.ts";
+import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
+import { functionTable } from "../../../lang/eval/functions/table.ts";
 import { jsonText, toJson } from "../../../values/json/json.ts";
 import { dynamicType } from "../../../values/type.ts";
 

@@ -10,6 +10,9 @@ import type { SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { type Scope, scopeOf } from "../../../lang/eval/scope.ts";
 import type { Attribute, Block, Body, Expression } from "../../../lang/hcl/tree.ts";
+import { convert, isConversionError } from "../../../values/convert.ts";
+import { containsMark } from "../../../values/marks.ts";
+import { formatPath } from "../../../values/path.ts";
 import {
   type AttributeSchema,
   absentBlock,
@@ -17,9 +20,6 @@ import {
   isConfigurable,
   schemaType,
 } from "../../../values/schema/schema.ts";
-import { convert, isConversionError } from "../../../values/convert.ts";
-import { containsMark } from "../../../values/marks.ts";
-import { formatPath } from "../../../values/path.ts";
 import { nullValue, objectValue, unknownValue, type Value } from "../../../values/value.ts";
 import { ephemeralRefused } from "../variables/ephemeral.ts";
 import {

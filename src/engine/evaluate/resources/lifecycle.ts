@@ -8,8 +8,8 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { nearest } from "../../../diagnostics/nearest.ts";
 import type { Report } from "../../../diagnostics/report.ts";
 import type { Attribute, Block, Body, Expression } from "../../../lang/hcl/tree.ts";
-import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { formatPath, type Path } from "../../../values/path.ts";
+import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { literalPath } from "../names/traversal.ts";
 import { type ReplaceTrigger, readTriggers } from "./replace-triggers.ts";
 

@@ -3,10 +3,10 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { scopeOf } from "../../../lang/eval/scope.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
-import { type BlockSchema, string } from "../../../values/schema/schema.ts";
-import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
 import { withMark } from "../../../values/marks.ts";
 import { fromPlain, type Plain, toPlain } from "../../../values/plain.ts";
+import { type BlockSchema, string } from "../../../values/schema/schema.ts";
+import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
 import { objectValue, stringValue, Unknown, unknownValue, type Value } from "../../../values/value.ts";
 import { bodyDecoder } from "./body-decoder.ts";
 

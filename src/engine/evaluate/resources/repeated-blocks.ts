@@ -12,8 +12,8 @@ import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { itemsOf } from "../../../lang/eval/iteration.ts";
 import { innerScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Block, Body, Expression, For } from "../../../lang/hcl/tree.ts";
-import { type BlockSchema, blockType } from "../../../values/schema/schema.ts";
 import { withMarks } from "../../../values/marks.ts";
+import { type BlockSchema, blockType } from "../../../values/schema/schema.ts";
 import { type Mark, objectValue, unknownValue, type Value } from "../../../values/value.ts";
 
 /** Gives a part of an object in one scope. */

@@ -6,24 +6,18 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
-import {
-  movedFrom,
-  type OutputChange,
-  type Plan,
-  type PlannedChange,
-  withFollowing,
-} from "../../index.ts";
 import { differences } from "../../../revision/compare.ts";
 import type { Decision, PropertyChange, Reason } from "../../../revision/decision.ts";
-import { schemaType } from "../../../values/schema/schema.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
 import { typeFromJson } from "../../../values/json/json.ts";
 import { isJsonArray, type Json } from "../../../values/json/json-text.ts";
 import { markPaths, unmarkDeep, withMark } from "../../../values/marks.ts";
 import { at, within } from "../../../values/path.ts";
+import { schemaType } from "../../../values/schema/schema.ts";
 import { dynamicType, type Type } from "../../../values/type.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
+import { movedFrom, type OutputChange, type Plan, type PlannedChange, withFollowing } from "../../index.ts";
 import { arrayAt, fieldOf, type Json as JsonValue, keyAt, objectAt, textAt } from "../program/json.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { decisionAbout, nothing, type PlannedAction } from "./decision.ts";

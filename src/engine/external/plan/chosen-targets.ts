@@ -3,6 +3,7 @@
  * engine knows, so that it plans everything first, without a look at any host.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { isNull } from "../../../values/value.ts";
 import {
   type Inventory,
   isSelective,
@@ -10,7 +11,6 @@ import {
   type Plan,
   type SelectionNames,
 } from "../../index.ts";
-import { isNull } from "../../../values/value.ts";
 import type { EngineSession } from "../program/session.ts";
 import { enginePlan, planFrom, planJsonOf, type RunSettings } from "../run/plan-run.ts";
 import type { ExternalRunOptions } from "../run/run-options.ts";

@@ -3,9 +3,9 @@
  */
 import { contradictions, type Holder, providerSchema } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Loaded, PlannedChange } from "../../index.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
+import type { Loaded, PlannedChange } from "../../index.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { resourceOf } from "./subjects.ts";
 

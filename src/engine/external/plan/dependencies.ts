@@ -2,8 +2,9 @@
  * @module Says which changes of other instances are behind one that comes from others (X4): those that its
  * configuration refers to.
  */
-import type { PlannedChange } from "../../index.ts";
+
 import { isChanging, type Referred, withCauses } from "../../../revision/causes.ts";
+import type { PlannedChange } from "../../index.ts";
 import { resourceOf } from "./subjects.ts";
 
 /** Configured resources by address, dependencies first. */

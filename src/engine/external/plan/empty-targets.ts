@@ -2,8 +2,9 @@
  * @module Steps with keys of their own that have none on the targeted hosts. An engine takes all instances of a resource
  * that a target comes after, unless a target names some of them: it would do such a step on all other hosts, out of turn.
  */
-import type { Loaded } from "../../index.ts";
+
 import { instanceAddress } from "../../../values/address.ts";
+import type { Loaded } from "../../index.ts";
 import { addressParts, resourceOf } from "./subjects.ts";
 
 /** No such step has this key: theirs are `HOST/KEY`. */

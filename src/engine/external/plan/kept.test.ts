@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { Provider } from "../../../core/provider.ts";
-import type { Event } from "../../event.ts";
 import { objectOf, stringType } from "../../../values/type.ts";
 import { nullValue } from "../../../values/value.ts";
+import type { Event } from "../../event.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
 import { changeOf, planOf } from "../testing/changes.ts";
 import { keptEvents } from "./kept.ts";

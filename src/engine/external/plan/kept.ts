@@ -2,11 +2,12 @@
  * @module Adds to an external engine's plan what it cannot know: which deletions leave their object on the host, and which
  * handlers run.
  */
-import type { Event, EventSink, Plan, PlannedChange } from "../../index.ts";
+
 import { unmarkDeep } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
 import { nullValue } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
+import type { Event, EventSink, Plan, PlannedChange } from "../../index.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { isOurType } from "./subjects.ts";
 

@@ -5,6 +5,7 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
 import type { Report } from "../../../diagnostics/report.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
 import {
   createWorld,
   functionsFor,
@@ -15,7 +16,6 @@ import {
   Problems,
   type VariableInput,
 } from "../../index.ts";
-import type { Scope } from "../../../lang/eval/scope.ts";
 
 export interface KnownConfiguration {
   readonly loaded: Loaded;

@@ -4,6 +4,9 @@
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 import type { Configuration } from "../../../compiler/index.ts";
+import type { JsonObject, WantedJson } from "../../../values/json/json-text.ts";
+import { withMark } from "../../../values/marks.ts";
+import { dynamicType } from "../../../values/type.ts";
 import {
   type CheckResult,
   type ConfiguredCheck,
@@ -12,9 +15,6 @@ import {
   type Plan,
   type PriorInstance,
 } from "../../index.ts";
-import type { JsonObject, WantedJson } from "../../../values/json/json-text.ts";
-import { withMark } from "../../../values/marks.ts";
-import { dynamicType } from "../../../values/type.ts";
 import { arrayAt, fieldOf, type Json, numberAt, objectAt, textAt } from "../program/json.ts";
 import { planValue } from "./plan-values.ts";
 

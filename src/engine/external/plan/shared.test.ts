@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { providerSchema } from "../../../core/create-provider.ts";
-import type { PlannedChange } from "../../plan.ts";
 import type { Action } from "../../../revision/decision.ts";
-import { schemaType } from "../../../values/schema/schema.ts";
 import { fromPlain } from "../../../values/plain.ts";
+import { schemaType } from "../../../values/schema/schema.ts";
 import { nullValue, type Value } from "../../../values/value.ts";
+import type { PlannedChange } from "../../plan.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
 import { changeOf, planOf } from "../testing/changes.ts";
 import { keepingShared } from "./shared.ts";

@@ -9,9 +9,9 @@ import {
   providerSchema,
   removesObject,
 } from "../../../core/index.ts";
-import { type Plan, type PlannedChange, type StayingObject, staysOnHost } from "../../index.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
+import { type Plan, type PlannedChange, type StayingObject, staysOnHost } from "../../index.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 
 /** Says so in the plan, and has the attached provider keep to it. */

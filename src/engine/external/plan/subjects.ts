@@ -3,7 +3,6 @@
  */
 
 import type { Configuration } from "../../../compiler/index.ts";
-import { configurationsOf, inAllModules, type Subject, subjectOf } from "../../index.ts";
 import {
   callPathText,
   type InstanceKey,
@@ -14,6 +13,7 @@ import {
   withoutDeposedKey,
   withoutModuleKeys,
 } from "../../../values/address.ts";
+import { configurationsOf, inAllModules, type Subject, subjectOf } from "../../index.ts";
 
 export interface AddressParts {
   /** The address as the engine writes it: `module.a.conn3x_file.web__config["web1"]` */

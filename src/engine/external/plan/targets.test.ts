@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import type { Plan } from "../../plan.ts";
-import { isSelective, type SelectionNames } from "../../select/names.ts";
-import { configurationOf } from "../../testing/configuration.ts";
 import { parseJson } from "../../../values/json/json-text.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue } from "../../../values/value.ts";
+import type { Plan } from "../../plan.ts";
+import { isSelective, type SelectionNames } from "../../select/names.ts";
+import { configurationOf } from "../../testing/configuration.ts";
 import { knownConfiguration } from "./known-configuration.ts";
 import { subjectsOf } from "./subjects.ts";
 import { beyondTargets, targetsOf } from "./targets.ts";

@@ -6,6 +6,8 @@
  * are named as well it takes just these.
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { withoutModuleKeys } from "../../../values/address.ts";
+import { groupBy } from "../../../values/group-by.ts";
 import {
   type Coverage,
   type Inventory,
@@ -20,8 +22,6 @@ import {
   type Subject,
   selectionOf,
 } from "../../index.ts";
-import { withoutModuleKeys } from "../../../values/address.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { arrayAt, type Json, keyAt, textAt } from "../program/json.ts";
 import { withEmptyTargets } from "./empty-targets.ts";
 import { resourceOf, type Subjects } from "./subjects.ts";

@@ -5,10 +5,10 @@
 import { join } from "node:path";
 import { type Configuration, isOverride } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import { hasSettingsBlock } from "../../index.ts";
-import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
 import type { SessionPool } from "../../../host/ssh/index.ts";
+import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
 import { keepHeapSmallWhileWaiting } from "../../../platform/v8/heap.ts";
+import { hasSettingsBlock } from "../../index.ts";
 import { type Attached, attachProvider } from "../provider/attach.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { stateText } from "../state/external-state.ts";

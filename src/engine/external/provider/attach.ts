@@ -6,9 +6,14 @@ import { refusingContradictions } from "../../../../provider/contradictions.ts";
 import { createLog } from "../../../../provider/log.ts";
 import { reattachVariable } from "../../../../provider/reattach.ts";
 import { serve } from "../../../../provider/serve.ts";
-import { createHeldObjects, createPlannedChanges, createProvider, type Provider } from "../../../core/index.ts";
-import { createSocketDirectory } from "../../../platform/grpc/socket.ts";
+import {
+  createHeldObjects,
+  createPlannedChanges,
+  createProvider,
+  type Provider,
+} from "../../../core/index.ts";
 import { createSessionPool, HostError, type SessionPool } from "../../../host/ssh/index.ts";
+import { createSocketDirectory } from "../../../platform/grpc/socket.ts";
 import { type ImportSource, withImportLogins } from "../state/import-logins.ts";
 import type { StoredForRead } from "../state/stored-for-reads.ts";
 import type { ReadLogins } from "../state/stored-logins.ts";

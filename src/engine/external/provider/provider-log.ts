@@ -15,12 +15,12 @@ import {
   wantedSettings,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type DecisionText, decisionText, type PlannedChange, textDecision } from "../../index.ts";
 import type { Decision, KeptBecause } from "../../../revision/decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
+import { type DecisionText, decisionText, type PlannedChange, textDecision } from "../../index.ts";
 import { createSecretObjects } from "../plan/secret-objects.ts";
 
 export interface ProviderLog {

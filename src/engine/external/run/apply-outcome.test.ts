@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { Event } from "../../event.ts";
 import { containsMark, unmarkDeep } from "../../../values/marks.ts";
 import { toPlain } from "../../../values/plain.ts";
+import type { Event } from "../../event.ts";
 import { keptEvents } from "../plan/kept.ts";
 import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
 import { type CapturedEngine, capturedApply, capturedEngines, capturedPlan } from "../testing/captured.ts";

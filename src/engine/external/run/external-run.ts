@@ -5,6 +5,7 @@
 
 import { type Configuration, noEffectWithEngines } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { isNull } from "../../../values/value.ts";
 import {
   configurationsOf,
   importTargets,
@@ -19,7 +20,6 @@ import {
   unknownReplacements,
   withConfiguredDrift,
 } from "../../index.ts";
-import { isNull } from "../../../values/value.ts";
 import { type Chosen, chosenTargets, leftOut, missedRemovals } from "../plan/chosen-targets.ts";
 import { contradictionsIn } from "../plan/contradictions.ts";
 import { engineInventory } from "../plan/engine-inventory.ts";

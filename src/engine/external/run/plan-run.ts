@@ -4,6 +4,9 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import { keepObject, plansAdoption, providerSchema, removesObject } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { writeFileSync } from "../../../platform/files/write.ts";
+import { unmarkDeep } from "../../../values/marks.ts";
+import { isNull, nullValue } from "../../../values/value.ts";
 import {
   type Coverage,
   type EventSink,
@@ -12,9 +15,6 @@ import {
   type Plan,
   schemaMarks,
 } from "../../index.ts";
-import { writeFileSync } from "../../../platform/files/write.ts";
-import { unmarkDeep } from "../../../values/marks.ts";
-import { isNull, nullValue } from "../../../values/value.ts";
 import { buildPlan } from "../plan/build-plan.ts";
 import { isPlan, planParts } from "../plan/plan-facts.ts";
 import { isOurType, resourceOf, subjectsOf } from "../plan/subjects.ts";

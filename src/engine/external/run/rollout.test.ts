@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { Circuit, Configuration } from "../../../compiler/model.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
+import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
 import { inventoryOf } from "../../index.ts";
 import { configurationOf } from "../../testing/configuration.ts";
-import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";
 import { changeOf, planOf } from "../testing/changes.ts";
 import { deviation, outOfTurn, type Stage, stagesOf, whyNot } from "./rollout.ts";

@@ -5,6 +5,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Report } from "../../../diagnostics/report.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
+import { groupBy } from "../../../values/group-by.ts";
 import {
   type Inventory,
   type Loaded,
@@ -15,8 +17,6 @@ import {
   readFleet,
   rolloutsOf,
 } from "../../index.ts";
-import type { Scope } from "../../../lang/eval/scope.ts";
-import { groupBy } from "../../../values/group-by.ts";
 
 /** A part of a plan that is applied at once. */
 export interface Stage {

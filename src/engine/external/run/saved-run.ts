@@ -4,9 +4,9 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
-import type { Plan } from "../../index.ts";
 import { readRegular } from "../../../platform/files/read-regular.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
+import type { Plan } from "../../index.ts";
 import type { LogTexts } from "../provider/provider-log.ts";
 import type { PlanFacts } from "./plan-run.ts";
 import { isZip, withZipEntry, zipEntry } from "./zip.ts";

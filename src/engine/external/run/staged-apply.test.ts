@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Action } from "../../../revision/decision.ts";
 import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { Action } from "../../../revision/decision.ts";
 import type { Streamed } from "../program/engine.ts";
 import { changeOf, planOf } from "../testing/changes.ts";
 import type { Stage } from "./rollout.ts";

@@ -3,8 +3,8 @@
  * Source: https://opentofu.org/docs/internals/machine-readable-ui/
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type Event, type EventSink, now } from "../../index.ts";
 import { parseJson } from "../../../values/json/json-text.ts";
+import { type Event, type EventSink, now } from "../../index.ts";
 import type { Subjects } from "../plan/subjects.ts";
 import type { ReadDiagnostic } from "../program/diagnostics.ts";
 import { type Json, type JsonObject, keyAt, objectAt, textAt } from "../program/json.ts";

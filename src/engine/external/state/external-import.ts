@@ -3,6 +3,7 @@
  * `importInstance`.
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { resourceNameOf } from "../../../values/address.ts";
 import {
   checkConfigured,
   type ImportTarget,
@@ -10,7 +11,6 @@ import {
   Problems,
   type VariableInput,
 } from "../../index.ts";
-import { resourceNameOf } from "../../../values/address.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";
 import { isOurType } from "../plan/subjects.ts";
 import { ownWords } from "../program/engine-commands.ts";

@@ -5,6 +5,9 @@
 
 import { type Provider, upgradeState } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { type InstanceKey, instanceAddress } from "../../../values/address.ts";
+import type { Value } from "../../../values/value.ts";
+import { valueKey } from "../../../values/value-key.ts";
 import {
   driftPlan,
   type Loaded,
@@ -19,9 +22,6 @@ import {
   sensitiveIn,
   type VariableInput,
 } from "../../index.ts";
-import { type InstanceKey, instanceAddress } from "../../../values/address.ts";
-import type { Value } from "../../../values/value.ts";
-import { valueKey } from "../../../values/value-key.ts";
 import { chosenTargets } from "../plan/chosen-targets.ts";
 import { knownWhenAsked } from "../plan/known-configuration.ts";
 import { type Subjects, subjectsOf } from "../plan/subjects.ts";

@@ -3,6 +3,7 @@
  * other engines know nothing of.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { unmarkDeep } from "../../../values/marks.ts";
 import {
   aboutGoneHost,
   forgetsGoneHosts,
@@ -11,7 +12,6 @@ import {
   type Plan,
   type PlannedChange,
 } from "../../index.ts";
-import { unmarkDeep } from "../../../values/marks.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 
 /** Says so in the plan, once for each host, and has the attached provider forget what the circuit wants forgotten. */

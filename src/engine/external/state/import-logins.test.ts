@@ -2,13 +2,13 @@ import { expect, test } from "vitest";
 import { compileFiles } from "../../../compiler/testing/compile-files.ts";
 import { createProvider } from "../../../core/create-provider.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
-import { importTargets } from "../../plan/stored/imports.ts";
-import { Problems } from "../../evaluate/problems.ts";
-import { kinds } from "../../../resources/index.ts";
 import { createSessionPool } from "../../../host/ssh/session-pool.ts";
+import { kinds } from "../../../resources/index.ts";
 import { at } from "../../../values/path.ts";
 import { objectValue, stringValue, type Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
+import { Problems } from "../../evaluate/problems.ts";
+import { importTargets } from "../../plan/stored/imports.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";
 import { importSource, withImportLogins } from "./import-logins.ts";
 

@@ -3,6 +3,7 @@
  * added here, as the embedded engine does.
  */
 import { namedTarget, type Provider } from "../../../core/index.ts";
+import { resourceNameOf } from "../../../values/address.ts";
 import {
   configuredLogins,
   fromElsewhere,
@@ -11,7 +12,6 @@ import {
   type Loaded,
   type Logins,
 } from "../../index.ts";
-import { resourceNameOf } from "../../../values/address.ts";
 
 /** What is to be imported, and how hosts are logged in to. */
 export interface ImportSource {

@@ -6,6 +6,16 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import {
+  type InstanceKey,
+  instanceAddress,
+  resourceAddress,
+  resourceNameOf,
+} from "../../../values/address.ts";
+import { valuesEqual } from "../../../values/equal.ts";
+import { at } from "../../../values/path.ts";
+import type { Value } from "../../../values/value.ts";
+import { getPath } from "../../../values/walk.ts";
+import {
   configuredLogins,
   emptyStateFile,
   followCounts,
@@ -20,11 +30,6 @@ import {
   sharedValues,
   subjectOf,
 } from "../../index.ts";
-import { type InstanceKey, instanceAddress, resourceAddress, resourceNameOf } from "../../../values/address.ts";
-import { valuesEqual } from "../../../values/equal.ts";
-import { at } from "../../../values/path.ts";
-import type { Value } from "../../../values/value.ts";
-import { getPath } from "../../../values/walk.ts";
 import type { StoredForRead } from "./stored-for-reads.ts";
 
 /** Where something is stored. */

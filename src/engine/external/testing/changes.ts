@@ -1,10 +1,11 @@
 /**
  * @module Planned changes for tests, of as much as a test looks at.
  */
-import type { Plan, PlannedChange } from "../../plan.ts";
+
 import type { Action } from "../../../revision/decision.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue } from "../../../values/value.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
 
 /** A change of `conn3x_file.CIRCUIT__STEP["HOST"]`. */
 export const changeOf = (circuit: string, step: string, host: string, action: Action): PlannedChange => ({

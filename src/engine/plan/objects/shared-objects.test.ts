@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { kinds } from "../../../resources/index.ts";
-import { schemaType } from "../../../values/schema/schema.ts";
 import { fromPlain, type PlainObject } from "../../../values/plain.ts";
+import { schemaType } from "../../../values/schema/schema.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import { sharedObjects } from "./shared-objects.ts";
 

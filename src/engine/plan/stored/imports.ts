@@ -12,10 +12,9 @@ import {
   warningDiagnostic,
 } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
+import { endpointOf } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import { endpointOf } from "../../../host/login/index.ts";
-import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
 import {
   type InstanceKey,
   instanceAddress,
@@ -26,6 +25,7 @@ import {
 import { BigFloat } from "../../../values/big-float.ts";
 import { containsHidden, containsMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
+import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../../values/walk.ts";

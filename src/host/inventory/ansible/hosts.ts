@@ -1,9 +1,10 @@
 /**
  * @module An Ansible inventory as the `hosts` of a circuit.
  */
+
+import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { isHostName } from "../../login/index.ts";
 import { matchesPatterns } from "../../ssh/index.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { errorAt, InventoryError } from "../inventory-error.ts";
 import { connectionVariables } from "./connection.ts";
 import type { Member, Variables } from "./inventory.ts";

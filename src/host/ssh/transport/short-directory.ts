@@ -1,7 +1,11 @@
 /**
  * @module Where sockets of OpenSSH's programs are made: their paths must be short.
  */
-import { makeRunDirectory, type RunDirectory, temporaryDirectories } from "../../../platform/files/run-directory.ts";
+import {
+  makeRunDirectory,
+  type RunDirectory,
+  temporaryDirectories,
+} from "../../../platform/files/run-directory.ts";
 
 /** A control socket's path has at most 104 bytes (macOS; 108 on Linux), and `ssh` adds 17 while it binds. */
 const longest = 60;

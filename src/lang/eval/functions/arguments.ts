@@ -3,11 +3,11 @@
  * are known and not null already.
  */
 
-import type { PatternProblem } from "../../regexp/go-regexp.ts";
 import { BigFloat } from "../../../values/big-float.ts";
 import { dynamicType, numberType, stringType, type Type } from "../../../values/type.ts";
 import { numberValue, stringValue, type Value } from "../../../values/value.ts";
 import { isElements, isEntries } from "../../../values/walk.ts";
+import type { PatternProblem } from "../../regexp/go-regexp.ts";
 import {
   type EagerFunction,
   type FunctionError,

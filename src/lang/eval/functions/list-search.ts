@@ -6,7 +6,14 @@ import { isOpenSet } from "../../../values/set.ts";
 import { compareText, distinctValues, membership } from "../../../values/set-order.ts";
 import { boolType, dynamicType, listOf, numberType, stringType, type Type } from "../../../values/type.ts";
 import { unify } from "../../../values/unify.ts";
-import { boolValue, isUnknown, listValue, nullValue, unknownValue, type Value } from "../../../values/value.ts";
+import {
+  boolValue,
+  isUnknown,
+  listValue,
+  nullValue,
+  unknownValue,
+  type Value,
+} from "../../../values/value.ts";
 import { equalValues } from "../equality.ts";
 import { type EagerFunction, functionError } from "../function-definition.ts";
 import {

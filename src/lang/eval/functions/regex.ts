@@ -1,7 +1,7 @@
 /**
  * @module `regex` and `regexall`.
  */
-import { type GoMatch, goRegExp, isGoRegExp } from "../../regexp/go-regexp.ts";
+
 import { dynamicType, listOf, objectOf, stringType, type Type, tupleOf } from "../../../values/type.ts";
 import {
   isUnknown,
@@ -11,6 +11,7 @@ import {
   tupleValue,
   type Value,
 } from "../../../values/value.ts";
+import { type GoMatch, goRegExp, isGoRegExp } from "../../regexp/go-regexp.ts";
 import { type EagerFunction, type FunctionError, functionError } from "../function-definition.ts";
 import { badPattern, parameter, text } from "./arguments.ts";
 

@@ -3,7 +3,14 @@
  */
 import { unmark, withMark } from "../../../values/marks.ts";
 import { boolType, dynamicType, type Type } from "../../../values/type.ts";
-import { boolValue, isMarked, isUnknown, nullValue, unknownValue, type Value } from "../../../values/value.ts";
+import {
+  boolValue,
+  isMarked,
+  isUnknown,
+  nullValue,
+  unknownValue,
+  type Value,
+} from "../../../values/value.ts";
 import type { EagerFunction } from "../function-definition.ts";
 import { parameter } from "./arguments.ts";
 

@@ -1,10 +1,11 @@
 /**
  * @module Text: case, trimming, splitting, joining, replacing.
  */
-import { leadingWhiteSpace, trimEnd } from "../../hcl/scan/characters.ts";
-import { expandReplacement, type GoRegExp, goRegExp, isGoRegExp } from "../../regexp/go-regexp.ts";
+
 import { boolType, listOf, numberType, stringType } from "../../../values/type.ts";
 import { boolValue, listValue, stringValue, Unknown, unknownValue } from "../../../values/value.ts";
+import { leadingWhiteSpace, trimEnd } from "../../hcl/scan/characters.ts";
+import { expandReplacement, type GoRegExp, goRegExp, isGoRegExp } from "../../regexp/go-regexp.ts";
 import { type EagerFunction, functionError } from "../function-definition.ts";
 import { badPattern, elements, parameter, stringFunction, text, wholeNumber } from "./arguments.ts";
 import { characters } from "./characters.ts";

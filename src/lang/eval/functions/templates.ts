@@ -4,10 +4,10 @@
 
 import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
-import { parseTemplate } from "../../hcl/parse/parse.ts";
 import { isIdentifier } from "../../../values/identifier.ts";
 import { dynamicType, stringType } from "../../../values/type.ts";
 import type { Value } from "../../../values/value.ts";
+import { parseTemplate } from "../../hcl/parse/parse.ts";
 import { evaluateTemplateFile } from "../evaluate.ts";
 import {
   type EagerFunction,

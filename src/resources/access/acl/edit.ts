@@ -1,0 +1,79 @@
+/**
+ * @module Sets or removes one ACL entry without changing the effective permissions of any other entry.
+ *
+ * The mask limits all named entries and the owning group (acl(5)). setfacl(1) recalculates it as the union of those entries, which
+ * reactivates permissions that a chmod had masked. The new lists are therefore computed here, on the host, for each file.
+ */
+import { type Script, script } from "../../../host/shell/script.ts";
+
+/** A change to one entry. */
+export interface AclEdit {
+  /** The entry with a numeric qualifier, such as `user:1000` or `default:group:`. */
+  readonly entry: string;
+  /** Three characters, such as `r-X`. Undefined removes the entry. */
+  readonly permissions: string | undefined;
+  /** Whether a removal also deletes a default ACL that then only repeats the directory's own permissions. */
+  readonly removesDefaultAcl: boolean;
+}
+
+/**
+ * An awk program that reads the output of `getfacl -cnE`, and prints one setfacl command for each distinct result. The commands
+ * refer to files by their position in `"$@"`, and contain no other text from the host than numeric entries.
+ *
+ * - The mask gains only the permissions that the entry needs. Other entries lose those permissions, which were masked before.
+ * - The mask loses the permissions that the entry gave up, unless another entry has them.
+ * - The mask does not become empty while `other` has permissions: Linux would then ignore the entries that deny access.
+ * - A new default ACL starts with the effective permissions of the directory, and `X` considers only effective permissions.
+ */
+const program = String.raw`
+function both(a, b,  i, r) { for (i = 1; i <= 3; i++) r = r (substr(b, i, 1) == "-" ? "-" : substr(a, i, 1)); return r }
+function either(a, b,  i, r) { for (i = 1; i <= 3; i++) r = r substr(substr(a, i, 1) == "-" ? b : a, i, 1); return r }
+function minus(a, b,  i, r) { for (i = 1; i <= 3; i++) r = r (substr(b, i, 1) == "-" ? substr(a, i, 1) : "-"); return r }
+function mask(p) { return (p "mask:") in acl ? acl[p "mask:"] : acl[p "group:"] }
+function isMasked(e) { return e ~ ("^" prefix "(user:[0-9]|group:)") }
+function edit(isDirectory,  new, old, limit, gained, used, named, e, group, list) {
+  if (wanted == "" && !(entry in acl)) return ""
+  group = both(acl["group:"], mask(""))
+  if (!((prefix "user:") in acl)) { acl[prefix "user:"] = acl["user:"]; acl[prefix "group:"] = group; acl[prefix "other:"] = acl["other:"] }
+  new = wanted == "" ? "---" : wanted
+  sub(/X/, (isDirectory || (acl["user:"] mask("") acl["other:"]) ~ /x/) ? "x" : "-", new)
+  old = entry in acl ? acl[entry] : "---"
+  limit = mask(prefix)
+  gained = isMasked(entry) ? minus(new, limit) : "---"
+  for (e in acl) if (isMasked(e)) acl[e] = minus(acl[e], gained)
+  if (wanted == "") delete acl[entry]; else acl[entry] = new
+  used = "---"
+  for (e in acl) if (isMasked(e)) { used = either(used, acl[e]); if (e != prefix "group:") named = 1 }
+  limit = either(limit, gained)
+  new = isMasked(entry) ? minus(limit, minus(old, used)) : limit
+  if (new != "---" || !named || acl[prefix "other:"] == "---") limit = new
+  if (named || limit != acl[prefix "group:"]) acl[prefix "mask:"] = limit; else delete acl[prefix "mask:"]
+  if (drop && !((prefix "mask:") in acl) && acl[prefix "user:"] acl[prefix "group:"] acl[prefix "other:"] == acl["user:"] group acl["other:"]) return "-k"
+  for (e in acl) if ((e ~ /^default:/) == (prefix != "")) list = list "," e ":" acl[e]
+  return "-n --set " substr(list, 2)
+}
+BEGIN { prefix = entry ~ /^default:/ ? "default:" : "" }
+/^(default:)?(user|group|mask|other):[0-9]*:[r-][w-][x-]$/ { acl[substr($0, 1, length($0) - 4)] = substr($0, length($0) - 2); next }
+$0 != "" { exit 1 }
+{
+  options = edit(substr(types, ++count, 1) == "d")
+  if (options != "") files[options] = files[options] " \"$" "{" count "}\""
+  split("", acl)
+}
+END {
+  if (count != length(types)) exit 1
+  for (options in files) print "setfacl " options " --" files[options] " || return"
+}`;
+
+/** Defines `c3x_edit_acl FILE…`, which applies the edit. It follows links, so the caller must have checked the names. */
+export const editAclFunction = ({ entry, permissions = "", removesDefaultAcl }: AclEdit): Script =>
+  script`c3x_edit_acl() {
+  [ $# -gt 0 ] || return 0
+  c3x_types=
+  for c3x_file do
+    if [ -d "$c3x_file" ]; then c3x_types=\${c3x_types}d; else c3x_types=\${c3x_types}f; fi
+  done
+  c3x_commands=$(getfacl -cpnE -- "$@" |
+    awk -v "types=$c3x_types" -v ${`entry=${entry}`} -v ${`wanted=${permissions}`} -v drop=${Number(removesDefaultAcl)} ${program}) || return
+  eval "$c3x_commands"
+}`;

@@ -1,0 +1,137 @@
+/**
+ * @module The access control lists of files, with one getfacl(1) for all; and whether a whole tree has an entry.
+ */
+
+import { type Script, script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
+import { wantsAbsent } from "../../framework/accounts/settings.ts";
+import { enter } from "../../framework/directories/enter.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { AnswerError, type Closer, type Facts } from "../../framework/reading.ts";
+import { askSections, parseSections } from "../../framework/sections.ts";
+import { type Entry, entryText, parseEntry, permissionsText } from "./entry.ts";
+
+export interface AclFacts {
+  /** What is missing on the host for the entry to be there. */
+  readonly lacks?: "path" | "tool" | "account";
+  readonly isDirectory: boolean;
+  /** The entry as getfacl writes it with numbers: `user:1000`. */
+  readonly numeric: string;
+  /** What the mask leaves of the entry's permissions; undefined without the entry. */
+  readonly effective: string | undefined;
+  /** The other entries under the same mask that have masked permissions, with the letters of those. */
+  readonly masked: readonly { readonly entry: string; readonly permissions: readonly string[] }[];
+  /** Whether it is a default entry, and the path has no default ACL. */
+  readonly needsDefaultAcl: boolean;
+  /** With `recurse`: whether anything below is not as wanted. */
+  readonly differsBelow?: boolean;
+}
+
+export type AclSubject = readonly [path: string, entry: string];
+
+const pathsOf = (subjects: readonly AclSubject[]): readonly string[] => [
+  ...new Set(subjects.map(([path]) => path)),
+];
+
+/** Without headers, each list ends with an empty line. */
+const askLists = (paths: readonly string[]): Script => script`set --
+c3x_section type
+for path in ${paths}; do
+  if [ -d "$path" ]; then echo directory; elif [ -e "$path" ]; then echo file; else echo none; continue; fi
+  set -- "$@" "$path"
+done
+c3x_programs getfacl
+if c3x_has getfacl && [ $# -gt 0 ]; then c3x_section lists; getfacl -cpn -- "$@" || exit; fi`;
+
+export const aclFacts: Facts<AclFacts, AclSubject> = {
+  hidesAnswer: true,
+  subject: ({ path, entry }) => [String(path), String(entry)],
+  ask(subjects) {
+    const entries = subjects.map(([, entry]) => parseEntry(entry)!).filter(({ name }) => /\D/.test(name));
+    const names = (wanted: Entry["type"]) =>
+      entries.filter(({ type }) => type === wanted).map(({ name }) => name);
+    return askSections(askDatabase(names("user"), names("group")), askLists(pathsOf(subjects)));
+  },
+  parse(stdout, subjects) {
+    const sections = parseSections(stdout);
+    const database = parseDatabase(sections);
+    const [types, lists] = [sections.lines("type"), (sections.get("lists") ?? "").split("\n\n").values()];
+    const files = new Map(
+      pathsOf(subjects).map((path, i) => [
+        path,
+        { type: types[i], list: types[i] === "none" ? "" : (lists.next().value ?? "") },
+      ]),
+    );
+    return subjects.map(([path, entry]) => {
+      const { type, list } = files.get(path)!;
+      const numeric = withNumber(parseEntry(entry)!, database);
+      const lacks =
+        type === "none"
+          ? "path"
+          : !sections.hasProgram("getfacl")
+            ? "tool"
+            : numeric === undefined && "account";
+      // `user:1000:rwx`, or `user:1000:rwx<TAB>#effective:r--`.
+      const effective = list
+        .split("\n")
+        .find((line) => line.startsWith(`${numeric}:`))
+        ?.slice(-3);
+      return {
+        state: "present",
+        facts: {
+          ...(lacks && { lacks }),
+          isDirectory: type === "directory",
+          numeric: numeric ?? entry,
+          effective,
+          masked: maskedEntries(list, numeric ?? entry),
+          needsDefaultAcl: parseEntry(entry)!.isDefault && !/^default:/m.test(list),
+        },
+      };
+    });
+  },
+};
+
+function maskedEntries(list: string, own: string): AclFacts["masked"] {
+  if (/^default:(?:user|other):$/.test(own)) return [];
+  return [...list.matchAll(/^(.*):(...)\t+#effective:(...)$/gm)]
+    .filter(([, entry]) => entry !== own && entry!.startsWith("default:") === own.startsWith("default:"))
+    .map(([, entry, granted, effective]) => ({
+      entry: entry!,
+      permissions: [...granted!].filter((letter, i) => letter !== effective![i]),
+    }));
+}
+
+function withNumber(entry: Entry, { users, groups }: Database): string | undefined {
+  if (!/\D/.test(entry.name)) return entryText(entry);
+  const id = entry.type === "user" ? users.get(entry.name)?.uid : groups.get(entry.name)?.gid;
+  return id === undefined ? undefined : entryText({ ...entry, name: String(id) });
+}
+
+/** Prints a line for the first list whose entry's effective permissions, or `none`, do not match. */
+const firstMismatch = `index($0, entry) == 1 { found = substr($0, length($0) - 2) }
+$0 == "" { if ((found == "" ? "none" : found) !~ wanted) { print "differs"; exit } found = "" }`;
+
+/** The lists are compared on the host: a tree may have millions. */
+export const aclBelow: Closer<AclFacts> = {
+  ask({ lacks, isDirectory, numeric }, object) {
+    if (object.recurse !== true || !isDirectory || lacks !== undefined) return undefined;
+    const compare = (type: "d" | "f") =>
+      script`find . -mindepth 1 -xdev -type ${type} -exec getfacl -cPn -- {} + | awk -v ${`entry=${numeric}:`} -v ${`wanted=${pattern(object, type)}`} ${firstMismatch} || exit`;
+    return {
+      ask: "slow",
+      script: script`${enter(String(object.path), true)}
+${compare("d")}
+${numeric.startsWith("default:") ? script`` : compare("f")}`,
+    };
+  },
+  parse({ status, stdout, stderr }, facts) {
+    if (status !== 0) throw new AnswerError(`could not be looked at: ${stderr.toString("utf8").trim()}`);
+    return { ...facts, differsBelow: stdout.length > 0 };
+  },
+};
+
+const pattern = (object: PlainObject, type: "d" | "f"): string =>
+  wantsAbsent(object)
+    ? "none"
+    : permissionsText(setting(object, "permissions") ?? "").replace("X", type === "d" ? "x" : "[x-]");

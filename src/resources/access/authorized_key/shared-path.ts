@@ -1,0 +1,39 @@
+/**
+ * @module Warns before a user's key is added to a file that also authorizes logins as root (canonical/cloud-init#3829).
+ */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { quoted } from "../../../diagnostics/quoted.ts";
+import { script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { wantsAbsent } from "../../framework/accounts/settings.ts";
+import { warningAt } from "../../framework/obstacles.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { type Closer, isOfPlan } from "../../framework/reading.ts";
+import { keysIn, keysOf } from "./edit.ts";
+import type { KeyFiles } from "./facts.ts";
+
+/** Checks whether root's `AuthorizedKeysFile` names the step's `path`. It runs only in a plan that adds a key. */
+export const rootKeyFiles: Closer<KeyFiles> = {
+  ask(facts, object, look) {
+    const path = setting(object, "path");
+    if (!isOfPlan(look) || path === undefined || object.user === "root" || wantsAbsent(object))
+      return undefined;
+    const existing = new Set(keysIn(facts.lines).map(({ key }) => key));
+    if (typeof object.key === "string" && keysOf(object).every(({ key }) => existing.has(key)))
+      return undefined;
+    return {
+      ask: "script",
+      script: script`for file in $(sshd -T -C user=root,host=client.invalid,addr=192.0.2.1,laddr=192.0.2.2,lport=22 2>/dev/null </dev/null |
+  sed -n 's/^authorizedkeysfile //p'); do
+  case $file in /*) if [ "$file" = ${path} ] || [ "$file" -ef ${path} ]; then echo shared; fi ;; esac
+done`,
+    };
+  },
+  parse: ({ stdout }, facts) => ({ ...facts, isReadForRoot: stdout.length > 0 }),
+};
+
+export function sharedPathWarning({ isReadForRoot }: KeyFiles, object: PlainObject): readonly Diagnostic[] {
+  if (!isReadForRoot) return [];
+  const detail = `sshd does not read ${quoted(String(object.path))} only for ${object.user}. A key in it can also log in as root, if sshd permits root logins, and as other users. Use a file for each user, such as /etc/ssh/keys/%u in AuthorizedKeysFile. If this access is intended, set user = "root".`;
+  return [warningAt("path", "Key file is shared with other users", detail)];
+}

@@ -1,0 +1,54 @@
+/**
+ * @module Plan warnings about keys that a step removes: the key of the current login, and the keys of other steps.
+ */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { lockoutWarning } from "../../framework/accounts/connection.ts";
+import { wantsAbsent } from "../../framework/accounts/settings.ts";
+import type { Around } from "../../framework/kind.ts";
+import { warningAt } from "../../framework/obstacles.ts";
+import { fingerprintOf, type KeyLine } from "../shared/openssh/public-key.ts";
+import { editKeys, keysIn, revokeKeys } from "./edit.ts";
+import { type KeyFiles, keyFileName, locate } from "./facts.ts";
+import { keyMembers } from "./members.ts";
+import { linesIn, userFiles } from "./other-files.ts";
+
+/** A key counts as lost where it is removed, or gets options that it did not have. */
+export function ownKeyWarning(
+  object: PlainObject,
+  facts: KeyFiles,
+  { login, prior }: Around,
+): readonly Diagnostic[] {
+  if (login === undefined || login.user !== object.user) return [];
+  const grant = ({ before, key }: KeyLine): string => [...before, key].join(" ");
+  const others = userFiles(facts).flatMap(linesIn);
+  const remaining = [...editKeys(facts.lines, object, prior), ...revokeKeys(others, object, prior)];
+  const after = new Set(keysIn(remaining).map(grant));
+  const lost = keysIn([...facts.lines, ...others]).find(
+    (entry) =>
+      (login.key === undefined || login.key === entry.key) &&
+      !after.has(grant(entry)) &&
+      !after.has(entry.key),
+  );
+  if (lost === undefined) return [];
+  const logsIn = login.key === undefined ? "may be logged in" : "logs in";
+  return [
+    lockoutWarning(
+      "key",
+      `This run ${logsIn} as ${login.user} with the key ${fingerprintOf(lost)}, which this step removes or restricts. Make sure that the next run has a key that works.`,
+    ),
+  ];
+}
+
+export function otherStepsWarning(object: PlainObject, { provided }: Around): readonly Diagnostic[] {
+  if (object.exclusive !== true || wantsAbsent(object)) return [];
+  const own = new Set(keyMembers.declared(object));
+  if (
+    ![...(provided?.("conn3x_authorized_key") ?? [])].some(
+      (one) => one.startsWith(`${keyFileName(object)} `) && !own.has(one),
+    )
+  )
+    return [];
+  const detail = `Another step, or another instance of this one, adds a key to ${locate(object)}, and exclusive removes it again. Give all keys to one step: key = join("\\n", …).`;
+  return [warningAt("exclusive", "Removes the key of another step", detail)];
+}

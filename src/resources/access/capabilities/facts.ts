@@ -1,0 +1,44 @@
+/**
+ * @module The capabilities of files, with one getcap(8) for all.
+ */
+
+import { script } from "../../../host/shell/script.ts";
+import { pathId } from "../../framework/paths/settings.ts";
+import type { Facts } from "../../framework/reading.ts";
+import { askSections, parseSections } from "../../framework/sections.ts";
+import { parseCapabilities } from "./text.ts";
+
+export interface CapabilityFacts {
+  readonly isFile: boolean;
+  readonly hasTools: boolean;
+  /** Flags by capability. */
+  readonly sets: ReadonlyMap<string, string>;
+}
+
+export const capabilityFacts: Facts<CapabilityFacts> = {
+  subject: pathId.of,
+  // getcap follows no link. With -v it prints a line for each file, which starts with its name: one with a line end is left out.
+  ask: (paths) =>
+    askSections(script`set --
+for path in ${paths}; do
+  [ ! -L "$path" ] || path=$(readlink -f "$path")
+  case $path in *${"\n"}*) path= ;; esac
+  if [ -f "$path" ]; then c3x_section file "$path"; set -- "$@" "$path"; else c3x_section file; fi
+done
+c3x_programs getcap
+if c3x_has getcap && [ $# -gt 0 ]; then c3x_section set; getcap -v "$@" 2>/dev/null; fi`),
+  parse(stdout, paths) {
+    const sections = parseSections(stdout);
+    const [files, lines] = [sections.all("file"), sections.lines("set").values()];
+    const hasTools = sections.hasProgram("getcap");
+    return paths.map((_, i) => {
+      const file = files[i] ?? "";
+      const line = file === "" || !hasTools ? file : lines.next().value;
+      if (!line?.startsWith(file)) return { state: "unreadable", why: "could not be looked at by getcap" };
+      return {
+        state: "present",
+        facts: { isFile: file !== "", hasTools, sets: parseCapabilities(line.slice(file.length)) },
+      };
+    });
+  },
+};

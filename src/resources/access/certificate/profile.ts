@@ -1,0 +1,81 @@
+/**
+ * @module What a certificate is to say: the settings with their defaults.
+ */
+
+import { isIP } from "node:net";
+import type { PlainObject } from "../../../values/plain.ts";
+import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+
+/** In the order in which a subject has them. */
+export const subjectFields = ["C", "ST", "L", "O", "OU", "emailAddress"];
+
+/** RFC 5280, section 4.2.1.12. */
+export const usageIds: Readonly<Record<string, string>> = {
+  server_auth: "1.3.6.1.5.5.7.3.1",
+  client_auth: "1.3.6.1.5.5.7.3.2",
+  code_signing: "1.3.6.1.5.5.7.3.3",
+  email_protection: "1.3.6.1.5.5.7.3.4",
+};
+
+const ecdsa = (curve: string) => [
+  "EC",
+  "-pkeyopt",
+  `ec_paramgen_curve:${curve}`,
+  "-pkeyopt",
+  "ec_param_enc:named_curve",
+];
+const rsa = (bits: number) => ["RSA", "-pkeyopt", `rsa_keygen_bits:${bits}`];
+
+/** What follows `-algorithm` in openssl-genpkey(1). */
+export const keyAlgorithms: Readonly<Record<string, readonly string[]>> = {
+  "ecdsa-p256": ecdsa("P-256"),
+  "ecdsa-p384": ecdsa("P-384"),
+  ed25519: ["ED25519"],
+  "rsa-2048": rsa(2048),
+  "rsa-3072": rsa(3072),
+  "rsa-4096": rsa(4096),
+};
+
+export interface Profile {
+  readonly subject: readonly (readonly [field: string, value: string])[];
+  /** `DNS:NAME` and `IP:ADDRESS`, spelled by {@link alternativeName}. */
+  readonly names: readonly string[];
+  readonly isCa: boolean;
+  /** Object identifiers. */
+  readonly usages: readonly string[];
+  readonly validDays: number;
+  readonly renewDays: number;
+}
+
+/** One spelling for each host name and address. */
+export function alternativeName(name: string): string {
+  if (isIP(name) === 0) return `DNS:${name.toLowerCase()}`;
+  return `IP:${isIP(name) === 4 ? name : new URL(`http://[${name}]`).hostname.slice(1, -1)}`;
+}
+
+export const validDaysOf = (object: PlainObject): number =>
+  Number(object.valid_days ?? (object.is_ca === true ? 3650 : 365));
+
+export function profileOf(object: PlainObject): Profile {
+  const commonName = String(object.common_name);
+  const isCa = object.is_ca === true;
+  const isAddress = isIP(commonName) !== 0 && !commonName.includes("%");
+  const isHostName = !isAddress && /^(\*\.)?[\w-]+(\.[\w-]+)*$/.test(commonName);
+  const names = [
+    ...stringsOf(object.dns_names ?? (isHostName && !isCa ? [commonName] : [])),
+    ...stringsOf(object.ip_addresses ?? (isAddress && !isCa ? [commonName] : [])),
+  ];
+  const fields = entriesOf(object.subject).toSorted(
+    ([a], [b]) => subjectFields.indexOf(a) - subjectFields.indexOf(b),
+  );
+  return {
+    subject: [...fields, ["CN", commonName]],
+    names: [...new Set(names.map(alternativeName))],
+    isCa,
+    usages: stringsOf(object.usages ?? (isCa ? [] : ["server_auth", "client_auth"])).map(
+      (name) => usageIds[name]!,
+    ),
+    validDays: validDaysOf(object),
+    renewDays: Number(object.renew_days ?? validDaysOf(object) / 3),
+  };
+}

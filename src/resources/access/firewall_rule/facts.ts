@@ -1,0 +1,82 @@
+/**
+ * @module Which firewall a host uses, and its rules.
+ */
+
+import { script } from "../../../host/shell/script.ts";
+import { askConnection, parseConnection, type SshConnection } from "../../framework/accounts/connection.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { type Closer, type Facts, type Found, isOfPlan } from "../../framework/reading.ts";
+import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
+import { askTrial, parseTrial } from "../shared/ask-trial.ts";
+import type { Backend, Firewall } from "./firewall.ts";
+import { firewalld } from "./firewalld.ts";
+import { askChains, droppingTable, nftables } from "./nftables.ts";
+import { ufw } from "./ufw.ts";
+
+/** In the order of preference: the first two are built on the last. */
+const backends: readonly Backend[] = [firewalld, ufw, nftables];
+
+export interface FirewallFacts {
+  readonly backend: Backend["name"];
+  readonly firewall: Firewall;
+  readonly isOnTrial?: boolean;
+  /** Read only for a plan of a change, like {@link droppingTable}. */
+  readonly connection?: SshConnection | undefined;
+  readonly droppingTable?: string | undefined;
+}
+
+/** The zone is empty where the step names none. */
+export type FirewallSubject = readonly [backend: string | null, zone: string];
+
+const allowedBy = ([wanted]: FirewallSubject): readonly Backend[] =>
+  backends.filter(({ name }) => wanted === null || name === wanted);
+
+/** A host without a firewall has no rule: `absent`. */
+export const firewallFacts: Facts<FirewallFacts, FirewallSubject> = {
+  subject(object) {
+    const zone = setting(object, "zone");
+    return zone === undefined ? [setting(object, "backend") ?? null, ""] : ["firewalld", zone];
+  },
+  ask: (subjects, acts) =>
+    askSections(
+      script`if ! [ -O /proc/1 ]; then c3x_section denied; else`,
+      askTrial(acts),
+      ...[...new Set(subjects.flatMap(allowedBy))].map(({ ask }) =>
+        ask([...new Set(subjects.map(([, zone]) => zone))], acts === true),
+      ),
+      script`fi`,
+    ),
+  parse(stdout, subjects) {
+    const sections = parseSections(stdout);
+    return subjects.map((subject) => choose(sections, subject));
+  },
+};
+
+function choose(sections: Sections, subject: FirewallSubject): Found<FirewallFacts> {
+  if (sections.has("denied"))
+    return { state: "unreadable", why: "is in the firewall, which only root may read: set become = true" };
+  const installed: FirewallFacts[] = [];
+  for (const backend of allowedBy(subject)) {
+    const firewall = backend.parse(sections, subject[1]);
+    if (typeof firewall === "string") return { state: "unreadable", why: firewall.replace(/\.$/, "") };
+    if (firewall !== undefined)
+      installed.push({ backend: backend.name, firewall, isOnTrial: parseTrial(sections) });
+  }
+  const facts = installed.find(({ firewall }) => firewall.isActive) ?? installed[0];
+  return facts === undefined ? { state: "absent" } : { state: "present", facts };
+}
+
+export const firewallCloser: Closer<FirewallFacts> = {
+  ask: ({ backend }, _, look) =>
+    isOfPlan(look)
+      ? { ask: "script", script: askSections(askConnection, ...(backend === "nftables" ? [askChains] : [])) }
+      : undefined,
+  parse({ stdout }, facts) {
+    const sections = parseSections(stdout);
+    return {
+      ...facts,
+      connection: parseConnection(sections),
+      droppingTable: droppingTable(sections.lines("chains")),
+    };
+  },
+};

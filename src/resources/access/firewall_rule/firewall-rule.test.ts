@@ -1,0 +1,69 @@
+import { execFileSync } from "node:child_process";
+import { expect, test } from "vitest";
+import { script } from "../../../host/shell/script.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { askSections, parseSections } from "../../framework/sections.ts";
+import { firewalld } from "./firewalld.ts";
+import { decidingRule, ruleOf, ruleText, settingsOfText } from "./rule.ts";
+import { ufw } from "./ufw.ts";
+
+const rule = (text: string) => ruleOf(settingsOfText(text));
+const answer = (sections: Record<string, readonly string[]>) => parseSections(answerOf(sections));
+
+test.each([
+  [22, "192.0.2.1", "allow 22/tcp"],
+  [23, "192.0.2.1", "reject 20-30/tcp"],
+  [53, "192.0.2.1", "deny all"],
+  [22, "10.9.0.1", "deny all from 10.0.0.0/8"],
+  [22, "10.1.0.1", "allow 22/tcp from 10.1.0.0/16"],
+  [80, "2001:db8::1", "allow all from 2001:db8::/32"],
+  [22, undefined, "allow 22/tcp"],
+])("port %s from %s: %s", (port, client, decides) => {
+  const rules = [
+    "deny all",
+    "reject 20-30",
+    "22",
+    "53/udp",
+    "deny all from 10.0.0.0/8",
+    "22 from 10.1.0.0/16",
+    "all from 2001:DB8:0::/32",
+  ];
+  expect(ruleText(decidingRule(rules.map(rule), port, client)!)).toBe(decides);
+});
+
+test("ufw: a rule goes before the broader ones of both families, where a profile has one number", () => {
+  const tuples = (any: string) =>
+    [
+      `allow udp 137,138 ${any} any ${any} Samba - in`,
+      `allow tcp 139,445 ${any} any ${any} Samba - in`,
+      `allow any 5 ${any} any ${any} out_eth0`,
+      `deny tcp 10:90 ${any} any ${any} in comment=6869`,
+    ].map((tuple) => `### tuple ### ${tuple}`);
+  const firewall = ufw.parse(
+    answer({ ufw: ["ENABLED=no", "IPV6=yes"], ufw4: tuples("0.0.0.0/0"), ufw6: tuples("::/0") }),
+    "",
+  );
+  if (typeof firewall !== "object") throw new Error("ufw was not found");
+  expect(new Set(firewall.stored.map(ruleText))).toEqual(new Set(["deny 10-90/tcp"]));
+  expect(firewall.edit({ add: rule("80"), remove: [] }).apply.text).toBe(
+    "ufw insert 6 allow from ::/0 to any port 80 proto tcp\nufw insert 3 allow from 0.0.0.0/0 to any port 80 proto tcp",
+  );
+});
+
+test("firewalld: a zone's ports are rules, and an unknown zone gets the nearest name", () => {
+  const zones = answer({
+    "running:": ["public (active)", "  ports: 80/tcp 5-9/udp"],
+    "zones:pubilc": ["dmz public"],
+  });
+  expect(firewalld.parse(zones, "")).toMatchObject({
+    running: [rule("80"), rule("5-9/udp")],
+    stored: [],
+  });
+  expect(firewalld.parse(zones, "pubilc")).toContain('Did you mean "public"?');
+});
+
+test("firewalld: permanent rules that cannot be listed do not count as removed", () => {
+  const standIns = script`systemctl() { :; }; firewall-cmd() { [ "$1" != --permanent ] && echo public; }`;
+  const stdout = execFileSync("bash", { input: askSections(standIns, firewalld.ask([""], false)).text });
+  expect(firewalld.parse(parseSections(stdout), "")).toContain("ends with status 1");
+});

@@ -1,0 +1,135 @@
+/**
+ * @module Rules in a zone of firewalld: ports, and rich rules with priorities (firewalld.richlanguage(5)). The running and the
+ * permanent configuration are each changed, since a reload would drop what others have added at run time.
+ */
+import { suggestion } from "../../../diagnostics/nearest.ts";
+import { lines, type Script, script } from "../../../host/shell/script.ts";
+import type { Backend, Change, Edit } from "./firewall.ts";
+import {
+  actionOf,
+  hasRule,
+  isCatchAll,
+  isIPv6,
+  networkText,
+  precedence,
+  type Rule,
+  ruleOf,
+  verdictOf,
+} from "./rule.ts";
+
+/** A rule, and how firewall-cmd names it after `--add-` and `--remove-`. */
+interface Item extends Rule {
+  readonly option: string;
+}
+
+export const firewalld: Backend = {
+  name: "firewalld",
+  // firewall-cmd takes long to find out that the daemon is not running.
+  // Its statuses 112 and 252 are INVALID_ZONE and NOT_RUNNING.
+  ask: (
+    zones,
+  ) => script`if c3x_has firewall-cmd && { [ ! -d /run/systemd/system ] || systemctl is-active --quiet firewalld; }; then
+  for zone in ${zones}; do
+    listing=$(firewall-cmd \${zone:+--zone=$zone} --list-all 2>/dev/null)
+    case $? in
+      0) c3x_section "running:$zone" "$listing"
+         c3x_section "stored:$zone"
+         firewall-cmd --permanent \${zone:+--zone=$zone} --list-all || c3x_section "failed:$zone" $? ;;
+      112) c3x_section "zones:$zone" "$(firewall-cmd --get-zones)" ;;
+      252) ;;
+      *) c3x_section "failed:$zone" $? ;;
+    esac
+  done
+fi`,
+  parse(sections, zone) {
+    const part = (name: string) => sections.lines(`${name}:${zone}`).map((line) => line.trim());
+    const [[status], [zones], listing] = [part("failed"), part("zones"), part("running")];
+    if (status !== undefined)
+      return `needs firewalld, and "firewall-cmd --list-all" ends with status ${status}`;
+    if (zones !== undefined)
+      return `needs the zone ${zone}, which firewalld does not have. ${suggestion(zone, zones.split(" "))}`;
+    if (listing.length === 0) return undefined;
+    const [running, stored] = [itemsOf(listing), itemsOf(part("stored"))];
+    return {
+      isActive: true,
+      stored,
+      running,
+      implied: [
+        ...(field(listing, "services").includes("ssh") ? [ruleOf({ port: "22" })] : []),
+        ...(field(listing, "target").includes("ACCEPT") ? [] : [ruleOf({ action: "reject" })]),
+      ],
+      edit: (edit) => change(edit, zone, running, stored),
+    };
+  },
+};
+
+const field = (listing: readonly string[], name: string): readonly string[] =>
+  listing
+    .find((line) => line.startsWith(`${name}:`))
+    ?.split(" ")
+    .slice(1) ?? [];
+
+const richRule =
+  /^rule (?:priority="-?\d+" )?(?:family="ipv[46]" source address="([^"]+)" )?(?:port port="([\d-]+)" protocol="(\w+)" )?(accept|drop|reject)$/;
+
+function itemsOf(listing: readonly string[]): readonly Item[] {
+  const ports = field(listing, "ports").map((text): Item => {
+    const [port, protocol] = text.split("/");
+    return { action: "allow", port, protocol, source: undefined, option: `port=${text}` };
+  });
+  const rich = listing.flatMap((line): Item[] => {
+    const [, source, port, protocol, verdict] = richRule.exec(line) ?? [];
+    return verdict === undefined
+      ? []
+      : [
+          {
+            action: actionOf[verdict]!,
+            port,
+            protocol,
+            source: source && networkText(source),
+            option: `rich-rule=${line}`,
+          },
+        ];
+  });
+  return [...ports, ...rich];
+}
+
+/**
+ * Always a rich rule: firewalld merges a zone's ports into ranges, after which they cannot be told apart, and puts them after
+ * every refusal. Negative priorities come before the zone's services, the catch-all after them.
+ */
+const optionOf = (rule: Rule): string =>
+  [
+    `rich-rule=rule priority="${isCatchAll(rule) ? 32767 : -precedence(rule)}"`,
+    ...(rule.source === undefined
+      ? []
+      : [`family="${isIPv6(rule) ? "ipv6" : "ipv4"}" source address="${rule.source}"`]),
+    ...(rule.port === undefined ? [] : [`port port="${rule.port}" protocol="${rule.protocol}"`]),
+    verdictOf[rule.action],
+  ].join(" ");
+
+function change(
+  { add, remove }: Edit,
+  zone: string,
+  running: readonly Item[],
+  stored: readonly Item[],
+): Change {
+  const adding = (items: readonly Item[]) =>
+    add === undefined || hasRule(items, add) ? [] : [optionOf(add)];
+  const removing = (items: readonly Item[]) =>
+    items.filter((item) => hasRule(remove, item)).map(({ option }) => option);
+  const commands = (added: readonly string[], removed: readonly string[], ...flags: string[]): Script =>
+    lines(
+      [...added.map((one) => `--add-${one}`), ...removed.map((one) => `--remove-${one}`)].map(
+        (option) =>
+          script`firewall-cmd ${[...flags, ...(zone === "" ? [] : [`--zone=${zone}`]), option]} >/dev/null`,
+      ),
+    );
+  const permanent = script`set -e
+${commands(adding(stored), removing(stored), "--permanent")}`;
+  return {
+    apply: commands(adding(running), removing(running)),
+    undo: commands(removing(running), adding(running)),
+    store: [{ do: "script", script: permanent, purpose: "make the firewall's rule permanent", own: true }],
+  };
+}

@@ -1,0 +1,153 @@
+/**
+ * @module Rules in a table of their own, `inet conn3x` (nft(8)), which is replaced as a whole in one transaction. The tables of
+ * Docker, fail2ban or the administrator are never touched.
+ */
+import { type Script, script } from "../../../host/shell/script.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { putContent } from "../../framework/text/write.ts";
+import type { Backend } from "./firewall.ts";
+import { actionOf, hasRule, inOrder, isCatchAll, isIPv6, networkText, type Rule, verdictOf } from "./rule.ts";
+
+/** Alpine's service reads this directory. */
+const file = "/etc/nftables.d/conn3x.nft";
+const unit = "conn3x-firewall.service";
+const unitFile = `/etc/systemd/system/${unit}`;
+
+/** What brings the rules back after a boot: a purge has to spare it. */
+export const nftablesFiles = [file, unitFile, `/etc/systemd/system/sysinit.target.wants/${unit}`];
+
+/** Enabling nftables.service instead would load a configuration that nobody has tried. That flushes all tables, so this follows it. */
+const unitText = `[Unit]
+Description=Firewall rules of Conn3x
+DefaultDependencies=no
+Wants=network-pre.target
+Before=network-pre.target
+After=nftables.service
+PartOf=nftables.service
+ReloadPropagatedFrom=nftables.service
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/usr/bin/env nft -f ${file}
+ExecReload=/usr/bin/env nft -f ${file}
+
+[Install]
+WantedBy=sysinit.target nftables.service
+`;
+
+export const nftables: Backend = {
+  name: "nftables",
+  ask: (_, acts) => script`if c3x_has nft; then
+  c3x_section nft-installed
+  if [ -d /run/systemd/system ]; then c3x_section nft-systemd; fi
+  if [ -e /etc/systemd/system/sysinit.target.wants/${unit} ]; then c3x_section nft-enabled; fi
+  c3x_show_as nft-stored ${file}
+  if [ -f ${file} ] || ${String(acts)}; then c3x_section nft-running "$(nft list table inet conn3x 2>/dev/null)"; fi
+fi`,
+  parse(sections) {
+    if (!sections.has("nft-installed")) return undefined;
+    const hasSystemd = sections.has("nft-systemd");
+    const needsUnit = hasSystemd && !sections.has("nft-enabled");
+    const [saved, live] = [sections.lines("nft-stored"), sections.lines("nft-running")];
+    const stored = saved.flatMap(parseRule);
+    // Whatever somebody has added to the table may override any rule.
+    const isIntact = statements(live) === statements(saved) && !needsUnit;
+    return {
+      isActive: saved.length > 0,
+      stored,
+      running: isIntact ? live.flatMap(parseRule) : [],
+      implied: [],
+      caveat: hasSystemd
+        ? undefined
+        : `The host has no systemd: see to it that ${file} is loaded at boot, as Alpine's service nftables does.`,
+      edit({ add, remove }) {
+        const kept = (saved.length > 0 ? stored : live.flatMap(parseRule)).filter(
+          (rule) => !hasRule(remove, rule),
+        );
+        const rules = add === undefined || hasRule(kept, add) ? kept : [...kept, add];
+        const text = replacing(rules.length === 0 ? [] : tableOf(rules));
+        return {
+          apply: load(text),
+          undo: load(replacing(live)),
+          store: rules.length === 0 ? [removeFiles] : storeTable(text, needsUnit),
+        };
+      },
+    };
+  },
+};
+
+const statements = (lines: readonly string[]): number =>
+  lines.filter((line) => line.startsWith("\t\t")).length;
+
+function parseRule(line: string): readonly Rule[] {
+  const [, source, protocol, port, verdict] =
+    /^\t\t(?:ip6? saddr (\S+) )?(?:(tcp|udp) dport ([\d-]+) )?(accept|drop|reject)(?: with .*)?$/.exec(
+      line,
+    ) ?? [];
+  return verdict === undefined
+    ? []
+    : [{ action: actionOf[verdict]!, port, protocol, source: source && networkText(source) }];
+}
+
+const statementOf = (rule: Rule): string =>
+  [
+    ...(rule.source === undefined ? [] : [isIPv6(rule) ? "ip6" : "ip", "saddr", rule.source]),
+    ...(rule.port === undefined ? [] : [rule.protocol, "dport", rule.port]),
+    verdictOf[rule.action],
+  ].join(" ");
+
+/** What a host needs to stay on its network, as ufw and firewalld allow it too: ICMP (RFC 4890) and answers of DHCP servers. */
+const essentials = [
+  "meta l4proto { 1, 58 } accept",
+  "udp sport 67 udp dport 68 accept",
+  "udp sport 547 udp dport 546 accept",
+];
+
+function tableOf(rules: readonly Rule[]): readonly string[] {
+  const chain = [
+    "type filter hook input priority 0; policy accept;",
+    "ct state established,related accept",
+    "iif lo accept",
+    ...inOrder(rules).flatMap((rule) => [...(isCatchAll(rule) ? essentials : []), statementOf(rule)]),
+  ];
+  return ["table inet conn3x {", "\tchain input {", ...chain.map((line) => `\t\t${line}`), "\t}", "}"];
+}
+
+/** Declaring the table first lets the deletion succeed where there is none. */
+const replacing = (table: readonly string[]): string =>
+  ["table inet conn3x", "delete table inet conn3x", ...table, ""].join("\n");
+
+const load = (text: string): Script => script`printf %s ${text} | nft -f -`;
+
+function storeTable(text: string, needsUnit: boolean): readonly Operation[] {
+  const put = (path: string, content: string) =>
+    putContent(Buffer.from(content), { path, follow: true, parents: true });
+  const enable: Operation = {
+    do: "script",
+    script: script`systemctl enable --quiet --now ${unit}`,
+    purpose: "have the firewall's rules loaded at boot",
+    own: true,
+  };
+  return [put(file, text), ...(needsUnit ? [put(unitFile, unitText), enable] : [])];
+}
+
+const removeFiles: Operation = {
+  do: "script",
+  script: script`[ ! -e ${unitFile} ] || systemctl disable --quiet --now ${unit} || exit
+rm -f ${unitFile} ${file}`,
+  purpose: "remove the firewall's files",
+  own: true,
+};
+
+/** A part of `askSections`, for {@link droppingTable}. */
+export const askChains: Script = script`c3x_section chains; nft list chains 2>/dev/null`;
+
+/** Another table that drops what it does not accept itself: a packet has to pass all tables. */
+export function droppingTable(chains: readonly string[]): string | undefined {
+  const dropping = chains.findIndex((line) => /hook input .*policy drop/.test(line));
+  return chains
+    .slice(0, dropping + 1)
+    .findLast((line) => line.startsWith("table "))
+    ?.replace(/ \{$/, "");
+}

@@ -1,0 +1,56 @@
+/**
+ * @module Settings of `conn3x_known_host`.
+ */
+
+import { canonicalHostName } from "../../../host/shell/known-hosts-name.ts";
+import { bool, string } from "../../../values/schema/schema.ts";
+import { hostResource, onRemove, presence } from "../../framework/settings.ts";
+import { sameSet } from "../../framework/string-sets.ts";
+import { badKeys } from "../shared/openssh/public-key.ts";
+import { locationSettings } from "../shared/openssh/ssh-file.ts";
+import { wantedKeys } from "./edit.ts";
+
+export const systemFile = "/etc/ssh/ssh_known_hosts";
+
+function badName(name: string): string | undefined {
+  if (/^[^:[]+:\d+$|\]:22$/.test(name))
+    return 'must be written as ssh looks it up: "[host]:2222" with a port, and the name alone for port 22';
+  const canonical = canonicalHostName(name);
+  // A single number is more likely a HostKeyAlias, which ssh does not parse as an address.
+  if (canonical !== name.toLowerCase() && !/^\d+$/.test(name))
+    return `must be written as "${canonical}", because ssh looks up an address in its canonical form`;
+  return /^[\w.:%*?[\]-]+$/.test(name) ? undefined : "must be one host name, address or pattern";
+}
+
+export const knownHostSchema = hostResource(
+  "The keys by which `ssh` on the host knows another host. Hashed entries are recognised; other names on the same line, and `@revoked` lines, stay.",
+  {
+    name: string({
+      required: true,
+      identity: true,
+      describe: "Name or address of the other host, `[name]:2222` for another port than 22, or a pattern.",
+      check: badName,
+      equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
+    }),
+    key: string({
+      optional: true,
+      observed: true,
+      describe:
+        "All its keys, one on each line, as a `.pub` file or `ssh-keyscan` has them; after `@cert-authority`, the key that signs its certificate. Other keys of that name are removed. Needed unless `state` is `absent`.",
+      check: (text) =>
+        badKeys(text) ??
+        (/^\s*@(?!cert-authority\s)/m.test(text)
+          ? "must have no other marker than @cert-authority"
+          : undefined),
+      equivalent: (a, b) => sameSet(wantedKeys(a), wantedKeys(b)),
+    }),
+    state: presence("all keys of that name are removed."),
+    hash: bool({
+      optional: true,
+      hostEffect: false,
+      describe: "Whether new entries have the name hashed, as with `HashKnownHosts`. Default false.",
+    }),
+    ...locationSettings("known_hosts", systemFile),
+    on_remove: onRemove,
+  },
+);

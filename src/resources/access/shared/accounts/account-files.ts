@@ -1,0 +1,198 @@
+/**
+ * @module Users and groups on hosts without shadow-utils, such as Alpine. BusyBox has no usermod or groupmod, so the files are
+ * edited, by BusyBox's own protocol: `FILE+` is created exclusively as the lock, filled, and renamed.
+ */
+import { cloneFile } from "../../../../host/shell/preserve-attributes.ts";
+import { lines, type Script, script } from "../../../../host/shell/script.ts";
+import { beingWritten } from "../../../files/directory/inside.ts";
+import {
+  type Database,
+  groupWithId,
+  type User,
+  usersWithGroup,
+} from "../../../framework/accounts/database.ts";
+import { goToHolder, into } from "../../../framework/directories/enter.ts";
+import { toEachHeld } from "../../../framework/directories/one-by-one.ts";
+import { removeWithContents } from "../../../framework/directories/remove-tree.ts";
+import type { AccountTools, NewUser, UserFields } from "./tools.ts";
+
+/**
+ * `c3x_edit FILE NAME VALUE PROGRAM` filters `/etc/FILE`, if there is one, through awk, with the variables `name` and `value`. The
+ * value travels by a pipe, since it may be a password's hash. cat writes the result: on a full disk BusyBox's awk succeeds.
+ */
+const prologue = script`${cloneFile}
+c3x_edit() (
+  file=/etc/$1
+  [ -e "$file" ] || exit 0
+  (umask 077; set -C; : >"$file+") || { echo "$file cannot be locked. If nobody else is changing it, remove $file+" >&2; exit 1; }
+  trap 'rm -f "$file+"' EXIT
+  c3x_clone "$file" "$file+" || exit
+  edited=$(printf '%s\n' "$3" | awk -F: -v OFS=: -v name="$2" "NR == 1 { value = \$0; next } $4" - "$file" && echo .)
+  printf %s "\${edited%.}" | cat >"$file+"
+  sync "$file+"
+  mv -f "$file+" "$file"
+  trap - EXIT
+)`;
+
+const edit = (file: string, name: string, value: string | number, program: string): Script =>
+  script`c3x_edit ${file} ${name} ${value} ${program}`;
+
+/** It replaces the line that an interrupted run may have left. */
+const add = (file: string, name: string, rest: string): Script =>
+  edit(file, name, `${name}:${rest}`, "$1 != name { print } END { print value }");
+
+const drop = (file: string, name: string): Script => edit(file, name, "", "$1 != name");
+
+/** @param field counted from 1 */
+const set = (file: string, name: string, field: number, value: string | number): Script =>
+  edit(file, name, value, `$1 == name { $${field} = value } { print }`);
+
+const withoutMember =
+  'n = split($4, all, ","); $4 = ""; for (i = 1; i <= n; i++) if (all[i] != value) $4 = $4 ($4 == "" ? "" : ",") all[i]';
+const withMember = `${withoutMember}; $4 = $4 ($4 == "" ? "" : ",") value`;
+
+const inGroupFiles = (change: (file: string) => Script): Script => lines(["gshadow", "group"].map(change));
+
+const setMember: AccountTools["setMember"] = (group, user, isMember) =>
+  inGroupFiles((file) =>
+    edit(file, group, user, `$1 == name { ${isMember ? withMember : withoutMember} } { print }`),
+  );
+
+const deleteGroup = (name: string): Script => inGroupFiles((file) => drop(file, name));
+
+const addGroup = (name: string, gid: number): Script =>
+  lines([add("gshadow", name, "!::"), add("group", name, `x:${gid}:`)]);
+
+/** The lowest number that is neither a uid nor a gid, from where BusyBox's adduser starts. */
+function freeId({ users, groups }: Database, isSystem: boolean): number {
+  const taken = new Set([
+    ...[...users.values()].map(({ uid }) => uid),
+    ...[...groups.values()].map(({ gid }) => gid),
+  ]);
+  let id = isSystem ? 100 : 1000;
+  while (taken.has(id)) id++;
+  return id;
+}
+
+/** The line in passwd comes last: with it the user exists. */
+function addUser(user: NewUser, database: Database): Script {
+  const {
+    name,
+    isSystem,
+    uid = freeId(database, isSystem),
+    comment = "",
+    home = `/home/${name}`,
+    shell = "/bin/sh",
+  } = user;
+  const gid = user.gid ?? (groupWithId(database, uid) ? freeId(database, isSystem) : uid);
+  return lines([
+    ...(user.createsHome ? [createHome(home, `${uid}:${gid}`)] : []),
+    ...(user.gid === undefined ? [addGroup(name, gid)] : []),
+    add("shadow", name, "*::0:99999:7:::"),
+    add("passwd", name, `x:${uid}:${gid}:${comment}:${home}:${shell}`),
+  ]);
+}
+
+/** Runs in the directory that holds a home, which is `./$c3x_name` there and which nobody else can exchange. */
+const besideHome = (home: string, parents: boolean, work: Script): Script => script`( set +e
+${goToHolder(home, false, parents)}
+${into}
+[ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that others than root can change'
+${work}
+)`;
+
+/** It is filled before it is given away. One that exists is left alone, as by useradd. */
+const createHome = (home: string, owner: string): Script =>
+  script`[ -e ${home} ] || ${besideHome(
+    home,
+    true,
+    script`mkdir -m 0700 "./$c3x_name" && c3x_into || exit
+[ ! -d /etc/skel ] || cp -RP /etc/skel/. . || exit
+find . -depth -exec chown -h ${owner} {} +`,
+  )}`;
+
+/** A home like `/` or `/var/empty` is not the user's. */
+const ifOwnHome = ({ home, uid }: User, work: Script): Script =>
+  script`if [ -d ${home} ] && [ ! -L ${home} ] && [ "$(stat -c %u ${home})" = ${uid} ]; then
+${work}
+fi`;
+
+/**
+ * Ends the script unless `mv` can rename the home into the working directory. Otherwise it would copy and delete by name, and the
+ * user could replace a directory with a link meanwhile. rename(2) needs the same mount, and on Btrfs the same subvolume.
+ */
+const requireSameFileSystem = (
+  home: string,
+): Script => script`c3x_file_system() { stat -c %d "$1" && { grep ^mnt_id: /proc/self/fdinfo/0 <"$1" 2>/dev/null || :; }; }
+[ "$(c3x_file_system .)" = "$(c3x_file_system ${home})" ] ||
+  c3x_refuse ${`is on another file system than ${home}, and only usermod can copy a home safely. Install the package shadow in an earlier step, or move the home by hand while its user cannot log in`}`;
+
+/**
+ * Gives the user's files in the home to the new uid. The user can log in meanwhile and put another owner's file in the place of a
+ * listed one, so the owner is checked again once the file is held.
+ */
+function changeFileOwners({ home, uid }: User, newUid: number): Script {
+  const action = script`c3x_act() { find "$@" -prune -user ${uid} -exec chown -h ${newUid} {} +; }`;
+  return script`c3x_into
+find . -mindepth 1 -xdev -depth ! -path ${`*/${beingWritten}/*`} -user ${uid} -print0 | ${toEachHeld(home, action, "touch")} &&
+chown ${newUid} .`;
+}
+
+function changeUser(user: User, { uid, gid, comment, home, shell }: UserFields, movesHome: boolean): Script {
+  const moved = { ...user, home: home ?? user.home };
+  const move = script`[ ! -e "./$c3x_name" ] || c3x_refuse 'exists already'
+${requireSameFileSystem(user.home)}
+mv ${user.home} "./$c3x_name"`;
+  return lines([
+    ...(movesHome
+      ? [
+          ifOwnHome(
+            user,
+            lines([besideHome(user.home, false, script`:`), besideHome(moved.home, true, move)]),
+          ),
+        ]
+      : []),
+    ...(uid === undefined
+      ? []
+      : [ifOwnHome(moved, besideHome(moved.home, false, changeFileOwners(moved, uid)))]),
+    ...[uid, gid, comment, home, shell].flatMap((value, i) =>
+      value === undefined ? [] : [set("passwd", user.name, i + 3, value)],
+    ),
+  ]);
+}
+
+function deleteUser(user: User, removesHome: boolean, database: Database): Script {
+  const { name, gid } = user;
+  const own = database.groups.get(name);
+  const isOnlyMember =
+    own?.gid === gid &&
+    own.members.every((member) => member === name) &&
+    usersWithGroup(database, gid).length === 1;
+  return lines([
+    ...(removesHome ? [ifOwnHome(user, script`( set +e; ${removeWithContents(user.home)} )`)] : []),
+    ...database.groupsOf(name).map((group) => setMember(group, name, false)),
+    drop("shadow", name),
+    drop("passwd", name),
+    ...(isOnlyMember ? [deleteGroup(name)] : []),
+  ]);
+}
+
+export const accountFiles: AccountTools = {
+  prologue,
+  homeBase: script`/home`,
+  addUser,
+  changeUser,
+  deleteUser,
+  setPassword: (name, field) => set("shadow", name, 2, field),
+  setLocked: (name, isLocked) =>
+    edit("shadow", name, isLocked ? "!" : "", '$1 == name { sub(/^!+/, "", $2); $2 = value $2 } { print }'),
+  setExpiry: (name, day) => set("shadow", name, 8, day ?? ""),
+  setMember,
+  addGroup: (name, gid, isSystem, database) => addGroup(name, gid ?? freeId(database, isSystem)),
+  changeGroupId: (group, gid, database) =>
+    lines([
+      ...usersWithGroup(database, group.gid).map(({ name }) => set("passwd", name, 4, gid)),
+      set("group", group.name, 3, gid),
+    ]),
+  deleteGroup,
+};

@@ -1,0 +1,92 @@
+/**
+ * @module Users and groups with useradd(8) and its relatives.
+ */
+import { posix } from "node:path";
+import { lines, type Script, script } from "../../../../host/shell/script.ts";
+import { walk } from "../../../../host/shell/walk/go.ts";
+import { mounts } from "../../../framework/directories/mounts.ts";
+import { requireTrustedLocation } from "../../../framework/paths/trusted.ts";
+import type { AccountTools, UserFields } from "./tools.ts";
+
+const flag = (name: string, isSet: boolean): readonly string[] => (isSet ? [name] : []);
+
+const option = (name: string, value: string | number | undefined): readonly string[] =>
+  value === undefined ? [] : [name, String(value)];
+
+const options = ({ uid, gid, comment, home, shell }: UserFields): readonly string[] => [
+  ...option("-u", uid),
+  ...option("-g", gid),
+  ...option("-c", comment),
+  ...option("-d", home),
+  ...option("-s", shell),
+];
+
+/** The tools create, move, give away and delete a home by its name, and follow links above it. */
+const checkHome = (home: string): Script => script`( set +e
+${walk}
+${requireTrustedLocation(home, "is in a directory that other users can change, so usermod, useradd and userdel could be redirected. Create, move or delete this home by hand, and turn off create_home, move_home or remove_home")}
+) || exit`;
+
+/** `userdel -r`, and `usermod -m` across file systems, also empty every file system that is mounted in the home. */
+const requireNoMounts = (
+  home: string,
+): Script => script`( cd -P -- ${home} 2>/dev/null && [ -r /proc/self/mountinfo ] || exit 0
+${mounts}
+found=$(c3x_mounts "$PWD")
+[ -n "$found" ] || exit 0
+printf '%s\n' ${`The home ${home} cannot be moved or deleted, because it contains these mount points:`} "$found" 'Unmount them first.' >&2
+exit 1
+) || exit`;
+
+/** The exit status of usermod(8) if it cannot move the home. It has changed passwd by then. */
+const cannotMoveHome = 12;
+
+/**
+ * Creates the parent of the new home, as `useradd -m` does, and runs `usermod -m`. If the move fails, the old home is restored in
+ * passwd. Otherwise the next apply would find nothing to change, and the data would stay behind.
+ * The location is checked again, because a new parent inherits a default ACL whatever the umask is.
+ */
+const moveHome = (name: string, from: string, to: string, usermod: Script): Script =>
+  script`[ ! -d ${from} ] || (umask 022 && mkdir -p -- ${posix.dirname(to)}) || exit
+${checkHome(to)}
+${usermod} || {
+  status=$?
+  [ $status != ${cannotMoveHome} ] || usermod -d ${from} -- ${name}
+  exit $status
+}`;
+
+export const shadowUtils: AccountTools = {
+  prologue: script``,
+  homeBase: script`"$(useradd -D | sed -n 's/^HOME=//p')"`,
+  addUser({ name, isSystem, createsHome, ...fields }) {
+    const flags = [...flag("-r", isSystem), ...flag("-U", fields.gid === undefined), ...options(fields)];
+    const add = (homeFlag: string) => script`useradd ${homeFlag} ${flags} -p '*' -- ${name}`;
+    if (!createsHome) return add("-M");
+    if (fields.home === undefined) return add("-m");
+    return script`if [ -e ${fields.home} ]; then ${add("-M")}; else ${checkHome(fields.home)}; ${add("-m")}; fi`;
+  },
+  changeUser({ name, home }, fields, movesHome) {
+    const changesOwner = fields.uid !== undefined || fields.gid !== undefined;
+    const usermod = script`usermod ${[...options(fields), ...flag("-m", movesHome)]} -- ${name}`;
+    return lines([
+      ...(movesHome ? [checkHome(home), requireNoMounts(home)] : []),
+      ...(movesHome || changesOwner ? [checkHome(fields.home ?? home)] : []),
+      movesHome ? moveHome(name, home, fields.home ?? home, usermod) : usermod,
+    ]);
+  },
+  deleteUser: ({ name, home }, removesHome) =>
+    removesHome
+      ? lines([checkHome(home), requireNoMounts(home), script`userdel -r -- ${name}`])
+      : script`userdel -- ${name}`,
+  // printf is built into dash, ash and bash.
+  setPassword: (name, field) => script`printf '%s:%s\n' ${name} ${field} | chpasswd -e`,
+  setLocked: (name, isLocked) => script`usermod ${isLocked ? "-L" : "-U"} -- ${name}`,
+  // A number of days, since a date is read in the host's time zone.
+  setExpiry: (name, day) => script`chage -E ${day ?? -1} -- ${name}`,
+  // Unlike usermod -G, it works for the users of a directory service.
+  setMember: (group, user, isMember) => script`gpasswd ${isMember ? "-a" : "-d"} ${user} ${group} >/dev/null`,
+  addGroup: (name, gid, isSystem) =>
+    script`groupadd ${[...flag("-r", isSystem), ...option("-g", gid), "--", name]}`,
+  changeGroupId: ({ name }, gid) => script`groupmod -g ${gid} -- ${name}`,
+  deleteGroup: (name) => script`groupdel -- ${name}`,
+};

@@ -1,0 +1,67 @@
+/**
+ * @module Lines of ssh_config(5) and sshd_config(5), and OpenSSH's own verdict on some of them.
+ */
+
+import { didYouMean } from "../../../../diagnostics/nearest.ts";
+import { type Script, script } from "../../../../host/shell/script.ts";
+import type { Show } from "../../../../values/schema/schema.ts";
+import { hasLineBreak } from "../../../framework/checks.ts";
+
+export interface Option {
+  /** In lower case: OpenSSH ignores it. */
+  readonly keyword: string;
+  readonly value: string;
+}
+
+/** `Keyword value` or `Keyword=value`; undefined for comments and empty lines. */
+export function parseOption(line: string): Option | undefined {
+  const [, keyword, value = ""] = /^(\w+)(?:\s*=|\s)(.*)$/s.exec(line.trim()) ?? [];
+  return keyword === undefined ? undefined : { keyword: keyword.toLowerCase(), value: value.trim() };
+}
+
+export const startsBlock = (option: Option | undefined): boolean =>
+  option?.keyword === "host" || option?.keyword === "match";
+
+/** A value for each line of a setting. HCL's `true` and `false` arrive as text, and mean `yes` and `no`. */
+export const valuesOf = (text: string): readonly string[] =>
+  text
+    .split("\n")
+    .map((line) =>
+      line
+        .trim()
+        .replace(/^true$/, "yes")
+        .replace(/^false$/, "no"),
+    )
+    .filter((line) => line !== "");
+
+export function badKeyword(name: string, show: Show): string | undefined {
+  if (/^(host|match|include)$/i.test(name)) return "must not be Host, Match or Include, which are no options";
+  return /^[A-Za-z]\w*$/.test(name)
+    ? undefined
+    : `must be one keyword of letters and digits${show(`, not ${JSON.stringify(name)}`)}`;
+}
+
+export function badValue(text: string): string | undefined {
+  const values = valuesOf(text);
+  if (values.length === 0) return "must not be empty";
+  return values.some(hasLineBreak) ? "must separate its lines by line feeds only" : undefined;
+}
+
+/**
+ * Lets a program read the text alone, never the file that it goes into: `Match exec` in a user's file would run as root.
+ * @param dump reads `/dev/stdin` as its configuration, and prints all options
+ */
+export const askVerdict = (text: string, dump: Script): Script =>
+  script`{ printf '%s\n' ${text} | ${dump} >/dev/null || : | ${dump}; } 2>&1`;
+
+/** @returns what the program objects to, as sentences; undefined where it accepts the text, or is not installed */
+export function parseVerdict(output: string): string | undefined {
+  const lines = output.split(/[\r\n]+/);
+  const keywords = lines.flatMap((line) => parseOption(line)?.keyword ?? []);
+  const objections = lines
+    .flatMap((line) => /^\/dev\/stdin:? line \d+: (.*?)\.?$/.exec(line)?.[1] ?? [])
+    .filter((objection) => !/^(Deprecated|Unsupported) option/.test(objection));
+  const explain = (objection: string): string =>
+    `${objection}.${didYouMean(/^Bad configuration option: (\w+)/.exec(objection)?.[1] ?? "", keywords)}`;
+  return objections.length === 0 ? undefined : objections.map(explain).join(" ");
+}

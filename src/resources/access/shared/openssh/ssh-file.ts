@@ -1,0 +1,194 @@
+/**
+ * @module One of OpenSSH's files: in a user's `~/.ssh`, the system's, or at a given path. The user owns the directory and may be
+ * hostile, so no link of theirs is followed.
+ */
+
+import { lines, type Script, script } from "../../../../host/shell/script.ts";
+import { plainPath } from "../../../../values/host-path.ts";
+import type { PlainObject } from "../../../../values/plain.ts";
+import { type AttributeSchema, string } from "../../../../values/schema/schema.ts";
+import { badAccountName, conventionalHome, fileUnlessAbsent } from "../../../framework/accounts/settings.ts";
+import { goToHolder } from "../../../framework/directories/enter.ts";
+import type { Identifier } from "../../../framework/name-id.ts";
+import { asRefusal } from "../../../framework/obstacles.ts";
+import type { Operation } from "../../../framework/operation.ts";
+import { printablePath } from "../../../framework/paths/checks.ts";
+import { mostOfContents } from "../../../framework/paths/file-contents.ts";
+import { setting } from "../../../framework/paths/settings.ts";
+import type { Facts, Found } from "../../../framework/reading.ts";
+import { askRecords, parseRecords, type Sections } from "../../../framework/sections.ts";
+import { insertLine, joinLines, newLine, splitLines, type TextLine } from "../../../framework/text/lines.ts";
+import { parseTextFile, textFunction } from "../../../framework/text/read-located.ts";
+import type { TextFile } from "../../../framework/text/text-file.ts";
+import { cannotEdit, writeRemainder, writeText } from "../../../framework/text/write.ts";
+
+export interface SshFile extends TextFile {
+  /** Undefined where the user or its home does not exist. */
+  readonly path: string | undefined;
+  /** The home of a user who exists, where it is no directory now. */
+  readonly missingHome?: string;
+  /** Numbers of the user in whose `~/.ssh` it is. */
+  readonly account?: { readonly owner: string; readonly group: string };
+  readonly lines: readonly TextLine[];
+}
+
+/** The file's path, or `~USER/.ssh/NAME`. */
+export type Locate = (object: PlainObject) => string;
+
+/** @param name in `~/.ssh` @param system the file of an object without `user` and `path` */
+export const locator =
+  (name: string, system = ""): Locate =>
+  (object) =>
+    setting(object, "path") ?? (typeof object.user === "string" ? `~${object.user}/.ssh/${name}` : system);
+
+/** `user` and `path` of a kind that has a file of the system by default. */
+export const locationSettings = (name: string, system: string): Record<string, AttributeSchema> => ({
+  user: string({
+    optional: true,
+    identity: true,
+    oneOf: "file",
+    describe: `The user in whose \`~/.ssh/${name}\` it is. Unset: it is in \`${system}\`, for all users.`,
+    check: badAccountName,
+  }),
+  path: string({
+    optional: true,
+    identity: true,
+    oneOf: "file",
+    describe: "Absolute path of another file.",
+    check: printablePath,
+    occupies: fileUnlessAbsent(),
+  }),
+});
+
+/**
+ * `c3x_in_home USER PATH` prints `located`, which is `UID:GID:PATH`, and the file. Else it prints `missing` with the home, which
+ * is empty without such a user (status 2 of getent(1), or no getent), or `failed` if the lookup did.
+ */
+const homeFunction = script`c3x_in_home() {
+  c3x_entry=
+  while IFS= read -r c3x_line || [ -n "$c3x_line" ]; do
+    case $c3x_line in "$1":*) c3x_entry=$c3x_line; break ;; esac
+  done </etc/passwd
+  [ -n "$c3x_entry" ] || c3x_entry=$(getent passwd "$1" 2>/dev/null)
+  case $? in 0 | 2 | 127) ;; *) c3x_section failed; return ;; esac
+  c3x_entry=\${c3x_entry#*:*:} c3x_home=\${c3x_entry%:*}
+  c3x_home=\${c3x_home##*:}
+  [ -d "$c3x_home" ] || { c3x_section missing "$c3x_home"; return; }
+  c3x_section located "\${c3x_entry%:*:*:*}:\${c3x_home%/}$2"
+  c3x_text "\${c3x_home%/}$2" y
+}`;
+
+/** Splits `~USER/PATH` into the user and the path. Returns undefined for an absolute path. */
+export const inHome = (location: string): readonly string[] | undefined =>
+  /^~([^/]+)(.*)$/.exec(location)?.slice(1);
+
+/**
+ * Returns the identifier of an entry in a file that a step names by `user` or by `path`. Both name the same entry if the user has
+ * the conventional home.
+ *
+ * @param of returns the id, which starts with the file's location
+ */
+export const sshEntryId = (from: readonly string[], of: (object: PlainObject) => string): Identifier => ({
+  from: ["user", "path", ...from],
+  of,
+  equivalent: (object) => of(object).replace(/^~([^/]*)/, (_, user: string) => conventionalHome(user)),
+});
+
+/** The definitions that {@link askSshFile} needs. */
+export const sshFileFunctions: Script = lines([textFunction, homeFunction]);
+
+/** Prints the sections for {@link parseSshFile}. */
+export function askSshFile(location: string): Script {
+  const parts = inHome(location);
+  return parts ? script`c3x_in_home ${parts}` : script`c3x_text ${plainPath(location)} y`;
+}
+
+export const parseSshFile = (record: Sections, location: string): Found<SshFile> =>
+  inHome(location) ? parseInHome(record) : parseFile(record, plainPath(location));
+
+export const sshFileFacts = (locate: Locate): Facts<SshFile> => ({
+  subject: locate,
+  hidesAnswer: true,
+  most: mostOfContents,
+  ask: (locations) => askRecords(locations.map(askSshFile), sshFileFunctions),
+  parse: (stdout, locations) =>
+    parseRecords(stdout, locations.length).map((record, i) => parseSshFile(record, locations[i]!)),
+});
+
+function parseInHome(record: Sections): Found<SshFile> {
+  if (record.has("failed"))
+    return { state: "unreadable", why: "cannot be located: getent failed to look up the user" };
+  const [owner = "", group = "", path] = record.get("located")?.split(":") ?? [];
+  if (path !== undefined) return parseFile(record, path, { account: { owner, group } });
+  const missingHome = record.get("missing");
+  return {
+    state: "present",
+    facts: { path, content: undefined, lines: [], ...(missingHome && { missingHome }) },
+  };
+}
+
+/** Parses the output of one `c3x_text` call. */
+export function parseFile(
+  record: Sections,
+  path: string,
+  { account, section }: Pick<SshFile, "account"> & { readonly section?: string } = {},
+): Found<SshFile> {
+  const found = parseTextFile(record, path, section);
+  if (found.state !== "present") return found;
+  const { content = Buffer.alloc(0) } = found.facts;
+  return {
+    state: "present",
+    facts: { ...found.facts, path, lines: splitLines(content), ...(account && { account }) },
+  };
+}
+
+/** The key under which edits take turns on a host: which file `~USER` is, is not known before it is read. */
+export const sshFilesLock = (): string => "/~/.ssh";
+
+/**
+ * Writes the edited lines, where they differ. A new file in `~/.ssh` is the user's, with mode 0600.
+ * @param fileMade whether the file is removed if nothing is left
+ */
+export function editSshFile(
+  location: string,
+  found: Found<SshFile>,
+  edit: (lines: readonly TextLine[]) => readonly TextLine[],
+  fileMade = false,
+): readonly Operation[] {
+  if (found.state !== "present") return [cannotEdit(location, found)];
+  const { facts } = found;
+  const { path, account } = facts;
+  const content = joinLines(edit(facts.lines));
+  if (content.equals(facts.content ?? Buffer.alloc(0))) return [];
+  if (path === undefined) {
+    const detail = `${location} cannot be written: the host has no such user, or its home does not exist. Let an earlier step create both.`;
+    return [asRefusal({ summary: "No home directory", detail })];
+  }
+  if (facts.content !== undefined)
+    return writeRemainder(facts, content, { path, follow: true, directoryOwner: account?.owner }, fileMade);
+  if (account === undefined) return writeText(facts, content, { path, follow: true, parents: true });
+  return [
+    createDirectory(path, account.owner),
+    ...writeText(facts, content, { path, follow: true, mode: "0600", ...account }),
+  ];
+}
+
+/** In a home that is root's, as for a chroot, the directory stays root's and readable: sshd reads it as the user. */
+const createDirectory = (file: string, owner: string): Operation => ({
+  do: "script",
+  script: script`${goToHolder(file, false, true)}
+if [ "$c3x_made" -gt 0 ] && [ "$c3x_owner" = ${owner} ]; then chmod 0700 .; fi`,
+  purpose: `create the directory of ${file}`,
+  own: false,
+});
+
+/** The lines with more at an index, by default at the end. */
+export function withLines(
+  old: readonly TextLine[],
+  texts: readonly string[],
+  index = old.length,
+): readonly TextLine[] {
+  if (texts.length === 0) return old;
+  const before = insertLine(old.slice(0, index), index, texts[0]!);
+  return [...before, ...texts.slice(1).map((text) => newLine(text, old)), ...old.slice(index)];
+}

@@ -1,0 +1,92 @@
+/**
+ * @module Reads and edits one option in the `Host` blocks of an ssh_config(5) file.
+ */
+
+import type { TextLine } from "../../framework/text/lines.ts";
+import { parseOption, startsBlock } from "../shared/openssh/config-line.ts";
+import { withLines } from "../shared/openssh/ssh-file.ts";
+
+interface Block {
+  /** Its patterns; empty for the lines before the first block, undefined for `Match`. */
+  readonly host: string | undefined;
+  readonly lines: TextLine[];
+}
+
+function blocksOf(lines: readonly TextLine[]): readonly Block[] {
+  const blocks: Block[] = [{ host: "", lines: [] }];
+  for (const line of lines) {
+    const option = parseOption(line.text);
+    if (startsBlock(option)) {
+      const patterns = option!.value.split("#", 1)[0]!.trim().replace(/\s+/g, " ");
+      blocks.push({ host: option!.keyword === "host" ? patterns : undefined, lines: [] });
+    }
+    blocks.at(-1)!.lines.push(line);
+  }
+  return blocks;
+}
+
+const sets = ({ text }: TextLine, name: string): boolean => parseOption(text)?.keyword === name.toLowerCase();
+
+const linesOf = (blocks: readonly Block[]): readonly TextLine[] => blocks.flatMap(({ lines }) => lines);
+
+/** The values that the blocks of exactly that `host` give the option. */
+export const optionValues = (lines: readonly TextLine[], host: string, name: string): readonly string[] =>
+  linesOf(blocksOf(lines).filter((block) => block.host === host))
+    .filter((line) => sets(line, name))
+    .map(({ text }) => parseOption(text)!.value);
+
+/** Keywords whose values add up; of any other the first counts. */
+const repeatable = /^(certificatefile|identityfile|sendenv|(local|remote|dynamic)forward)$/i;
+
+/** Whether a line for all hosts sets the option before the block does. */
+export function isOverridden(lines: readonly TextLine[], host: string, name: string): boolean {
+  const first = blocksOf(lines).find(
+    (block) =>
+      [host, "", "*"].some((one) => one === block.host) && block.lines.some((line) => sets(line, name)),
+  );
+  return first !== undefined && first.host !== host && !repeatable.test(name);
+}
+
+/** The lines with exactly these values for the option; none removes it. */
+export function withOption(
+  lines: readonly TextLine[],
+  host: string,
+  name: string,
+  values: readonly string[],
+): readonly TextLine[] {
+  if (optionValues(lines, host, name).join("\n") === values.join("\n")) return lines;
+  const blocks = blocksOf(lines);
+  const first = blocks.find((block) => block.host === host);
+  if (first === undefined)
+    return withLines(
+      lines,
+      [`Host ${host}`, ...values.map((value) => `    ${name} ${value}`)],
+      newBlockIndex(lines, blocks, host),
+    );
+  return blocks.flatMap((block) =>
+    block.host === host ? editBlock(block.lines, name, block === first ? values : []) : block.lines,
+  );
+}
+
+function editBlock(lines: readonly TextLine[], name: string, values: readonly string[]): readonly TextLine[] {
+  const own = lines.findIndex((line) => sets(line, name));
+  const last = lines.findLastIndex(({ text }) => parseOption(text) !== undefined);
+  const indent = last === 0 ? "    " : /^\s*/.exec(lines[last]!.text)![0];
+  const others = lines.filter((line) => !sets(line, name));
+  const edited = withLines(
+    others,
+    values.map((value) => `${indent}${name} ${value}`),
+    own < 0 ? last + 1 : own,
+  );
+  const isEmptied = own >= 0 && edited.slice(1).every(({ text }) => parseOption(text) === undefined);
+  return isEmptied ? edited.slice(1) : edited;
+}
+
+/** Before the first block that may cover the host, and before the comment above that. */
+function newBlockIndex(lines: readonly TextLine[], blocks: readonly Block[], host: string): number {
+  const general = blocks.find((block) => block.host === undefined || /[*?]/.test(block.host));
+  if (host === "*" || general === undefined) return lines.length;
+  let index = lines.indexOf(general.lines[0]!);
+  while (lines[index - 1]?.text.startsWith("#")) index--;
+  return index;
+}

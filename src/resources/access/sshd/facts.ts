@@ -1,0 +1,76 @@
+/**
+ * @module What is known of a host's sshd: its configuration, and for a plan what decides about the run's own login.
+ */
+
+import { script } from "../../../host/shell/script.ts";
+import { askConnection, parseConnection, type SshConnection } from "../../framework/accounts/connection.ts";
+import { askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
+import { areKnown } from "../../framework/plain-settings.ts";
+import { type Closer, type Facts, isOfPlan } from "../../framework/reading.ts";
+import { askSections, parseSections } from "../../framework/sections.ts";
+import { askTrial, parseTrial } from "../shared/ask-trial.ts";
+import { askVerdict, parseVerdict } from "../shared/openssh/config-line.ts";
+import { type ConfigFiles, mainFile, renderConfig } from "./config.ts";
+
+export interface SshdFacts {
+  readonly files: ConfigFiles;
+  /** Whether a socket unit listens for sshd whose ports do not follow `Port`. */
+  readonly hasFixedSocket: boolean;
+  readonly isOnTrial?: boolean;
+  /** Read only for a plan of a change. */
+  readonly plan?: {
+    readonly database: Database;
+    readonly connection: SshConnection | undefined;
+    /** What the host's sshd has against the wanted settings. */
+    readonly objection: string | undefined;
+  };
+}
+
+/** Ubuntu has a generator that gives the socket the ports of sshd_config. */
+const question = script`[ -x /etc/ssh/sshd_config.d ] || [ ! -d /etc/ssh/sshd_config.d ] || c3x_section unreadable /etc/ssh/sshd_config.d
+for file in ${mainFile} /etc/ssh/sshd_config.d/*.conf; do
+  [ -f "$file" ] || continue
+  [ -r "$file" ] || c3x_section unreadable "$file"
+  c3x_show "$file"
+done
+for unit in ssh sshd; do
+  if [ -L /etc/systemd/system/sockets.target.wants/$unit.socket ] && [ ! -e /usr/lib/systemd/system-generators/sshd-socket-generator ]; then c3x_section socket; fi
+done`;
+
+export const sshdFacts: Facts<SshdFacts> = {
+  hidesAnswer: true,
+  subject: () => "sshd",
+  ask: (_, acts) => askSections(askTrial(acts), question),
+  parse(stdout) {
+    const sections = parseSections(stdout);
+    const [unreadable] = sections.lines("unreadable");
+    if (unreadable !== undefined)
+      return [
+        { state: "unreadable", why: `needs ${unreadable}, which only root may read: set become = true` },
+      ];
+    const paths = sections.names.filter((name) => name.startsWith("/"));
+    const files = new Map(paths.map((path) => [path, sections.lines(path)]));
+    const facts = { files, hasFixedSocket: sections.has("socket"), isOnTrial: parseTrial(sections) };
+    return [{ state: "present", facts }];
+  },
+};
+
+export const sshdCloser: Closer<SshdFacts> = {
+  ask(_, object, look) {
+    if (!isOfPlan(look) || !areKnown(object, ["settings", "match"])) return undefined;
+    const verdict = askVerdict(renderConfig(object)?.join("\n") ?? "", script`sshd -T -f /dev/stdin`);
+    return {
+      ask: "script",
+      hidesAnswer: true,
+      script: askSections(askDatabase([], []), askConnection, script`c3x_section verdict; ${verdict}`),
+    };
+  },
+  parse({ stdout }, facts) {
+    const sections = parseSections(stdout);
+    const objection = parseVerdict(sections.get("verdict") ?? "");
+    return {
+      ...facts,
+      plan: { database: parseDatabase(sections), connection: parseConnection(sections), objection },
+    };
+  },
+};

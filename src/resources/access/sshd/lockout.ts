@@ -1,0 +1,44 @@
+/**
+ * @module Which of sshd's global settings would refuse the run's login. It serves a plan's warning: the trial has the last word.
+ */
+import type { RunLogin } from "../../framework/kind.ts";
+import { type ConfigFiles, globalOptions } from "./config.ts";
+
+/** PATTERNS of ssh_config(5), without the `@HOST` that a user's may have. */
+const matches = (pattern: string, name: string): boolean =>
+  new RegExp(
+    `^${pattern
+      .split("@")[0]!
+      .replace(/[^\w*?]/g, "\\$&")
+      .replace(/\*+/g, ".*")
+      .replaceAll("?", ".")}$`,
+  ).test(name);
+
+/** @returns the keywords, in their usual spelling */
+export function refusingKeywords(
+  files: ConfigFiles,
+  { user, key }: RunLogin,
+  groups: readonly string[],
+): readonly string[] {
+  const options = globalOptions(files);
+  const words = (keyword: string) =>
+    options.get(keyword.toLowerCase())?.flatMap(({ value }) => value.split(/\s+/));
+  const lists = (patterns: readonly string[], names: readonly string[]) =>
+    patterns.some((pattern) => names.some((name) => matches(pattern, name)));
+  const byPassword = key === null;
+  const refusals: Readonly<Record<string, (words: readonly string[]) => boolean>> = {
+    AllowUsers: (patterns) => !lists(patterns, [user]),
+    AllowGroups: (patterns) => !lists(patterns, groups),
+    DenyUsers: (patterns) => lists(patterns, [user]),
+    DenyGroups: (patterns) => lists(patterns, groups),
+    PermitRootLogin: ([value = ""]) =>
+      user === "root" && value !== "yes" && (byPassword || !value.endsWith("-password")),
+    PubkeyAuthentication: ([value]) => !byPassword && value === "no",
+    PasswordAuthentication: ([value]) => byPassword && value === "no",
+    ForceCommand: ([value]) => value !== "none",
+  };
+  return Object.keys(refusals).filter((keyword) => {
+    const set = words(keyword);
+    return set !== undefined && refusals[keyword]!(set);
+  });
+}

@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { accountsOfRule, renderSudoers } from "./rules.ts";
+
+test.each([
+  [{ users: ["a", "%b c"], commands: ["ALL"] }, "a,%b\\ c ALL=(root) ALL\n"],
+  [
+    { users: ["a"], commands: ["/bin/x 1,2\\,3", "/bin/y"], run_as: "ALL:ALL", nopasswd: true, setenv: true },
+    "a ALL=(ALL:ALL) NOPASSWD: SETENV: /bin/x 1\\,2\\,3, /bin/y\n",
+  ],
+  [{ users: ["#x", "#1000", "!%#27"], commands: ["ALL"] }, "\\#x,#1000,!%#27 ALL=(root) ALL\n"],
+  [{ defaults: ["use_pty"] }, "Defaults use_pty\n"],
+  [{ content: "# no end" }, "# no end\n"],
+])("%j", (settings, text) => expect(renderSudoers(settings)).toBe(text));
+
+test.each<[PlainObject, string[]]>([
+  [{ users: ["ann", "%domain users", "!bob"] }, ["user ann", "group domain users", "user bob"]],
+  [{ users: ["ALL", "ADMINS", "#1000", "%#27", "+net", "%:other"] }, []],
+  [{ run_as: "ann, %staff:adm" }, ["user ann", "group staff", "group adm"]],
+  [{ run_as: "ALL:ALL" }, []],
+])("%j names %j", (settings, accounts) =>
+  expect(accountsOfRule(settings).map(({ what, name }) => `${what} ${name}`)).toEqual(accounts),
+);

@@ -1,0 +1,49 @@
+/**
+ * @module Refuses a home directory that another user may have prepared. Files such as `.profile` and `.ssh/authorized_keys` in
+ * it decide who can act as the account. Also refuses to move or delete a home that another account uses.
+ */
+import { type Script, script } from "../../../host/shell/script.ts";
+import { walk } from "../../../host/shell/walk/go.ts";
+import type { User } from "../../framework/accounts/database.ts";
+import { simplePath } from "../../framework/paths/settings.ts";
+
+const reason =
+  "is not accepted as a home: other users can create or replace it, or add files such as .profile to it. Choose a path in a directory that only root can write to. If you trust those users, create the home in an earlier step and set allow_shared_home = true.";
+
+/**
+ * Returns a script that fails unless only root and the account decide which directory is at `home`. The home need not exist.
+ * It may belong to a third user if root placed it, but must not be world-writable.
+ *
+ * @param home a path, or a shell word that expands to one
+ * @param uid of the account, if it is known
+ */
+export const requirePrivateHome = (home: string | Script, uid: number | undefined): Script => script`( set +e
+${walk}
+c3x_home=${typeof home === "string" ? simplePath(home) : home}
+c3x_refuse() { printf '%s %s\n' "$c3x_home" "$1" >&2; exit 1; }
+c3x_is_private() { [ -z "$c3x_hands" ] || [ "$c3x_hands" = ${String(uid ?? "")} ]; }
+c3x_go "$c3x_home"
+case $? in
+  0) c3x_is_private || { [ $((0x$(c3x_stat "$c3x_hex" .) & 2)) -eq 0 ] && c3x_chain "\${PWD%/*}" .. && c3x_is_private; } ;;
+  2) c3x_enter "$c3x_reached" && c3x_is_private ;;
+  *) c3x_refuse "$c3x_why" ;;
+esac || c3x_refuse ${reason}
+) || exit`;
+
+/**
+ * Returns a script that fails if the home of another local account is the user's home, or is inside it. Moving or deleting it would
+ * take that account's files and SSH keys too (deric/puppet-accounts#84). The script reads passwd(5) itself, because an earlier
+ * step of the same batch may have changed it.
+ *
+ * @param onlyIfOwned whether the host's tools leave the home alone unless it belongs to the user
+ */
+export const requireUnsharedHome = ({ name, home, uid }: User, onlyIfOwned: boolean): Script =>
+  script`if [ -d ${home} ]${onlyIfOwned ? script` && [ "$(stat -c %u ${home})" = ${uid} ]` : script``}; then
+  while IFS=: read -r c3x_other x x x x c3x_home x || [ -n "$c3x_other" ]; do
+    [ "$c3x_other" != ${name} ] && [ -d "$c3x_home" ] || continue
+    case $c3x_home in ${simplePath(home).replace(/\/$/, "")}/*) ;; *) [ "$c3x_home" -ef ${home} ] || continue ;; esac
+    printf '%s %s. %s\n' ${`The home ${home} cannot be moved or deleted, because it is or contains the home of`} "$c3x_other" \
+      'Change that account first, or unset move_home and remove_home.' >&2
+    exit 1
+  done </etc/passwd
+fi`;

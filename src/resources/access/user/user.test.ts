@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { userKind } from "./user.ts";
+
+const answer = answerOf({
+  passwd: ["ann:x:1000:1000:Ann:/home/ann:/bin/sh", "+::::::"],
+  "other-passwd": "remote:*:7000:7000::/net/remote:/bin/sh",
+  group: ["ann:x:1000:", "adm:x:4:ann"],
+  "program usermod": "",
+  shadow: "ann:!:",
+});
+
+function commands(settings: PlainObject): readonly string[] {
+  const unset = Object.fromEntries(Object.keys(userKind.schema.attributes).map((name) => [name, null]));
+  const want = { ...unset, name: "ann", ...settings };
+  const [found] = userKind.facts.parse(answer, [userKind.facts.subject(want)]);
+  return userKind.operate(want, found!).flatMap((operation) => {
+    if (operation.do === "refuse") return [operation.summary];
+    return operation.do === "script" ? operation.script.text.split("\n").slice(2) : [];
+  });
+}
+
+test.each<[PlainObject, string[]]>([
+  [{ uid: 1000, home: "/home/ann/", group: "ann", groups: ["adm", "adm"], expires: "never" }, []],
+  [{ uid: 1000, home: "/home/ann", shell: "/bin/zsh" }, ["usermod -s /bin/zsh -- ann"]],
+  [{ comment: "" }, ["usermod -c '' -- ann"]],
+  [{ password_hash: "$6$a$b" }, ["printf '%s:%s\\n' ann '$6$a$b' | chpasswd -e"]],
+  [{ groups: ["wheel"] }, ["No such group"]],
+  [{ name: "remote", groups: ["adm"] }, ["gpasswd -a remote adm >/dev/null"]],
+  [{ name: "remote", shell: "/bin/zsh" }, ["The user is not local"]],
+])("%j", (settings, expected) => expect(commands(settings)).toEqual(expected));
+
+test("an answer that is cut off does not mean that the user is gone", () => {
+  expect(() => userKind.facts.parse(answer.subarray(0, 120), [])).toThrow("incomplete");
+});

@@ -1,0 +1,176 @@
+/**
+ * @module Podman and Docker through their command lines, which agree in all that is used here: choosing one, and inspecting all
+ * objects of a kind with one run of it.
+ */
+
+import { type Script, script } from "../../../host/shell/script.ts";
+import { groupBy } from "../../../values/group-by.ts";
+import type { Plain, PlainObject } from "../../../values/plain.ts";
+import { oneOf, string } from "../../../values/schema/schema.ts";
+import { guarded } from "../../framework/obstacles.ts";
+import type { CommandAnswer, ScriptOperation } from "../../framework/operation.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
+import { AnswerError } from "../../framework/reading.ts";
+import { askRecords, parseRecords } from "../../framework/sections.ts";
+import { rowsOf } from "../../framework/tool-output.ts";
+
+/** The identity of containers, networks and volumes. */
+export const engineSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Its name.",
+    check: (name) =>
+      /^[A-Za-z0-9][\w.-]+$/.test(name)
+        ? undefined
+        : "must be two or more letters, digits, `_`, `.` and `-`, and start with a letter or digit",
+  }),
+  engine: oneOf(["podman", "docker"], {
+    optional: true,
+    computed: true,
+    observed: true,
+    identity: true,
+    describe: "`podman` or `docker`, run as the acting user. Default: the one that the host has.",
+  }),
+};
+
+/** `/NAME` or `/ENGINE/NAME`. */
+export function importByName(identity: string): PlainObject {
+  const [, engine, name = ""] = /^\/(?:(.*)\/)?(.*)$/.exec(identity) ?? [];
+  return { name, ...(engine && { engine }) };
+}
+
+/** An empty `engine`: the one that the host has. */
+export type EngineSubject = { readonly name: string; readonly engine: string };
+
+export const engineSubject = ({ name, engine }: PlainObject): EngineSubject => ({
+  name: String(name),
+  engine: typeof engine === "string" ? engine : "",
+});
+
+export const badKeys = (map: Readonly<Record<string, string>>): string | undefined =>
+  Object.keys(map).every((key) => /^\w[\w./[\]-]*$/.test(key))
+    ? undefined
+    : "must have keys of letters, digits and `_./[]-`";
+
+/** `KEY=VALUE` for each entry. */
+export const assignments = (map: Plain | undefined): readonly string[] =>
+  entriesOf(map).map((entry) => entry.join("="));
+
+export const sameEntries = (a: Plain, b: Plain): boolean =>
+  assignments(a).join("\0") === assignments(b).join("\0");
+
+export const engineOperation = (purpose: string, text: Script, advice?: string): ScriptOperation => ({
+  do: "script",
+  own: true,
+  purpose,
+  script: text,
+  ...(advice && { advice }),
+});
+
+/** What one engine reported, as parsed from its JSON. */
+export interface Inspection {
+  readonly engine: string;
+  /** What the first `c3x_inspect` found. Engines also answer to the beginning of an id: only the name counts. */
+  readonly byName: ReadonlyMap<string, object>;
+  /** What the others found. */
+  readonly further: readonly object[];
+}
+
+const bothEngines = "the host has both podman and docker: set engine";
+
+/** A plan cannot tell an `engine` that is unset from one that is not known yet, so two engines are only a warning there. */
+export const guardedByEngine: typeof guarded = (kind) => {
+  const parts = guarded(kind);
+  return {
+    ...parts,
+    planCheck: (...question) =>
+      parts
+        .planCheck(...question)
+        .map((problem) =>
+          problem.detail.includes(bothEngines) ? { ...problem, severity: "warning" } : problem,
+        ),
+  };
+};
+
+/** Ends an engine's JSON, in which control characters are escaped. */
+const errorsFollow = "\x1e";
+
+/** A `docker` without its daemon beside Podman is Podman's stand-in for it. */
+const functions = script`c3x_choose() {
+  c3x_engine=$1
+  if [ "$1" ]; then c3x_need "$1"
+  elif c3x_has podman && c3x_has dockerd; then c3x_fail ${bothEngines}
+  elif c3x_has podman; then c3x_engine=podman
+  elif c3x_has docker; then c3x_engine=docker
+  else c3x_fail 'the host has neither podman nor docker: install one in an earlier step'
+  fi
+  c3x_section engine $c3x_engine
+}
+c3x_inspect() {
+  c3x_type=$1; shift
+  c3x_inspected=$(
+    { c3x_errors=$(exec $c3x_engine $c3x_type inspect "$@" 2>&1 >&3 3>&-) && c3x_errors= || : "\${c3x_errors:=it failed}"; } 3>&1
+    printf %s ${errorsFollow} "$c3x_errors"
+  )
+  c3x_section inspected "$c3x_inspected"
+}`;
+
+/**
+ * A question for all subjects, asked once for each engine.
+ *
+ * @param inspect calls `c3x_inspect TYPE NAME…`, once or more; `$c3x_inspected` then has what the engine printed
+ */
+export function inspections<S extends EngineSubject>(inspect: (subjects: readonly S[]) => Script) {
+  const byEngine = (subjects: readonly S[]) => [...groupBy(subjects, ({ engine }) => engine)];
+  return {
+    ask: (subjects: readonly S[]): Script =>
+      askRecords(
+        byEngine(subjects).map(([engine, group]) => script`c3x_choose ${engine}; ${inspect(group)}`),
+        functions,
+      ),
+    /** @returns for each subject what its engine reported @throws AnswerError */
+    parse(stdout: Buffer, subjects: readonly S[]): readonly Inspection[] {
+      const groups = byEngine(subjects);
+      const records = parseRecords(stdout, groups.length);
+      const found = new Map(
+        groups.map(([key, { length }], i) => {
+          const record = records[i]!;
+          const engine = record.get("engine") ?? "";
+          const [first = [], ...others] = record
+            .all("inspected")
+            .map((text) => parseList(text, length === 1));
+          const byName = new Map(first.map((one) => [String(one.Name ?? one.name).replace(/^\//, ""), one]));
+          return [key, { engine, byName, further: others.flat() }];
+        }),
+      );
+      return subjects.map(({ engine }) => found.get(engine)!);
+    },
+  };
+}
+
+const harmless =
+  /no such (?:container|image|network|volume|object)|network (?:\S+ )?not found|image not known|level=warn|^WARN|^Emulate Docker|^$/i;
+
+/** A name such as `db` that nothing has is also tried as the beginning of an id. Podman then reports no other object either. */
+const ambiguous = /more than one result|multiple IDs found|is ambiguous/i;
+
+/** Both engines fail alike for a missing object and for a daemon that is down: only their words tell the two apart. */
+function parseList(inspected: string, isAlone: boolean): readonly { Name?: string; name?: string }[] {
+  const [json = "", errors = ""] = inspected.split(errorsFollow);
+  const problem = errors
+    .split("\n")
+    .find((line) => !harmless.test(line) && !(isAlone && ambiguous.test(line)));
+  if (problem !== undefined) throw new AnswerError(`could not be inspected: ${problem}`);
+  try {
+    return [...(JSON.parse(json.trim() || "[]") ?? [])];
+  } catch (cause) {
+    throw new AnswerError("could not be inspected: the engine's answer is no list in JSON", { cause });
+  }
+}
+
+/** The lines that a listing printed. @throws AnswerError when it failed */
+export function listed({ status, stdout, stderr }: CommandAnswer): readonly string[] {
+  if (status !== 0) throw new AnswerError(`could not be inspected: ${stderr.toString("utf8").trim()}`);
+  return rowsOf(stdout.toString("utf8"));
+}

@@ -1,0 +1,146 @@
+/**
+ * @module The settings of a container as it is.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { PlainObject } from "../../../values/plain.ts";
+import { observedSettings } from "../../framework/observed-settings.ts";
+import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import { textOf } from "../../framework/text/text-file.ts";
+import { sameNames } from "../../software/package/names.ts";
+import type { Container, ContainerFacts, Image, Mount } from "./facts.ts";
+import { type CreationRecord, recordOf } from "./record.ts";
+import { containerSchema, isNetworkMode } from "./schema.ts";
+import { shortImage, singlePorts } from "./spellings.ts";
+
+/** Stands for the value of a variable that the step does not name: it may be a secret. */
+export const notShown = "(not shown)";
+
+export function observeContainer(facts: ContainerFacts, object: PlainObject): PlainObject {
+  const found = { ...definitionOf(facts, object), engine: facts.engine, running: isRunning(facts, object) };
+  return {
+    ...observedSettings(containerSchema, object, found),
+    rendered: facts.quadlet ? textOf(facts.quadlet.unit) : null,
+  };
+}
+
+/** One that is paused or keeps restarting is neither running nor stopped: it differs from whichever is wanted. */
+export function isRunning({ container }: ContainerFacts, { running }: PlainObject): boolean {
+  const status = container?.State.Status;
+  return status === "running" || (running === false && (status === "paused" || status === "restarting"));
+}
+
+/** Empty without a container. */
+export function definitionOf(facts: ContainerFacts, object: PlainObject): PlainObject {
+  const { container, quadlet, images } = facts;
+  if (container === undefined) return {};
+  const image = images.find(({ Id }) => Id === container.Image);
+  const record = recordOf(container) ?? inferredRecord(container, image?.Config ?? {}, object);
+  const [variables, labels] = [new Map(entriesOf(object.environment)), new Map(entriesOf(object.labels))];
+  const { command, ports, volumes, options, user } = record;
+  return {
+    image: imageOf(facts, container, object),
+    command,
+    environment: Object.fromEntries(
+      [...variablesOf(container)]
+        .filter(([name]) => variables.has(name) || record.environment.includes(name))
+        .map(([name, value]) => [
+          name,
+          (variables.get(name) ?? notShown) !== notShown && !record.secret_environment.includes(name)
+            ? value
+            : notShown,
+        ]),
+    ),
+    ports,
+    volumes,
+    networks: networksOf(container, record, stringsOf(object.networks)),
+    labels: Object.fromEntries(
+      entriesOf(container.Config.Labels).filter(([key]) => labels.has(key) || record.labels.includes(key)),
+    ),
+    user: user[0] ?? "",
+    options,
+    // A quadlet is restarted by systemd.
+    ...(!quadlet && { restart: container.HostConfig.RestartPolicy?.Name || "no" }),
+  };
+}
+
+export const variablesOf = ({ Config }: Container): ReadonlyMap<string, string> =>
+  new Map((Config.Env ?? []).map((text) => [text.split("=", 1)[0]!, text.slice(text.indexOf("=") + 1)]));
+
+/** The variables that it was given as `secret_environment`. */
+export function secretsOf(container: Container): PlainObject {
+  const names = recordOf(container)?.secret_environment ?? [];
+  return Object.fromEntries([...variablesOf(container)].filter(([name]) => names.includes(name)));
+}
+
+const bareId = (id: string): string => id.replace(/^sha256:/, "");
+
+/** The images on the host that a name may mean. Podman completes a short one with `localhost/`, or a registry of its own choice. */
+export function imagesNamed({ images, engine }: ContainerFacts, name: string): readonly Image[] {
+  const wanted = shortImage(name);
+  const isShort = engine === "podman" && !/^(?:[^/]*[.:][^/]*|localhost)\//.test(name);
+  const fits = (other: string) => shortImage(other) === wanted || (isShort && other.endsWith(`/${wanted}`));
+  return images.filter(
+    ({ Id, RepoTags, RepoDigests }) =>
+      RepoTags?.some(fits) ||
+      RepoDigests?.some(fits) ||
+      (bareId(name).length >= 12 && bareId(Id).startsWith(bareId(name))),
+  );
+}
+
+/** The wanted name if that is its image; else the name that it was created by, or its image's id where that name has moved on. */
+function imageOf(facts: ContainerFacts, { Image: id, Config }: Container, { image }: PlainObject): string {
+  if (typeof image !== "string") return Config.Image;
+  const candidates = imagesNamed(facts, image);
+  if (candidates.some(({ Id }) => Id === id)) return image;
+  if (shortImage(Config.Image) !== shortImage(image)) return Config.Image;
+  return candidates.length === 0 ? image : bareId(id).slice(0, 12);
+}
+
+/** Networks can be connected and disconnected at any time; a mode is for life. */
+function networksOf(
+  { NetworkSettings, HostConfig }: Container,
+  record: CreationRecord,
+  wanted: readonly string[],
+): readonly string[] {
+  if (isNetworkMode(HostConfig.NetworkMode)) return record.networks;
+  const connected = Object.keys(NetworkSettings.Networks ?? {});
+  const spelled = (names: readonly string[]) => names.map((name) => (name === "podman" ? "bridge" : name));
+  if (sameNames(spelled(connected), wanted.length === 0 ? ["bridge"] : spelled(wanted))) return wanted;
+  return connected.length === 0 ? ["none"] : connected;
+}
+
+/** Volumes that the engine made for an image's VOLUME. */
+export const isAnonymous = ({ Name = "" }: Mount): boolean => /^[0-9a-f]{64}$/.test(Name);
+
+const setByEngines = /^(?:PATH|HOME|HOSTNAME|TERM|container|(?:https?|ftp|no)_proxy)=/i;
+
+/** For a container that somebody else created: what it has beyond its image. Options cannot be told from defaults. */
+function inferredRecord(
+  { Config, HostConfig, Mounts }: Container,
+  image: NonNullable<Image["Config"]>,
+  object: PlainObject,
+): CreationRecord {
+  const command = Config.Cmd ?? [];
+  const mode = HostConfig.NetworkMode;
+  return {
+    command:
+      stringsOf(object.command).length === 0 && isDeepStrictEqual(command, image.Cmd ?? []) ? [] : command,
+    user: !object.user && Config.User === image.User ? [] : [Config.User ?? ""],
+    ports: Object.entries(HostConfig.PortBindings ?? {}).flatMap(([port, bindings]) =>
+      (bindings ?? []).flatMap(({ HostIp, HostPort }) =>
+        singlePorts(`${HostIp.includes(":") ? `[${HostIp}]` : HostIp || "0.0.0.0"}:${HostPort}:${port}`),
+      ),
+    ),
+    volumes: Mounts.filter((mount) => mount.Type !== "tmpfs" && !isAnonymous(mount))
+      .map(({ Name, Source, Destination, RW }) => `${Name || Source}:${Destination}${RW ? "" : ":ro"}`)
+      .sort(),
+    // These two are what Podman does without root.
+    networks: mode === "pasta" || mode === "slirp4netns" ? [] : [mode],
+    labels: entriesOf(Config.Labels).flatMap(([key, value]) => (image.Labels?.[key] === value ? [] : key)),
+    environment: (Config.Env ?? [])
+      .filter((text) => !image.Env?.includes(text) && !setByEngines.test(text))
+      .map((text) => text.split("=", 1)[0]!),
+    secret_environment: [],
+    options: [],
+  };
+}

@@ -1,0 +1,218 @@
+/**
+ * @module Settings of `conn3x_container`.
+ */
+
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { bool, oneOf, string, stringList, stringMap } from "../../../values/schema/schema.ts";
+import { allOf } from "../../framework/checks.ts";
+import { obstacle } from "../../framework/obstacles.ts";
+import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import { hostResource, onRemove } from "../../framework/settings.ts";
+import { renderedText } from "../../framework/text/rendered.ts";
+import { stepTriggers } from "../../framework/triggers.ts";
+import { sameNames } from "../../software/package/names.ts";
+import { allowReplaceablePaths } from "./bind-sources.ts";
+import { badKeys, engineSettings, sameEntries } from "./engine.ts";
+import { badImage, badPort, badVolume, plainVolume, singlePorts } from "./spellings.ts";
+import { checkMultilineSecrets, hasLineEnd } from "./variables.ts";
+
+/** The settings that a container is created from. */
+export const definition = [
+  "image",
+  "command",
+  "environment",
+  "ports",
+  "volumes",
+  "networks",
+  "labels",
+  "user",
+  "restart",
+  "options",
+];
+
+/** Options that would work against a setting. */
+const reserved = /^--(name|env|publish|volume|net|network|label|user|restart|rm|detach)(?:=|$)/;
+
+function badOption(option: string): string | undefined {
+  if (!/^--[a-z][a-z0-9-]*(?:=|$)/.test(option))
+    return "must have one long option in each element, such as --memory=512m or --read-only";
+  return reserved.test(option)
+    ? "must not set what has a setting of its own: name, environment, ports, volumes, networks, labels, user, restart, running"
+    : undefined;
+}
+
+const list = { optional: true, observed: true, standard: [] } as const;
+const map = { optional: true, observed: true, standard: {}, equivalent: sameEntries } as const;
+
+export const containerSchema = hostResource(
+  "A container of Podman or Docker. Any change but of `running` creates it anew, with the same volumes; if the new one does not start, the old one is put back (not with `quadlet`). Imported as `[ENGINE/]NAME`, like networks and volumes.",
+  {
+    ...engineSettings,
+    image: string({
+      required: true,
+      observed: true,
+      describe:
+        "Its image, pulled if the host lacks it. A tag that names another image on the host by now is drift; registries are not asked.",
+      check: badImage,
+    }),
+    command: stringList({ ...list, describe: "Program and arguments. Default: the image's." }),
+    environment: stringMap({
+      ...map,
+      describe:
+        "Variables in addition to those of the image. A multi-line value is an argument of the engine, which other users of the host can see: put secrets into `secret_environment`.",
+      check: badKeys,
+    }),
+    secret_environment: stringMap({
+      optional: true,
+      sensitive: true,
+      writeOnly: "secret_intact",
+      describe:
+        "As `environment`, but in no plan, state, unit or argument list. May be ephemeral. A multi-line value passes through the engine's own environment, and so cannot have a name that the engine reads, such as `PATH`, `LD_*` or `DOCKER_*`.",
+      check: allOf(badKeys, checkMultilineSecrets),
+    }),
+    ports: stringList({
+      ...list,
+      describe:
+        "Published ports: `8080:80`, `127.0.0.1:53:53/udp`. Without an address they are open to the network, past ufw's rules.",
+      equivalent: (a, b) => sameNames(a.flatMap(singlePorts), b.flatMap(singlePorts)),
+      check: (ports, show) => ports.map((port) => badPort(port, show)).find(Boolean),
+    }),
+    volumes: stringList({
+      ...list,
+      describe:
+        "Mounts: `VOLUME:/path` or `/host/path:/path`, with options such as `:ro`. A path on the host must exist.",
+      equivalent: (a, b) => sameNames(a.map(plainVolume), b.map(plainVolume)),
+      check: (volumes, show) => volumes.map((volume) => badVolume(volume, show)).find(Boolean),
+    }),
+    networks: stringList({
+      ...list,
+      describe:
+        "Its networks; or one of `host`, `none` and `container:NAME`. Default: the engine's own network.",
+      equivalent: sameNames,
+      check: (names) =>
+        names.every((name) => /^(?:container:)?[A-Za-z0-9][\w.-]*$/.test(name))
+          ? undefined
+          : "must be names of networks",
+    }),
+    labels: stringMap({ ...map, describe: "Labels in addition to those of the image.", check: badKeys }),
+    user: string({
+      optional: true,
+      observed: true,
+      standard: "",
+      describe: "`USER[:GROUP]` inside of it. Default: the image's.",
+    }),
+    restart: oneOf(["no", "on-failure", "always", "unless-stopped"], {
+      optional: true,
+      observed: true,
+      standard: "no",
+      describe:
+        "`no` (default), `on-failure`, `always` or `unless-stopped`. The last two also start it at boot; Podman does that with `quadlet`, or for `always` with `podman-restart.service` enabled.",
+    }),
+    options: stringList({
+      ...list,
+      describe: 'Any further options of the engine\'s `create`: `["--memory=512m", "--read-only"]`.',
+      check: (options) => options.map(badOption).find(Boolean),
+    }),
+    allow_replaceable_paths: allowReplaceablePaths,
+    running: bool({
+      optional: true,
+      observed: true,
+      standard: true,
+      describe: "Whether it runs. Default true: it must still run a second after its start.",
+    }),
+    triggers: {
+      ...stepTriggers,
+      describe:
+        "The container is created anew when one of these values changes. `{ config = step.config.revision }` does so with a file that it mounts.",
+    },
+    quadlet: bool({
+      optional: true,
+      standard: false,
+      describe:
+        "Whether systemd runs it, as `NAME.service`, from `/etc/containers/systemd/NAME.container`. Needs root and Podman 4.4. Only named volumes outlast its restarts. Default false.",
+    }),
+    rendered: { ...renderedText(definition), describe: "The text of the quadlet; null without one." },
+    secret_intact: bool({
+      computed: true,
+      observed: true,
+      follows: ["secret_environment"],
+      describe: "Whether it still has the `secret_environment` that was set. Null without one.",
+    }),
+    on_remove: onRemove,
+  },
+);
+
+export function checkContainer({
+  quadlet,
+  command,
+  engine,
+  environment,
+  secret_environment,
+  networks,
+  volumes,
+}: PlainObject): readonly Diagnostic[] {
+  const secrets = new Map(entriesOf(secret_environment));
+  if (entriesOf(environment).some(([name]) => secrets.has(name)))
+    return [
+      obstacle(
+        "secret_environment",
+        "Variable is set twice",
+        "A name is both in environment and in secret_environment. Remove one.",
+      ),
+    ];
+  if (stringsOf(networks).length > 1 && stringsOf(networks).some(isNetworkMode))
+    return [
+      obstacle(
+        "networks",
+        "Networks exclude each other",
+        "A network mode leaves no room for other networks. Name it alone.",
+      ),
+    ];
+  if (quadlet !== true) return [];
+  if (engine === "docker")
+    return [
+      obstacle(
+        "quadlet",
+        "Quadlets are Podman's",
+        "Remove quadlet, and let restart start the container at boot.",
+      ),
+    ];
+  if (stringsOf(command).includes(""))
+    return [
+      obstacle(
+        "command",
+        "Argument is empty",
+        "Podman drops an empty argument of a quadlet. Pass it through sh -c.",
+      ),
+    ];
+  if (stringsOf(command).includes(";"))
+    return [
+      obstacle(
+        "command",
+        "Unsupported argument in a quadlet",
+        'systemd reads the argument ";" as the start of another command on the host. Pass the command through sh -c.',
+      ),
+    ];
+  if (stringsOf(volumes).some((volume) => /[\\\s]$/.test(volume)))
+    return [
+      obstacle(
+        "volumes",
+        "Unsupported volume in a quadlet",
+        "Podman joins the next line of the unit to a volume that ends with a backslash, and drops white space at its end. Add an option such as :rw.",
+      ),
+    ];
+  return [...secrets.values()].some(hasLineEnd)
+    ? [
+        obstacle(
+          "secret_environment",
+          "Secret has several lines",
+          "A quadlet reads one line for each variable. Mount the secret as a file instead.",
+        ),
+      ]
+    : [];
+}
+
+/** Values of `--network` that name no network. */
+export const isNetworkMode = (name: string): boolean =>
+  /^(?:host|none|pasta|slirp4netns|container:.*)$/.test(name);

@@ -1,0 +1,111 @@
+/**
+ * @module Scripts that create, start, stop and remove a container.
+ */
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import { assignments } from "./engine.ts";
+import { type Container, type ContainerFacts, previousName } from "./facts.ts";
+import { isAnonymous } from "./observe.ts";
+import { recordLabel } from "./record.ts";
+import { plainVolume } from "./spellings.ts";
+import { withVariables } from "./variables.ts";
+
+const isActive = (container: Container | undefined): boolean =>
+  /^(?:running|paused|restarting)$/.test(container?.State.Status ?? "");
+
+/** Podman stops none that is paused. */
+const unpause = ({ engine, container }: ContainerFacts, name: string): Script =>
+  container?.State.Status === "paused" ? script`${engine} unpause ${name} >/dev/null && ` : raw("");
+
+export const stop = (facts: ContainerFacts, name: string): Script =>
+  isActive(facts.container)
+    ? script`${unpause(facts, name)}${facts.engine} stop ${name} >/dev/null`
+    : raw(":");
+
+/** It gets its time to shut down, which `docker rm -f` alone does not give. Its volumes stay. */
+export const remove = (facts: ContainerFacts, name: string): Script =>
+  script`${stop(facts, name)} && ${facts.engine} rm -f ${name} >/dev/null`;
+
+/** The output is not shown where a setting is sensitive, so the status has to say how far it came. */
+export const statusLegend =
+  "Status 3: the engine refused the settings. 4: it could not start the container (a port in use, a missing program). 5: the container ended within a second.";
+
+/** Fails with the end of its log unless it still runs a second later, and has not been restarted meanwhile. */
+const startAndWatch = (engine: string, name: string): Script => script`(
+  ${engine} start ${name} >/dev/null || exit 4
+  sleep 1
+  [ "$(${engine} container inspect --format '{{.State.Status}} {{.RestartCount}}' ${name})" = 'running 0' ] || {
+    echo 'the container ended within a second of its start; its log:'
+    ${engine} logs --tail 12 ${name}
+    exit 5
+  } >&2
+)`;
+
+export const start = (facts: ContainerFacts, name: string): Script =>
+  facts.container?.State.Status === "paused"
+    ? script`${unpause(facts, name)}:`
+    : script`${stop(facts, name)} && ${startAndWatch(facts.engine, name)}`;
+
+/** The new container is complete before the old one stops, and the old one is kept until the new one runs. */
+export function replace(want: PlainObject, facts: ContainerFacts): Script {
+  const { engine, container } = facts;
+  const name = String(want.name);
+  const [fresh, old] = [`${name}.conn3x-new`, previousName(name)];
+  if (container === undefined && facts.previous !== undefined)
+    return lines([
+      script`${engine} rename ${old} ${name} || exit`,
+      replace(want, { ...facts, container: facts.previous }),
+    ]);
+  // One at a time: Podman 4.3 removes none of several if one is missing.
+  const discard = (one: string) => script`${engine} rm -f ${one} >/dev/null 2>&1`;
+  const started = want.running === false ? raw(":") : startAndWatch(engine, name);
+  const setAside = container ? script`${stop(facts, name)} && ${engine} rename ${name} ${old}` : raw(":");
+  const restart = isActive(container) ? script`${engine} start ${name} >/dev/null` : raw(":");
+  const putBack = script`${engine} rename ${old} ${name} && ${restart} && echo 'the previous container was put back' >&2`;
+  return script`${discard(fresh)}; ${discard(old)}
+${create(want, facts, fresh)} && ${setAside} && ${engine} rename ${fresh} ${name} || { ${discard(fresh)}; exit 3; }
+if ${started}; then ${container ? discard(old) : raw(":")}; exit 0; else c3x_status=$?; fi
+${discard(name)}
+${container ? putBack : raw("")}
+exit $c3x_status`;
+}
+
+function create(want: PlainObject, { engine, container }: ContainerFacts, name: string): Script {
+  // Docker before 25 takes one network at creation.
+  const [network, ...further] = stringsOf(want.networks);
+  const flags = [
+    `--name=${name}`,
+    `--restart=${want.restart ?? "no"}`,
+    ...[...assignments(want.labels), recordLabel(want)].map((label) => `--label=${label}`),
+    ...stringsOf(want.ports).map((port) => `--publish=${port}`),
+    ...[...stringsOf(want.volumes), ...inheritedVolumes(want, container)].map(
+      (volume) => `--volume=${volume}`,
+    ),
+    ...(network === undefined ? [] : [`--network=${network}`]),
+    ...(want.user ? [`--user=${want.user}`] : []),
+    ...stringsOf(want.options),
+  ];
+  const command = (variables: readonly string[]) =>
+    script`${engine} create ${flags} ${variables} ${String(want.image)} ${stringsOf(want.command)} >/dev/null`;
+  return script`(
+${withVariables(want, command)} || exit
+${lines(further.map((other) => script`${engine} network connect ${other} ${name} || exit`))}
+)`;
+}
+
+/** The old container's anonymous volumes, where nothing else is mounted now: a database keeps its data in one. */
+function inheritedVolumes(
+  { volumes, options }: PlainObject,
+  container: Container | undefined,
+): readonly string[] {
+  const taken = [
+    ...stringsOf(volumes).map((volume) => plainVolume(volume).split(":")[1]),
+    ...stringsOf(options)
+      .filter((option) => /^--(?:mount|tmpfs)=/.test(option))
+      .flatMap((option) => option.split(/[=,:]/)),
+  ];
+  return (container?.Mounts ?? [])
+    .filter((mount) => isAnonymous(mount) && !taken.includes(mount.Destination))
+    .map(({ Name, Destination }) => `${Name}:${Destination}`);
+}

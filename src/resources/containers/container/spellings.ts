@@ -1,0 +1,58 @@
+/**
+ * @module The forms of images, ports and volumes in docker-run(1) and podman-run(1), and which of them mean the same.
+ */
+
+import type { Show } from "../../../values/schema/schema.ts";
+import { hasLineBreak } from "../../framework/checks.ts";
+import { simplePath } from "../../framework/paths/settings.ts";
+
+export const badImage = (image: string, show: Show): string | undefined =>
+  /^(?:\w[\w.-]*(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]*(?::\w[\w.-]*)?(?:@sha256:[0-9a-f]{64})?$/.test(image)
+    ? undefined
+    : `must be like [REGISTRY/]NAME[:TAG][@sha256:DIGEST], with the name in lower case${show(`, not "${image}"`)}`;
+
+/** Without Docker Hub's prefixes, and with either a digest or a tag. */
+export function shortImage(image: string): string {
+  const name = image.replace(/^(?:(?:index\.)?docker\.io\/)?(?:library\/)?/, "").replace(/:[^/@]*@/, "@");
+  return /:[^/]*$/.test(name) ? name : `${name}:latest`;
+}
+
+const portPattern =
+  /^(?:(?:(\[[0-9a-fA-F:]+\]|[\d.]+):)?(\d+(?:-\d+)?|):)?(\d+(?:-\d+)?)(?:\/(tcp|udp|sctp))?$/;
+
+/** Each port that is published, as `[ADDRESS:][HOST:]CONTAINER[/PROTOCOL]` without defaults; none for what is invalid. */
+export function singlePorts(text: string): readonly string[] {
+  const [, address = "0.0.0.0", outer = "", inner = "0", protocol = "tcp"] = portPattern.exec(text) ?? [];
+  const [from, to] = [outer === "" ? undefined : portRange(outer), portRange(inner)];
+  if (from !== undefined && from.length !== to.length) return [];
+  return to.map((port, i) =>
+    `${address}:${from?.[i] ?? ""}:${port}/${protocol}`.replace(/^0\.0\.0\.0::?|\/tcp$/g, ""),
+  );
+}
+
+function portRange(text: string): readonly number[] {
+  const [first = 0, last = first] = text.split("-").map(Number);
+  return first < 1 || last > 65535 ? [] : Array.from({ length: last - first + 1 }, (_, i) => first + i);
+}
+
+export const badPort = (text: string, show: Show): string | undefined =>
+  singlePorts(text).length > 0
+    ? undefined
+    : `must be like 8080:80, 127.0.0.1:53:53/udp or 7000-7010:7000-7010${show(`, not "${text}"`)}`;
+
+export const badVolume = (text: string, show: Show): string | undefined =>
+  /^(?:\/[^:\p{Cc}]*|[A-Za-z0-9][\w.-]+):\/[^:\p{Cc}]*(?::[\w,=-]+)?$/u.test(text) && !hasLineBreak(text)
+    ? undefined
+    : `must be like VOLUME:/path or /host/path:/path:ro; a path on the host is absolute, without ~${show(`, not "${text}"`)}`;
+
+export function plainVolume(text: string): string {
+  const [source = "", target = "", options = ""] = text.split(":");
+  const flags = options
+    .split(",")
+    .filter((flag) => flag !== "rw")
+    .sort()
+    .join(",");
+  return [source.startsWith("/") ? simplePath(source) : source, simplePath(target), flags]
+    .filter(Boolean)
+    .join(":");
+}

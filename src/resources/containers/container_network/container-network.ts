@@ -1,0 +1,155 @@
+/**
+ * @module `conn3x_container_network`: a network of Podman or Docker.
+ *
+ * Faults of its peers that it avoids: a change removes the network by force, and its containers or their addresses with it;
+ * a subnet or options that the engine chose count as a difference on every run.
+ *
+ * Reported in containers/ansible-podman-collections#483, #1006.
+ */
+import { isIP, isIPv4, isIPv6 } from "node:net";
+import { canonicalIPv6 } from "../../../values/ip-address.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { bool, string, stringList } from "../../../values/schema/schema.ts";
+import type { StepKind } from "../../framework/kind.ts";
+import { obstacle } from "../../framework/obstacles.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import { hostResource, onRemove } from "../../framework/settings.ts";
+import { sameNames } from "../../software/package/names.ts";
+import { type EngineSubject, engineSettings } from "../container/engine.ts";
+import { driverSettings, type RecreatedFacts, recreatedKind } from "../container/recreated.ts";
+
+const spelled = (text: string): string =>
+  text.replace(/^[^/]+/, (address) => (isIPv6(address) ? canonicalIPv6(address) : address));
+
+const equivalent = (a: readonly string[], b: readonly string[]): boolean =>
+  sameNames(a.map(spelled), b.map(spelled));
+
+function isSubnet(text: string): boolean {
+  const [, address = "", bits] = /^(.*)\/(\d+)$/.exec(text) ?? [];
+  if (!isIPv4(address)) return isIPv6(address) && Number(bits) <= 128;
+  const number = address.split(".").reduce((sum, byte) => sum * 256 + Number(byte), 0);
+  return Number(bits) <= 32 && number % 2 ** (32 - Number(bits)) === 0;
+}
+
+const schema = hostResource(
+  "A network for containers, of Podman or Docker. A change creates it anew, and is an error while a container uses it.",
+  {
+    ...engineSettings,
+    driver: string({
+      optional: true,
+      observed: true,
+      standard: "bridge",
+      describe: "`bridge` (default), `macvlan`, `ipvlan`, ….",
+    }),
+    subnets: stringList({
+      optional: true,
+      observed: true,
+      equivalent,
+      describe: "Its subnets: of IPv4, and perhaps of IPv6 as well. Unset: the engine picks one.",
+      check: (subnets) =>
+        subnets.every(isSubnet) && subnets.some((subnet) => !subnet.includes(":"))
+          ? undefined
+          : "must be subnets by their first address, such as 10.89.0.0/24, with one of IPv4 among them",
+    }),
+    gateways: stringList({
+      optional: true,
+      observed: true,
+      equivalent,
+      describe: "One address for each of `subnets`. Unset: the first of each.",
+      check: (addresses) => (addresses.every(isIP) ? undefined : "must be IP addresses"),
+    }),
+    internal: bool({
+      optional: true,
+      observed: true,
+      standard: false,
+      describe: "Whether it has no route to the outside. Default false.",
+    }),
+    ...driverSettings('{ parent = "eth0" }'),
+    on_remove: onRemove,
+  },
+);
+
+interface DockerNetwork {
+  readonly Driver: string;
+  readonly Internal: boolean;
+  readonly IPAM: {
+    readonly Config: readonly { readonly Subnet: string; readonly Gateway?: string }[] | null;
+  };
+  readonly Options: PlainObject | null;
+  readonly Labels: PlainObject | null;
+}
+
+/** What `podman network inspect` prints, from Podman 4 on. */
+interface PodmanNetwork {
+  readonly driver: string;
+  readonly internal: boolean;
+  readonly subnets?: readonly { readonly subnet: string; readonly gateway?: string }[];
+  readonly network_interface?: string;
+  readonly options?: PlainObject;
+  readonly labels?: PlainObject;
+}
+
+export const containerNetworkKind: StepKind<RecreatedFacts, EngineSubject> = {
+  role: "step",
+  name: "container_network",
+  type: "conn3x_container_network",
+  example: `step "backend" {
+  container_network {
+    name    = "backend"
+    subnets = ["10.89.7.0/24"]
+  }
+}`,
+  check: ({ subnets, gateways }) =>
+    Array.isArray(gateways) &&
+    (subnets === null || (Array.isArray(subnets) && subnets.length !== gateways.length))
+      ? [
+          obstacle(
+            "gateways",
+            "Gateways do not match the subnets",
+            "Name one gateway for each of subnets, in the same order.",
+          ),
+        ]
+      : [],
+  ...recreatedKind<DockerNetwork | PodmanNetwork>({
+    noun: "network",
+    schema,
+    settingsOf: (network) => ("IPAM" in network ? ofDocker(network) : ofPodman(network)),
+    flags: ({ subnets, gateways, internal }) => [
+      ...stringsOf(subnets).map((subnet) => `--subnet=${subnet}`),
+      ...stringsOf(gateways).map((gateway) => `--gateway=${gateway}`),
+      ...(stringsOf(subnets).some((subnet) => subnet.includes(":")) ? ["--ipv6"] : []),
+      ...(internal === true ? ["--internal"] : []),
+    ],
+  }),
+};
+
+const ofDocker = ({ Driver, Internal, IPAM, Options, Labels }: DockerNetwork): PlainObject => ({
+  driver: Driver,
+  internal: Internal,
+  subnets: (IPAM.Config ?? []).map(({ Subnet }) => Subnet),
+  gateways: (IPAM.Config ?? []).flatMap(({ Gateway }) => Gateway ?? []),
+  options: Options,
+  labels: Labels,
+});
+
+const ofPodman = ({
+  driver,
+  internal,
+  subnets = [],
+  network_interface: device = "",
+  options,
+  labels = {},
+}: PodmanNetwork): PlainObject => ({
+  driver,
+  internal,
+  subnets: subnets.map(({ subnet }) => subnet),
+  gateways: subnets.flatMap(({ gateway }) => gateway ?? []),
+  // Podman keeps these under other names than it takes them by.
+  options: {
+    parent: device,
+    "com.docker.network.bridge.name": device,
+    "com.docker.network.driver.mtu": options?.mtu ?? null,
+    ...options,
+  },
+  labels,
+});

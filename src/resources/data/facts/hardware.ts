@@ -1,0 +1,65 @@
+/**
+ * @module Facts about a host's machine: processors, memory, disks, and who runs it.
+ */
+import type { PlainObject } from "../../../values/plain.ts";
+import { isName, nameOrEmpty } from "./syntax.ts";
+
+/** By vendor, product, asset tag and BIOS version, each followed by a `|`: the marks that cloud-init's documentation names. */
+export const clouds: Readonly<Record<string, RegExp>> = {
+  aws: /^Amazon EC2\||\.amazon\|$/,
+  azure: /\|7783-7084-3265-9085-8269-3286-77\|/,
+  gcp: /\|Google Compute Engine\|/,
+  oracle: /\|OracleCloud\.com\|/,
+  alibaba: /^Alibaba Cloud\|/,
+  digitalocean: /^DigitalOcean\|/,
+  hetzner: /^Hetzner\|/,
+  linode: /^(?:Linode|Akamai)\|/,
+  scaleway: /^Scaleway\|/,
+  vultr: /^Vultr\|/,
+  openstack: /\|OpenStack (?:Nova|Compute)\|/,
+};
+
+/** For hosts without systemd-detect-virt(1), in its words. */
+const hypervisors: Readonly<Record<string, RegExp>> = {
+  kvm: /\|(?:KVM|OpenStack)/,
+  qemu: /^QEMU\|/,
+  vmware: /^VMware/,
+  oracle: /\|VirtualBox\|/,
+  xen: /^Xen\|/,
+  microsoft: /^Microsoft Corporation\|Virtual Machine\|/,
+};
+
+/** @param reported the lines of the answer that start with a word */
+export function hardwareFacts(reported: (word: string) => readonly string[]): PlainObject {
+  const count = (word: string) => Number.parseInt(reported(word)[0] ?? "", 10) || 0;
+  const [dmi = ""] = reported("dmi");
+  const [vendor = "", product = ""] = dmi.split("|");
+  const marked = (marks: typeof clouds) => Object.keys(marks).find((name) => marks[name]!.test(dmi)) ?? "";
+  return {
+    cpus: count("cpus") || 1,
+    memory_mib: Math.floor(count("MemTotal") / 1024),
+    swap_mib: Math.floor(count("SwapTotal") / 1024),
+    disks: Object.fromEntries(
+      reported("disk")
+        .map(disk)
+        .filter(([name]) => isName(name)),
+    ),
+    hardware: { vendor, product },
+    virtualization: nameOrEmpty(reported("virtualization")[0]) || marked(hypervisors),
+    cloud: marked(clouds),
+  };
+}
+
+/** sysfs counts in sectors of 512 bytes, whatever the disk's own are. */
+function disk(line: string): readonly [string, PlainObject] {
+  const [name = "", sectors, rotational, removable, model = ""] = line.split("|");
+  return [
+    name,
+    {
+      size_mib: Math.floor(Number(sectors) / 2048) || 0,
+      rotational: rotational === "1",
+      removable: removable === "1",
+      model,
+    },
+  ];
+}

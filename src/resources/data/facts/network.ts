@@ -1,0 +1,78 @@
+/**
+ * @module Facts about a host's network: interfaces, addresses, default route and resolver.
+ */
+import { isIP, isIPv4 } from "node:net";
+import { groupBy } from "../../../values/group-by.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./syntax.ts";
+
+/** The loopback, and those that come and go with each container or virtual machine. */
+const unlisted = /^(?:lo$|veth|vnet\d|cali|lxc[0-9a-f]{6})/;
+
+/** @param reported the lines of the answer that start with a word */
+export function networkFacts(reported: (word: string) => readonly string[]): PlainObject {
+  const assigned = reported("ip").flatMap(assignedAddress);
+  const byInterface = groupBy(assigned, ({ name }) => name);
+  const addresses = [
+    ...new Set([...assigned.map(({ address }) => address), ...reported("address").filter(isAddress)]),
+  ].sort();
+  const interfaces = reported("link")
+    .map((line) => line.split("|"))
+    .filter(([name = ""]) => isName(name) && (!unlisted.test(name) || byInterface.has(name)))
+    .map(([name = "", mac = "", mtu, state]) => {
+      const own = (byInterface.get(name) ?? []).map(({ address, prefix }) => `${address}/${prefix}`);
+      // Tunnels never report a carrier: their state is "unknown" while they are up.
+      return [
+        name,
+        {
+          mac: /^[\da-f:]+$/.test(mac) ? mac : "",
+          mtu: Number(mtu) || 0,
+          up: state === "up" || state === "unknown",
+          addresses: own,
+        },
+      ];
+    });
+  return {
+    addresses: [...addresses.filter(isIPv4), ...addresses.filter((address) => !isIPv4(address))],
+    interfaces: Object.fromEntries(interfaces),
+    default_route: defaultRoute(reported("route"), assigned),
+    dns: resolver(reported("resolver"), reported("upstream")),
+  };
+}
+
+interface Assigned {
+  readonly name: string;
+  readonly address: string;
+  readonly prefix: string;
+}
+
+/** `2: eth0    inet 10.0.0.5/24 brd …`. Temporary addresses (RFC 8981) change every day, and are left out. */
+function assignedAddress(line: string): readonly Assigned[] {
+  const [, name, address = "", prefix = ""] =
+    /^\d+: (\S+) +inet6? ([^/ ]+)(?: peer [^/ ]+)?\/(\d+)/.exec(line) ?? [];
+  return name === undefined || !isAddress(address) || line.includes(" temporary ")
+    ? []
+    : [{ name, address, prefix }];
+}
+
+/** `default via 10.0.0.1 dev eth0 src 10.0.0.5 metric 100`: the kernel lists the one in use first. */
+function defaultRoute(routes: readonly string[], assigned: readonly Assigned[]): PlainObject {
+  const route = routes.find((line) => line.startsWith("default ")) ?? "";
+  const after = (word: string) => new RegExp(`\\b${word} (?:inet6 )?(\\S+)`).exec(route)?.[1] ?? "";
+  const [device, gateway] = [nameOrEmpty(after("dev")), addressOrEmpty(after("via"))];
+  const own = assigned.filter(({ name }) => name === device).map(({ address }) => address);
+  const fitting = own.find((address) => address.includes(":") === gateway.includes(":"));
+  return { interface: device, gateway, address: addressOrEmpty(after("src")) || (fitting ?? own[0] ?? "") };
+}
+
+/** resolv.conf(5). Behind the stub of systemd-resolved are the servers that it asks. */
+function resolver(lines: readonly string[], upstream: readonly string[]): PlainObject {
+  const values = (from: readonly string[], keyword: RegExp) =>
+    from.filter((line) => keyword.test(line)).map((line) => line.split(/\s+/).slice(1));
+  const servers = (from: readonly string[]) => values(from, /^nameserver\s/).map(([address = ""]) => address);
+  const isStub = servers(lines).join() === "127.0.0.53" && servers(upstream).length > 0;
+  return {
+    servers: servers(isStub ? upstream : lines).filter((address) => isIP(address) !== 0),
+    search: (values(lines, /^(?:search|domain)\s/).at(-1) ?? []).filter(isName),
+  };
+}

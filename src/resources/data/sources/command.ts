@@ -1,0 +1,39 @@
+/**
+ * @module `data "conn3x_command"`: what a command prints on a host.
+ */
+
+import { nothingToRead } from "../../framework/nothing-to-read.ts";
+import { checkCommand } from "../../scripts/command/check.ts";
+import { resultOf, runCommand } from "../../scripts/command/operation.ts";
+import { commandSchema } from "../../scripts/command/schema.ts";
+import { commandSettings } from "../../scripts/command/settings.ts";
+import { dataSchema, dataSource } from "./data-source.ts";
+
+const { stdout, stderr, exit_code } = commandSchema.attributes;
+
+export const commandData = dataSource({
+  type: "conn3x_command",
+  example: `data "conn3x_command" "kernel" {
+  run = "uname -r"
+
+  ssh {
+    address = "db1.example.org"
+  }
+}`,
+  schema: dataSchema("The output of a command. Every plan runs it, so it must change nothing.", {
+    ...commandSettings(),
+    stdout: {
+      ...stdout!,
+      describe: "Standard output, at most the last 256 KiB; null if `sensitive` is set.",
+    },
+    stderr: { ...stderr!, describe: "Standard error, like `stdout`." },
+    exit_code: { ...exit_code!, describe: "Exit status: one of `success_codes`." },
+  }),
+  check: checkCommand,
+  facts: nothingToRead,
+  run: (config) => [runCommand(config)],
+  result(config, _, [answer]) {
+    const { ran: _ran, ...result } = resultOf(config, answer!);
+    return result;
+  },
+});

@@ -1,0 +1,72 @@
+/**
+ * @module Reads accounts from `mysql.user`.
+ */
+import type { PlainObject } from "../../../values/plain.ts";
+import { queryFacts } from "../shared/client.ts";
+import { byDialect, columnsOf, hostOfAccount, literal, mysql, rowsByTag } from "../shared/mysql.ts";
+
+export interface UserFacts {
+  readonly isMariadb: boolean;
+  /** The active authentication plugins. */
+  readonly plugins: readonly string[];
+  /** Whether the server rejects hashes, because a plugin has to validate each new password. */
+  readonly rejectsHashes: boolean;
+  /** Whether the step's own connection to the server uses TLS. */
+  readonly usesTls: boolean;
+  /** Its observed settings; undefined where it does not exist. */
+  readonly user?: PlainObject;
+  /** Its `authentication_string`. */
+  readonly hash?: string;
+  /** Where the step is logged in as this very account: what lets it in. */
+  readonly ownLogin?: "password" | "socket";
+}
+
+const globalPriv = "(SELECT Priv FROM mysql.global_priv p WHERE p.User = u.User AND p.Host = u.Host)";
+
+const columns = [
+  "plugin",
+  "HEX(authentication_string)",
+  byDialect({
+    mysql: "account_locked = 'Y'",
+    mariadb: `JSON_CONTAINS(${globalPriv}, 'true', '$.account_locked')`,
+  }),
+  "ssl_type <> ''",
+  "max_user_connections",
+  "HEX(CURRENT_USER()) = HEX(CONCAT(User, '@', Host))",
+  // MariaDB's accounts may have several ways to authenticate.
+  byDialect({ mysql: "0", mariadb: `LOCATE('unix_socket', ${globalPriv}) > 0` }),
+];
+
+/** Returns whether the client connects to a Unix socket. It also does for `localhost`, unless a port is set. */
+export const connectsToSocket = ({ login_host: host, login_port: port }: PlainObject): boolean =>
+  String(host).startsWith("/") || ((host ?? "localhost") === "localhost" && port === null);
+
+export const userFacts = queryFacts(mysql, {
+  settings: ["name", "host"],
+  common: `SELECT 'dialect', ${byDialect({ mysql: "'mysql'", mariadb: "'mariadb'" })};
+SELECT 'plugin', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE';
+SELECT 'validation', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'PASSWORD VALIDATION' AND PLUGIN_STATUS = 'ACTIVE' AND ${byDialect({ mysql: "0", mariadb: "@@strict_password_validation" })};
+SHOW SESSION STATUS LIKE 'Ssl_cipher';`,
+  parseCommon(rows) {
+    const tagged = rowsByTag(rows);
+    return {
+      isMariadb: tagged("dialect").flat().includes("mariadb"),
+      plugins: tagged("plugin").flat(),
+      rejectsHashes: tagged("validation").length > 0,
+      usesTls: tagged("Ssl_cipher").flat().some(Boolean),
+    };
+  },
+  each: (subject) =>
+    `SELECT ${columns.join(", ")} FROM mysql.user u WHERE User = ${literal(subject.name)} AND Host = ${literal(hostOfAccount(subject))};`,
+  parse([row], server, subject): UserFacts {
+    if (row === undefined) return server;
+    const [plugin = "", hash = "", locked, tls, limit, isCurrent, hasSocket] = columnsOf(row);
+    const isBySocket = hasSocket === "1" && connectsToSocket(subject);
+    return {
+      ...server,
+      user: { plugin, locked: locked === "1", require_tls: tls === "1", connection_limit: Number(limit) },
+      hash: Buffer.from(hash, "hex").toString("latin1"),
+      ...(isCurrent === "1" && { ownLogin: isBySocket ? "socket" : "password" }),
+    };
+  },
+});

@@ -1,0 +1,109 @@
+/**
+ * @module Settings of `conn3x_postgresql_role`.
+ */
+import { bool, number, string, stringList, stringMap } from "../../../values/schema/schema.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
+import { hostResource, onRemoveUnused, presence } from "../../framework/settings.ts";
+import { sameNames } from "../../software/package/names.ts";
+import { passwordSettings } from "../shared/password.ts";
+import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";
+import { badCount, keptUnlessSet } from "../shared/settings.ts";
+import { badPassword } from "./scram.ts";
+
+/** Boolean settings, each with its keyword in CREATE ROLE and its column in `pg_roles`. */
+export const roleFlags = [
+  {
+    name: "login",
+    keyword: "LOGIN",
+    column: "rolcanlogin",
+    describe: "Whether it may log in. A new role may if it has a `password`.",
+  },
+  { name: "superuser", keyword: "SUPERUSER", column: "rolsuper", describe: "Whether it may do everything." },
+  {
+    name: "create_database",
+    keyword: "CREATEDB",
+    column: "rolcreatedb",
+    describe: "Whether it may create databases.",
+  },
+  {
+    name: "create_role",
+    keyword: "CREATEROLE",
+    column: "rolcreaterole",
+    describe: "Whether it may create roles.",
+  },
+  {
+    name: "replication",
+    keyword: "REPLICATION",
+    column: "rolreplication",
+    describe: "Whether it may connect for replication.",
+  },
+  {
+    name: "bypass_rls",
+    keyword: "BYPASSRLS",
+    column: "rolbypassrls",
+    describe: "Whether row-level security does not apply to it.",
+  },
+  {
+    name: "inherit",
+    keyword: "INHERIT",
+    column: "rolinherit",
+    describe: "Whether it has the privileges of `member_of` without `SET ROLE`.",
+  },
+] as const;
+
+const isTime = (text: string): boolean =>
+  /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d))?$/.test(text) && !Number.isNaN(Date.parse(text));
+
+const assignments = (settings: Readonly<Record<string, string>>) =>
+  entriesOf(settings).map(([name, value]) => `${name.toLowerCase()}=${value}`);
+
+export const postgresqlRoleSchema = hostResource(
+  "A role of PostgreSQL: a user or a group. What is not set stays as it is, and is PostgreSQL's default for a new role.",
+  {
+    name: string({
+      required: true,
+      identity: true,
+      describe: "Its name, with letter case as written.",
+      check: badIdentifier,
+    }),
+    ...passwordSettings(
+      "The password, or its hash (`SCRAM-SHA-256$…`, `md5…`). Only a hash is sent to the host.",
+      badPassword,
+    ),
+    ...Object.fromEntries(
+      roleFlags.map(({ name, describe }) => [name, bool({ ...keptUnlessSet, describe })]),
+    ),
+    connection_limit: number({
+      ...keptUnlessSet,
+      describe: "Most connections at a time; -1 for any number.",
+      check: badCount(-1),
+    }),
+    valid_until: string({
+      ...keptUnlessSet,
+      describe: "When its password expires: a date (midnight UTC), a time as in RFC 3339, or `infinity`.",
+      equivalent: (a, b) => Date.parse(a) === Date.parse(b),
+      check: (text) =>
+        text === "infinity" || isTime(text)
+          ? undefined
+          : "must be like 2030-01-31, 2030-01-31T12:00:00Z or infinity",
+    }),
+    member_of: stringList({
+      ...keptUnlessSet,
+      describe: "Exactly the roles that it is a member of.",
+      equivalent: sameNames,
+      check: (names) => names.map(badIdentifier).find(Boolean),
+    }),
+    settings: stringMap({
+      ...keptUnlessSet,
+      describe: 'Exactly the defaults of its sessions in all databases: `{ search_path = "app, public" }`.',
+      equivalent: (a, b) => sameNames(assignments(a), assignments(b)),
+      check: (settings) =>
+        Object.keys(settings).every((name) => /^\w+(?:\.\w+)*$/.test(name))
+          ? undefined
+          : "must have names of parameters as its keys",
+    }),
+    state: presence("the role is dropped, which fails while it owns anything."),
+    ...postgresqlLogin,
+    on_remove: onRemoveUnused("the role is dropped, which fails while it owns anything"),
+  },
+);

@@ -1,0 +1,86 @@
+/**
+ * @module Queries and statements through a database's own client on the host. SQL goes to its standard input, never into an
+ * argument, and one run of it reads all objects of a kind on a server.
+ */
+import { lines, type Script } from "../../../host/shell/script.ts";
+import { groupBy } from "../../../values/group-by.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { notKnownYet } from "../../framework/obstacles.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { knownSettings } from "../../framework/plain-settings.ts";
+import { AnswerError, type Facts, type Found } from "../../framework/reading.ts";
+import { loginNames, type ServerIdentity } from "./settings.ts";
+
+/** Runs SQL on the server that `login` names, prints a line for each row, and stops at the first error. */
+export interface Client {
+  (login: PlainObject, sql: string, purpose: "read" | "write"): Script;
+  /** A query for one row that identifies the running server, whichever address, port or socket was used to reach it. */
+  serverQuery: string;
+}
+
+/** `C` is what all objects on a server have in common. */
+export interface Queries<C, F> {
+  /** The settings that {@link each} gets. */
+  readonly settings: readonly string[];
+  /** Asked once for each server, before the others. */
+  readonly common: string;
+  readonly parseCommon: (rows: readonly string[]) => C;
+  readonly each: (subject: PlainObject) => string;
+  readonly parse: (rows: readonly string[], common: C, subject: PlainObject) => F;
+}
+
+type Subject = PlainObject | null;
+
+/** No row of a query is this one: each is JSON, or has several columns. */
+const endRow = "conn3x-end";
+
+const byServer = (subjects: readonly Subject[]): readonly (readonly PlainObject[])[] => [
+  ...groupBy(
+    subjects.filter((subject) => subject !== null),
+    (subject) => JSON.stringify(loginNames.map((name) => subject[name])),
+  ).values(),
+];
+
+export const queryFacts = <C, F>(client: Client, queries: Queries<C, F>): Facts<F, Subject> => ({
+  subject: (object) => knownSettings(object, [...queries.settings, ...loginNames]),
+  // Hashes of passwords are among the rows.
+  hidesAnswer: true,
+  ask: (subjects) =>
+    lines(
+      byServer(subjects).map((group) => {
+        const sql = [client.serverQuery, queries.common, ...group.map(queries.each)].map(
+          (query) => `${query}\nSELECT '${endRow}';`,
+        );
+        return client(group[0]!, sql.join("\n"), "read");
+      }),
+    ),
+  parse(stdout, subjects) {
+    const groups = byServer(subjects);
+    const sections = stdout.toString("utf8").split(new RegExp(`(?<=^|\\n)${endRow}\\n`));
+    if (sections.length !== 2 * groups.length + groups.flat().length + 1)
+      throw new AnswerError("could not be read: the server did not answer every query");
+    let next = 0;
+    const rows = () => sections[next++]!.split("\n").slice(0, -1);
+    const found = new Map<Subject, Found<F>>([[null, notKnownYet]]);
+    for (const group of groups) {
+      const server: ServerIdentity = { serverId: rows().join(" ") };
+      const common = queries.parseCommon(rows());
+      for (const subject of group) {
+        const facts = { ...queries.parse(rows(), common, subject), ...server };
+        found.set(subject, { state: "present", facts });
+      }
+    }
+    return subjects.map((subject) => found.get(subject)!);
+  },
+});
+
+/** One operation for all statements; none without any. */
+export const execute = (
+  client: Client,
+  login: PlainObject,
+  purpose: string,
+  statements: readonly string[],
+): readonly Operation[] =>
+  statements.length === 0
+    ? []
+    : [{ do: "script", own: true, purpose, script: client(login, statements.join("\n"), "write") }];

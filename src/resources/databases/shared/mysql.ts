@@ -1,0 +1,103 @@
+/**
+ * @module MySQL (5.7 and newer) and MariaDB (10.4 and newer) through their client: logging in, quoting, and rows.
+ */
+
+import { raw, script } from "../../../host/shell/script.ts";
+import { groupBy } from "../../../values/group-by.ts";
+import type { Plain, PlainObject } from "../../../values/plain.ts";
+import { string } from "../../../values/schema/schema.ts";
+import type { Client } from "./client.ts";
+import { badName, loginSettings } from "./settings.ts";
+import { requireServerSocket } from "./socket-check.ts";
+
+export const mysqlLogin = loginSettings({
+  host: "Address of the server as seen from the host, or the path of its socket. Default: the local socket.",
+  user: "Account to log in as. Default: as the acting user's `~/.my.cnf` says, else that user: `root` with `become`.",
+});
+
+export const identifier = (name: Plain | undefined): string => `\`${String(name).replaceAll("`", "``")}\``;
+
+export const literal = (text: Plain | undefined): string => `'${String(text).replace(/['\\]/g, "$&$&")}'`;
+
+/**
+ * Returns a check for a name that is stored in the grant tables. Their CHAR columns drop trailing spaces, so `"mysql "` would mean
+ * the database `mysql`, and `" "` any user or any host. The prefix `#mysql50#` turns off the encoding of a name, so
+ * `#mysql50#mysql` is the database `mysql` as well (MySQL manual, "Mapping of Identifiers to File Names").
+ *
+ * @param bytes the maximum length of the name
+ */
+export const badMysqlName =
+  (bytes: number) =>
+  (name: string): string | undefined => {
+    if (name.endsWith(" ")) return "must not end with a space, because the server ignores it";
+    if (name.startsWith("#mysql50#"))
+      return 'must not start with "#mysql50#", because the server removes that prefix';
+    return badName(bytes)(name);
+  };
+
+/** The second half of an account's name. */
+export const accountHost = string({
+  optional: true,
+  identity: true,
+  standard: "localhost",
+  describe:
+    "Where the account connects from: a name, an address, or a pattern such as `10.0.%`. Default `localhost`.",
+  equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
+  check: badMysqlName(255),
+});
+
+/** Servers store it in lower case. */
+export const hostOfAccount = ({ host }: PlainObject): string => String(host ?? "localhost").toLowerCase();
+
+export const account = (user: Plain | undefined, object: PlainObject): string =>
+  `${literal(user)}@${literal(hostOfAccount(object))}`;
+
+/** `NAME` or `NAME@HOST`, of an import id. */
+export function parseAccount(text: string): { readonly name: string; readonly host?: string } {
+  const at = text.lastIndexOf("@");
+  return at < 0 ? { name: text } : { name: text.slice(0, at), host: text.slice(at + 1) };
+}
+
+/** Executable comments: MariaDB skips those for MySQL 5.7, and MySQL those with an M. */
+export const byDialect = (sql: { readonly mysql: string; readonly mariadb: string }): string =>
+  `/*!50700 ${sql.mysql} */ /*M! ${sql.mariadb} */`;
+
+export const mysql: Client = (login, sql, purpose) => {
+  const { login_host: host, login_port: port, login_user: user, login_password: password } = login;
+  const isSocket = String(host).startsWith("/");
+  const options = [
+    ...(host === null ? [] : [`--${isSocket ? "socket" : "host"}=${host}`]),
+    // With "localhost" the client would ignore the port, and reach another server by the socket.
+    ...(port === null || isSocket ? [] : [`--port=${port}`, "--protocol=tcp"]),
+    ...(user === null ? [] : [`--user=${user}`]),
+  ];
+  // Quoting must not depend on the server's mode.
+  const session = `SET SESSION sql_mode = '', lock_wait_timeout = ${purpose === "read" ? 20 : 60};`;
+  return script`(
+if command -v mariadb >/dev/null 2>&1; then set -- mariadb
+elif command -v mysql >/dev/null 2>&1; then set -- mysql
+else echo 'the host has neither mysql nor mariadb: install one in an earlier step' >&2; exit 127
+fi
+${isSocket ? requireServerSocket(String(host)) : raw("")}
+${typeof password === "string" ? withPassword(password) : raw("")}
+printf '%s\n' ${session} ${sql} | "$@" --batch --skip-column-names --skip-force --binary-mode --comments --default-character-set=utf8mb4 --connect-timeout=10 ${options}
+)`;
+};
+
+// MariaDB has no `server_uuid`. Two servers on one machine cannot share a data directory.
+mysql.serverQuery = "SELECT @@hostname, @@port, @@socket, @@datadir, @@server_id;";
+
+/** Without a home, since a password in `~/.my.cnf` would win. */
+const withPassword = (password: string) => script`export HOME=/nonexistent MYSQL_PWD=${password}`;
+
+const escapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", 0: "\0" };
+
+/** The columns of a row as `--batch` prints it. */
+export const columnsOf = (row: string): readonly string[] =>
+  row.split("\t").map((column) => column.replace(/\\(.)/g, (_, letter: string) => escapes[letter] ?? letter));
+
+/** For rows whose first column says what they are: the other columns of those with a tag. */
+export function rowsByTag(rows: readonly string[]): (tag: string) => readonly (readonly string[])[] {
+  const groups = groupBy(rows.map(columnsOf), ([tag]) => tag);
+  return (tag) => (groups.get(tag) ?? []).map((columns) => columns.slice(1));
+}

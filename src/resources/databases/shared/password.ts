@@ -1,0 +1,30 @@
+/**
+ * @module The write-only password of an account in a database.
+ */
+import { topName } from "../../../revision/comparison.ts";
+import type { Changing } from "../../../revision/decide.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { bool, string } from "../../../values/schema/schema.ts";
+
+export const passwordSettings = (describe: string, check?: (password: string) => string | undefined) => ({
+  password: string({
+    optional: true,
+    sensitive: true,
+    writeOnly: "password_intact",
+    describe: `${describe} It is in no plan or state, and may be ephemeral. Unset: it stays as it is.`,
+    check: (password) => (password === "" ? "must not be empty" : check?.(password)),
+  }),
+  password_intact: bool({
+    computed: true,
+    observed: true,
+    follows: ["password"],
+    describe: "Whether the password is still the one that was set. Null without `password`.",
+  }),
+});
+
+/** For a hash that cannot be verified: whether the password was set before, and neither edited nor changed by hand since. */
+export const isPasswordUnchanged = (
+  prior: PlainObject | undefined,
+  changing: Changing | undefined,
+): boolean =>
+  prior?.password_intact === true && !changing?.changes.some(({ path }) => topName(path) === "password");

@@ -1,0 +1,64 @@
+/**
+ * @module Lists of privileges, in any order and letter case, with `ALL` for whatever the server has.
+ */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { suggestion } from "../../../diagnostics/nearest.ts";
+import type { Plain } from "../../../values/plain.ts";
+import { bool, stringList } from "../../../values/schema/schema.ts";
+import { obstacle } from "../../framework/obstacles.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import { sameNames } from "../../software/package/names.ts";
+
+const spelled = (privilege: string): string => privilege.toUpperCase().replace(/^ALL PRIVILEGES$/, "ALL");
+
+export const privilegeSettings = {
+  privileges: stringList({
+    required: true,
+    observed: true,
+    describe:
+      'Exactly what is held there, such as `["SELECT", "INSERT"]` or `["ALL"]`: others are revoked, and `[]` revokes all.',
+    equivalent: (a, b) => sameNames(a.map(spelled), b.map(spelled)),
+    // They stand in SQL without quotes.
+    check: (privileges) =>
+      privileges.every((privilege) => /^\w+(?: \w+)*$/.test(privilege))
+        ? undefined
+        : "must have one privilege in each element, without commas or columns",
+  }),
+  grant_option: bool({
+    optional: true,
+    observed: true,
+    standard: false,
+    describe: "Whether they may be passed on to others. Default false.",
+  }),
+};
+
+/**
+ * The privileges as the server lists them.
+ *
+ * @param all what `ALL` stands for
+ * @param aliases the server's names for those that it also knows by another
+ */
+export function expandPrivileges(
+  privileges: Plain | undefined,
+  all: readonly string[],
+  aliases: Readonly<Record<string, string>>,
+): readonly string[] {
+  const names = stringsOf(privileges)
+    .map(spelled)
+    .map((name) => (all.includes(name) ? name : (aliases[name] ?? name)));
+  return [...new Set(names.flatMap((name) => (name === "ALL" ? all : name)))];
+}
+
+/** An error for each privilege that the server does not have for such an object. */
+export const unknownPrivileges = (wanted: readonly string[], all: readonly string[]): readonly Diagnostic[] =>
+  without(wanted, all).map((name) => ({
+    ...obstacle(
+      "privileges",
+      "Unknown privilege",
+      `privileges: ${name} cannot be granted on this. ${suggestion(name, all)}`,
+    ),
+    withoutValues: `One of the privileges cannot be granted on this. ${suggestion("", all)}`,
+  }));
+
+export const without = (names: readonly string[], others: readonly string[]): readonly string[] =>
+  names.filter((name) => !others.includes(name));

@@ -1,0 +1,116 @@
+/**
+ * @module PostgreSQL through psql(1): logging in, quoting, and queries whose rows are JSON.
+ */
+
+import { lines, raw, script } from "../../../host/shell/script.ts";
+import type { Plain, PlainObject } from "../../../values/plain.ts";
+import { asUser } from "../../framework/as-user.ts";
+import { AnswerError } from "../../framework/reading.ts";
+import { type Client, queryFacts } from "./client.ts";
+import { badName, loginSettings } from "./settings.ts";
+import { requireServerSocket } from "./socket-check.ts";
+
+export const postgresqlLogin = loginSettings({
+  host: "Address of the server as seen from the host, or the directory of its socket. Default: the local socket.",
+  user: "Role to log in as. Default: with `become`, `psql` runs as the host's user `postgres`; without, as the acting user.",
+});
+
+/** Longer names are cut off without an error (NAMEDATALEN), and would never be found again. */
+export const badIdentifier = badName(63);
+
+export const identifier = (name: Plain | undefined): string => `"${String(name).replaceAll('"', '""')}"`;
+
+/** Means the same whatever `standard_conforming_strings` is. */
+export const literal = (text: Plain | undefined): string => `E'${String(text).replace(/['\\]/g, "$&$&")}'`;
+
+/** As a connection string, since psql takes a bare name with `=` in it for one. */
+export const connect = (database: Plain | undefined): string =>
+  `\\connect -reuse-previous=on ${identifier(`dbname='${String(database).replace(/['\\]/g, "\\$&")}'`)}`;
+
+/** Runs the query in a database, and skips it where there is none to connect to. */
+export const inDatabase = (database: Plain | undefined, query: string): string =>
+  `SELECT EXISTS (SELECT FROM pg_database WHERE datname = ${literal(database)} AND datallowconn AND datconnlimit <> -2) AS connectable \\gset
+\\if :connectable
+${connect(database)}
+${query}
+\\endif`;
+
+/** Concurrent changes of one catalogue row fail with "tuple concurrently updated". */
+export const oneAtATime = (): string => "postgresql";
+
+export const psql: Client = (login, sql, purpose) => {
+  const variables = Object.entries({
+    PGHOST: login.login_host,
+    PGPORT: login.login_port,
+    PGUSER: login.login_user,
+    PGPASSWORD: login.login_password,
+    PGCONNECT_TIMEOUT: 10,
+    PGCLIENTENCODING: "UTF8",
+    // The owner of a database must not get functions of its own run by a superuser (CVE-2018-1058).
+    PGOPTIONS: `-c search_path=pg_catalog -c ${purpose === "read" ? "statement_timeout=20s" : "lock_timeout=60s"}`,
+  }).flatMap(([name, value = null]) => (value === null ? [] : script`export ${`${name}=${value}`}`));
+  // libpq accepts a list of hosts, and treats each absolute path as the directory of a socket.
+  const sockets = String(login.login_host)
+    .split(",")
+    .filter((host) => host.startsWith("/"))
+    .map((directory) => `${directory}/.s.PGSQL.${login.login_port ?? 5432}`);
+  return script`(
+command -v psql >/dev/null 2>&1 || { echo 'the host has no psql: install PostgreSQL in an earlier step' >&2; exit 127; }
+${lines([...sockets.map(requireServerSocket), ...variables])}
+c3x_sql=${sql}
+${login.login_user === null ? asPostgresIfRoot : asActingUser}
+)`;
+};
+
+// The cluster's system identifier would not do: replicas and restored base backups share it.
+psql.serverQuery =
+  "SELECT jsonb_build_array(extract(epoch FROM pg_postmaster_start_time()), current_setting('port'));";
+
+const client = "psql -XqAtw -v ON_ERROR_STOP=1 -d postgres";
+const input = script`printf '%s\n' "$c3x_sql"`;
+const asActingUser = script`${input} | ${raw(client)}`;
+
+/** Root owns `/`: that is found out without a process. */
+const asPostgresIfRoot = script`if [ -O / ]; then ${asUser({ user: "postgres", command: `exec ${client}`, input })}
+else ${asActingUser}; fi`;
+
+export interface PostgresqlServer {
+  /** The role that is logged in. */
+  readonly self: string;
+  readonly roles: readonly string[];
+  readonly databases: readonly string[];
+}
+
+/** A query for one row, a JSON object. @param members SQL expressions by name */
+export const selectJson = (members: Readonly<Record<string, string>>, from = ""): string =>
+  `SELECT ${jsonObject(members)} ${from};`;
+
+export const jsonObject = (members: Readonly<Record<string, string>>): string =>
+  `jsonb_build_object(${Object.entries(members)
+    .map(([name, sql]) => `'${name}', ${sql}`)
+    .join(", ")})`;
+
+/** Facts that are the members of all rows of `each`, which are {@link selectJson}s, and those of the server. */
+export const postgresqlFacts = <F extends PostgresqlServer>(
+  settings: readonly string[],
+  each: (subject: PlainObject) => string,
+) =>
+  queryFacts(psql, {
+    settings,
+    common: selectJson({
+      self: "session_user",
+      roles: "ARRAY(SELECT rolname FROM pg_roles)",
+      databases: "ARRAY(SELECT datname FROM pg_database)",
+    }),
+    parseCommon: membersOf,
+    each,
+    parse: (rows, server) => ({ ...server, ...membersOf(rows) }) as F,
+  });
+
+function membersOf(rows: readonly string[]): object {
+  try {
+    return Object.assign({}, ...rows.map((row) => JSON.parse(row)));
+  } catch (cause) {
+    throw new AnswerError("could not be read: psql printed something else than was asked", { cause });
+  }
+}

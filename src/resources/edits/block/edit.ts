@@ -1,0 +1,93 @@
+/**
+ * @module Finds, sets and removes the lines between two markers.
+ */
+import type { PlainObject } from "../../../values/plain.ts";
+import { insertionIndex, missedAnchor, nothingMatches } from "../../framework/text/anchors.ts";
+import { EditError } from "../../framework/text/edit-error.ts";
+import type { FilePart } from "../../framework/text/file-part.ts";
+import { joinLines, spliceLines, splitLines, type TextLine } from "../../framework/text/lines.ts";
+
+export const standardMarker = "# {mark} {name} (managed by Conn3x)";
+
+export function markersOf({ marker, name }: PlainObject): readonly [begin: string, end: string] {
+  const line = (mark: string) =>
+    String(marker ?? standardMarker).replace(/\{(mark|name)\}/g, (_, field) =>
+      field === "mark" ? mark : String(name),
+    );
+  return [line("BEGIN"), line("END")];
+}
+
+/** Line ends are the file's, and the last one is optional. */
+export const contentLines = (content: string): readonly string[] =>
+  splitLines(Buffer.from(content)).map(({ text }) => text);
+
+const asText = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
+
+export const sameContent = (a: string, b: string): boolean =>
+  asText(contentLines(a)) === asText(contentLines(b));
+
+/** Indexes of the two markers, however they were indented since. */
+function locate(
+  lines: readonly TextLine[],
+  object: PlainObject,
+): readonly [begin: number, end: number] | undefined {
+  const [begins = [], ends = []] = markersOf(object).map((marker) =>
+    lines.flatMap(({ text }, index) => (text.trim() === marker.trim() ? [index] : [])),
+  );
+  if (begins.length + ends.length === 0) return undefined;
+  if (begins.length === 1 && ends.length === 1 && begins[0]! < ends[0]!) return [begins[0]!, ends[0]!];
+  const where = (indexes: readonly number[]) =>
+    indexes.length === 0
+      ? "missing"
+      : `in line ${indexes
+          .slice(0, 5)
+          .map((index) => index + 1)
+          .join(", ")}`;
+  throw new EditError(
+    `has markers of this block that are not one pair (BEGIN ${where(begins)}; END ${where(ends)}), so that it is not known which lines belong to it. Repair or remove them`,
+  );
+}
+
+export const blockPart: FilePart = {
+  locatedBy: ["name", "marker"],
+  holds: ["content"],
+  find(file, object) {
+    const lines = splitLines(file);
+    const range = locate(lines, object);
+    if (range === undefined) return undefined;
+    const found = asText(lines.slice(range[0] + 1, range[1]).map(({ text }) => text));
+    const { content } = object;
+    return { content: typeof content === "string" && sameContent(content, found) ? content : found };
+  },
+  set(file, want) {
+    const lines = splitLines(file);
+    const range = locate(lines, want);
+    const body = contentLines(String(want.content));
+    if (range !== undefined)
+      return joinLines(spliceLines(lines, range[0] + 1, range[1] - range[0] - 1, body));
+    const [begin, end] = markersOf(want);
+    return joinLines(spliceLines(lines, outsideBlocks(lines, want), 0, [begin, ...body, end]));
+  },
+  unset(file, object) {
+    const lines = splitLines(file);
+    const [begin, end] = locate(lines, object)!;
+    return joinLines(lines.toSpliced(begin, end - begin + 1));
+  },
+  checkInsertion(file, want) {
+    const missed = missedAnchor(splitLines(file), want);
+    return missed === undefined ? [] : [nothingMatches(want, missed, "block")];
+  },
+};
+
+/** Where a new block goes. An anchor in another block stands for all of that: its step would remove what is put inside. */
+function outsideBlocks(lines: readonly TextLine[], want: PlainObject): number {
+  const index = insertionIndex(lines, want);
+  const [isBegin, isEnd] = markersOf({ ...want, name: "\0" }).map((marker) => {
+    const [prefix = "", ...rest] = marker.trim().split("\0");
+    return ({ text }: TextLine) => text.trim().startsWith(prefix) && text.trim().endsWith(rest.at(-1) ?? "");
+  });
+  const before = lines.slice(0, index);
+  const begin = before.findLastIndex(isBegin!);
+  if (begin <= before.findLastIndex(isEnd!)) return index;
+  return typeof want.insert_before === "string" ? begin : index + lines.slice(index).findIndex(isEnd!) + 1;
+}

@@ -1,0 +1,111 @@
+/**
+ * @module Finds, sets and removes one name in `/etc/hosts`, whose lines are `ADDRESS NAME ALIAS… # COMMENT`: hosts(5).
+ */
+import { isIPv6 } from "node:net";
+import { canonicalIPv6 } from "../../../values/ip-address.ts";
+import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { FilePart } from "../../framework/text/file-part.ts";
+import { joinLines, newLine, spliceLines, splitLines, type TextLine } from "../../framework/text/lines.ts";
+
+interface Entry {
+  readonly line: TextLine;
+  readonly address: string;
+  /** The canonical name, then its aliases. */
+  readonly names: readonly string[];
+  readonly comment: string;
+}
+
+/** One spelling for each name and each address. */
+const canonical = (word: string): string =>
+  isIPv6(word) && !word.includes("%") ? canonicalIPv6(word) : word.toLowerCase();
+
+const has = (words: readonly string[], word: string): boolean =>
+  words.map(canonical).includes(canonical(word));
+
+export const sameWords = (a: readonly string[], b: readonly string[]): boolean =>
+  a.every((word) => has(b, word)) && b.every((word) => has(a, word));
+
+const listOf = (value: Plain | undefined) => (Array.isArray(value) ? value.map(String) : undefined);
+
+function entriesOf(lines: readonly TextLine[], object: PlainObject): readonly Entry[] {
+  const name = String(object.name).toLowerCase();
+  return lines.flatMap((line) => {
+    const fields = line.text.split("#", 1)[0]!.trimEnd();
+    const [address = "", ...names] = fields.trim().split(/\s+/);
+    const comment = line.text.slice(fields.length);
+    return names.some((one) => one.toLowerCase() === name) ? [{ line, address, names, comment }] : [];
+  });
+}
+
+/** None where the name is itself an alias of another. */
+const aliasesIn = ({ names }: Entry, { name }: PlainObject): readonly string[] =>
+  has(names.slice(0, 1), String(name)) ? names.slice(1) : [];
+
+const format = ({ address, names, comment }: Omit<Entry, "line">): string =>
+  `${address}\t${names.join(" ")}${comment}`;
+
+/** The lines with other names in some entries; an entry without any goes. */
+function rename(
+  lines: readonly TextLine[],
+  entries: readonly Entry[],
+  namesOf: (entry: Entry) => readonly string[],
+) {
+  const byLine = new Map(entries.map((entry) => [entry.line, entry]));
+  return lines.flatMap((line) => {
+    const entry = byLine.get(line);
+    const names = entry && namesOf(entry);
+    if (entry === undefined || names === undefined || sameWords(names, entry.names)) return [line];
+    return names.length === 0 ? [] : [newLine(format({ ...entry, names }), lines)];
+  });
+}
+
+/** The names of an entry that are not the object's. */
+const othersIn = ({ names }: Entry, { name, aliases }: PlainObject): readonly string[] =>
+  names.filter((one) => !has([String(name), ...(listOf(aliases) ?? [])], one));
+
+export const hostsPart = {
+  file: "/etc/hosts",
+  locatedBy: ["name"],
+  holds: ["addresses", "aliases"],
+  find(content, object) {
+    const entries = entriesOf(splitLines(content), object);
+    if (entries.length === 0) return undefined;
+    const found = entries.map(({ address }) => address);
+    const [addresses = [], aliases = []] = [listOf(object.addresses), listOf(object.aliases)];
+    return {
+      addresses: sameWords(found, addresses) ? addresses : found,
+      aliases:
+        entries.map((entry) => aliasesIn(entry, object)).find((some) => !sameWords(some, aliases)) ?? aliases,
+    };
+  },
+  set(content, want) {
+    const lines = splitLines(content);
+    const entries = entriesOf(lines, want);
+    const addresses = listOf(want.addresses) ?? entries.map(({ address }) => address);
+    const aliases = listOf(want.aliases);
+    const names = [String(want.name), ...(aliases ?? [])];
+    const isOwn = (entry: Entry) => aliases !== undefined && has(entry.names.slice(0, 1), names[0]!);
+    const staying = entries.filter(
+      (entry) => has(addresses, entry.address) && (aliases === undefined || isOwn(entry)),
+    );
+    const edited = rename(lines, entries, (entry) => {
+      if (staying.includes(entry)) return isOwn(entry) ? names : entry.names;
+      return othersIn(entry, want).filter((name) => !isOwn(entry) || /^(ip6-)?lo(calhost|opback)/.test(name));
+    });
+    const added = addresses
+      .filter(
+        (address) =>
+          !has(
+            staying.map((entry) => entry.address),
+            address,
+          ),
+      )
+      .map((address) => format({ address, names, comment: "" }));
+    const index = entries[0] === undefined ? edited.length : lines.indexOf(entries[0].line);
+    return joinLines(spliceLines(edited, index, 0, added));
+  },
+  unset(content, object) {
+    const lines = splitLines(content);
+    return joinLines(rename(lines, entriesOf(lines, object), (entry) => othersIn(entry, object)));
+  },
+} satisfies FilePart;

@@ -1,0 +1,78 @@
+/**
+ * @module Finds, sets and removes one key of an INI file.
+ */
+import type { PlainObject } from "../../../values/plain.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import type { FilePart } from "../../framework/text/file-part.ts";
+import { joinLines, spliceLines, splitLines, type TextLine } from "../../framework/text/lines.ts";
+import { type Assignment, type Dialect, type Entry, headerOf, parseIni } from "./syntax.ts";
+
+function dialectOf(object: PlainObject): Dialect {
+  const separator = setting(object, "separator") || "=";
+  const delimiter = separator.includes("=") ? "=" : separator.includes(":") ? ":" : " ";
+  return { delimiter, inlineComments: object.inline_comments === true };
+}
+
+/** A section that is opened several times is one. */
+function locate(content: Buffer, object: PlainObject) {
+  const lines = splitLines(content);
+  const all = parseIni(lines, dialectOf(object));
+  const fold = (name: unknown) =>
+    object.ignore_case === true && typeof name === "string" ? name.toLowerCase() : name;
+  const sections = all.filter(({ name }) => fold(name) === fold(object.section));
+  const isKey = ({ key }: Entry) => fold(key) === fold(object.key);
+  return {
+    lines,
+    section: sections.at(-1),
+    entries: sections.flatMap(({ entries }) => entries.filter(isKey)),
+    disabled: sections.flatMap(({ disabled }) => disabled.filter(isKey)).at(-1),
+    /** An entry whose spacing new ones follow. */
+    model: [...all, ...sections].flatMap(({ entries }) => entries).findLast(({ value }) => value !== ""),
+  };
+}
+
+export const iniPart: FilePart = {
+  locatedBy: ["section", "key", "separator", "inline_comments", "ignore_case"],
+  holds: ["value", "values"],
+  find(content, object): PlainObject | undefined {
+    const values = locate(content, object).entries.map(({ value }) => value);
+    if (values.length === 0) return undefined;
+    const isList = object.values !== null || (object.value === null && values.length > 1);
+    return isList ? { values } : { value: values.join("\n") };
+  },
+  set(content, want) {
+    const { lines, section, entries, disabled, model } = locate(content, want);
+    const values = (want.values ?? [want.value]) as readonly string[];
+    const separator =
+      setting(want, "separator") ?? (model ?? disabled)?.separator.replace(/\s+/g, " ") ?? " = ";
+    const [first, ...others] = entries;
+    if (first !== undefined) {
+      const written = values.map((value, i) =>
+        rewrite(entries[i] ?? { ...first, trailer: "" }, value, separator),
+      );
+      return joinLines(spliceLines(without(lines, others), first.start, first.end - first.start, written));
+    }
+    const indent = model?.indent.replace("\ufeff", "") ?? "";
+    const added = values.map((value) => `${indent}${String(want.key)}${separator}${value}`.trimEnd());
+    const index = disabled?.end ?? section?.entries.at(-1)?.end ?? section?.start;
+    if (index !== undefined) return joinLines(spliceLines(lines, index, 0, added));
+    const gap = lines.at(-1)?.text.trim() ? [""] : [];
+    return joinLines(spliceLines(lines, lines.length, 0, [...gap, `[${String(want.section)}]`, ...added]));
+  },
+  unset(content, object) {
+    const { lines, entries } = locate(content, object);
+    return joinLines(without(lines, entries));
+  },
+  isEmpty: (content) => splitLines(content).every(({ text }) => text === "" || headerOf(text) !== undefined),
+};
+
+/** The line with another value, and its own spacing where it has any. */
+function rewrite(old: Assignment, value: string, usual: string): string {
+  const separator = /^(\n|$)/.test(old.value) || usual === "" ? usual : old.separator;
+  return `${old.indent}${old.key}${separator}${value}${old.trailer}`.trimEnd();
+}
+
+function without(lines: readonly TextLine[], entries: readonly Entry[]): readonly TextLine[] {
+  const going = new Set(entries.flatMap(({ start, end }) => lines.slice(start, end)));
+  return lines.filter((line) => !going.has(line));
+}

@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import type { Database } from "../../framework/accounts/database.ts";
+import { findLockouts } from "./lockout.ts";
+
+const database: Database = {
+  users: new Map([
+    ["me", { name: "me", uid: 1000, gid: 100, comment: "", home: "/", shell: "", isLocal: true }],
+  ]),
+  groups: new Map([
+    ["users", { name: "users", gid: 100, members: [], isLocal: true }],
+    ["staff", { name: "staff", gid: 50, members: ["me"], isLocal: true }],
+  ]),
+  groupsOf: () => ["staff"],
+  hasShadowUtils: true,
+};
+const login = { user: "me", port: 22, sudo: { hasPassword: false, user: "root" } };
+
+test.each([
+  ...["*", "me", "@users", "%staff", "1000:", ":1000", "@50:100", "@:50"].map(
+    (domain) => [domain, 1] as const,
+  ),
+  ...["you", "@me", "1001:", ":2000", "@40:60", "@:51"].map((domain) => [domain, 0] as const),
+])("maxlogins = 0 for the domain %s gives %d warnings", (domain, count) => {
+  expect(findLockouts({ domain, hard: { maxlogins: "0" } }, database, login)).toHaveLength(count);
+});
+
+test("warns of nonewprivs only if the run uses sudo", () => {
+  const want = { domain: "*", soft: { nonewprivs: "1", maxlogins: "10" } };
+  expect(findLockouts(want, database, login)).toHaveLength(1);
+  expect(findLockouts(want, database, { user: "me", port: 22 })).toEqual([]);
+});

@@ -1,0 +1,47 @@
+/**
+ * @module Warns about limits that lock out the run's own login: limits.conf(5).
+ */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { lockoutWarning } from "../../framework/accounts/connection.ts";
+import { allGroupsOf, type Database } from "../../framework/accounts/database.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
+import type { RunLogin } from "../../framework/plan-context.ts";
+
+/** Returns whether a domain covers a user: by name, wildcard, group, or range of user or group IDs. */
+function coversUser(domain: string, name: string, database: Database): boolean {
+  const groups = allGroupsOf(database, name);
+  const [, sign, min, max] = /^([@%]?)(\d*):(\d*)$/.exec(domain) ?? [];
+  if (sign === undefined)
+    return ["*", "%", name, ...groups.flatMap((group) => [`@${group}`, `%${group}`])].includes(domain);
+  const user = database.users.get(name);
+  // A single group ID also matches supplementary groups. A range only matches the primary group.
+  if (sign !== "" && min === "")
+    return groups.some((group) => database.groups.get(group)?.gid === Number(max));
+  const id = Number(sign === "" ? user?.uid : user?.gid);
+  return id >= Number(min || max) && id <= Number(max || Infinity);
+}
+
+/** Returns a warning for each limit that prevents the run's next login, or its privilege escalation. */
+export function findLockouts(
+  want: PlainObject,
+  database: Database,
+  { user, sudo }: RunLogin,
+): readonly Diagnostic[] {
+  if (user === "root" || typeof want.domain !== "string" || !coversUser(want.domain, user, database))
+    return [];
+  return ["soft", "hard"].flatMap((type) =>
+    entriesOf(want[type]).flatMap(([item, value]) => {
+      const warn = (effect: string) =>
+        lockoutWarning(
+          type,
+          `This run logs in as ${user}, and ${effect}. Choose a domain without that user.`,
+        );
+      if (item === "nonewprivs" && value === "1" && sudo)
+        return warn("nonewprivs prevents it from using sudo");
+      return /^max(?:sys)?logins$/.test(item) && value === "0"
+        ? warn(`${item} refuses all of its logins`)
+        : [];
+    }),
+  );
+}

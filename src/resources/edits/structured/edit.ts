@@ -1,0 +1,128 @@
+/**
+ * @module Finds, sets and removes one value of a document in any format. Every edited text is parsed again, and refused unless
+ * all other values are what they were.
+ */
+
+import { isDeepStrictEqual } from "node:util";
+import { isPlainObject, type Plain } from "../../../values/plain.ts";
+import { attempt, decodeUtf8, EditError } from "../../framework/text/edit-error.ts";
+import type { FilePart } from "../../framework/text/file-part.ts";
+import { withPlainEnds } from "../../framework/text/lines.ts";
+import { type Key, nested, type Parse } from "./format.ts";
+import { withinTime } from "./time-limit.ts";
+
+export const valuePart = (parse: Parse): FilePart => ({
+  locatedBy: ["key"],
+  holds: ["value"],
+  find(content, { key }) {
+    const value = valueAt(dataOf(parse, content), key as Key);
+    return value === undefined ? undefined : { value };
+  },
+  set: (content, { key, value }) =>
+    checked(parse, content, key as Key, (text) => set(parse, text, key as Key, value!)),
+  unset: (content, { key }) => checked(parse, content, key as Key, (text) => unset(parse, text, key as Key)),
+  isEmpty: (content) => isHollow(dataOf(parse, content)) && !/#|\/[/*]/.test(content.toString()),
+});
+
+/** The text without byte order mark and carriage returns, and how to put those back. */
+function decode(content: Buffer): readonly [text: string, encode: (edited: string) => Buffer] {
+  const [text, restore] = withPlainEnds(decodeUtf8(content));
+  const mark = text.startsWith("\ufeff") ? "\ufeff" : "";
+  return [text.slice(mark.length), (edited) => Buffer.from(mark + restore(edited))];
+}
+
+/** The limit costs a thread. A small text needs none, unless it has YAML's aliases, by which it can grow. */
+const limited = <T>(content: Buffer, work: () => T): T =>
+  content.length < 2048 && !(content.includes("&") && content.includes("*")) ? work() : withinTime(work);
+
+/** All steps that edit one file of a host get the same buffer: it is parsed once. */
+const parsed = new WeakMap<Buffer, { readonly parse: Parse; readonly data: Plain | EditError }>();
+
+function dataOf(parse: Parse, content: Buffer): Plain {
+  if (parsed.get(content)?.parse !== parse)
+    parsed.set(content, { parse, data: attempt(() => readData(parse, content)) });
+  const { data } = parsed.get(content)!;
+  if (data instanceof EditError) throw data;
+  return data;
+}
+
+function readData(parse: Parse, content: Buffer): Plain {
+  try {
+    const data = limited(content, () => parse(decode(content)[0]).value);
+    if (isDeeperThan(data, deepest)) throw new RangeError();
+    return data;
+  } catch (error) {
+    throw error instanceof RangeError ? new EditError(`is nested more than ${deepest} levels deep`) : error;
+  }
+}
+
+/** Whoever can write the file must not be able to overflow the stack of what compares and stores its values. */
+const deepest = 100;
+
+const isDeeperThan = (data: Plain, levels: number): boolean =>
+  typeof data === "object" &&
+  data !== null &&
+  (levels === 0 || Object.values(data).some((item) => isDeeperThan(item, levels - 1)));
+
+const valueAt = (data: Plain, key: Key): Plain | undefined => key.reduce<Plain | undefined>(childOf, data);
+
+function childOf(data: Plain | undefined, name: string): Plain | undefined {
+  if (Array.isArray(data)) return /^(0|[1-9]\d*)$/.test(name) ? data[Number(name)] : undefined;
+  return isPlainObject(data) && Object.hasOwn(data, name) ? data[name] : undefined;
+}
+
+function set(parse: Parse, text: string, key: Key, value: Plain): string {
+  const document = parse(text);
+  const old = valueAt(document.value, key);
+  if (isPlainObject(old) && isPlainObject(value) && Object.keys(value).length > 0) {
+    // Member by member, so that the comments between them stay.
+    const differing = Object.keys(value).filter(
+      (name) => !isDeepStrictEqual(childOf(old, name), value[name]),
+    );
+    const surplus = Object.keys(old).filter((name) => !Object.hasOwn(value, name));
+    const added = differing.reduce((edited, name) => set(parse, edited, [...key, name], value[name]!), text);
+    return surplus.reduce((edited, name) => unset(parse, edited, [...key, name]), added);
+  }
+  if (old !== undefined) return document.replace(key, value);
+  const depth = key.findIndex((_, i) => valueAt(document.value, key.slice(0, i + 1)) === undefined);
+  const [parentKey, rest] = [key.slice(0, depth), key.slice(depth)];
+  const parent = valueAt(document.value, parentKey);
+  if (isPlainObject(parent)) return document.insert(parentKey, rest, value);
+  if (parent === null && depth > 0) return document.replace(parentKey, nested(rest, value));
+  const found = Array.isArray(parent) ? "a list without that element" : "a single value";
+  throw new EditError(
+    `has ${found} where key[${depth}] is looked for. Correct key, or set that value as a whole`,
+  );
+}
+
+function unset(parse: Parse, text: string, key: Key): string {
+  const document = parse(text);
+  if (!Array.isArray(valueAt(document.value, key.slice(0, -1)))) return document.remove(key);
+  throw new EditError(
+    "has a list there, whose next element would take the place of a removed one. Set the whole list",
+  );
+}
+
+function checked(parse: Parse, content: Buffer, key: Key, edit: (text: string) => string): Buffer {
+  const [text, encode] = decode(content);
+  const result = encode(limited(content, () => edit(text)));
+  const after = attempt(() => dataOf(parse, result));
+  if (
+    !(after instanceof EditError) &&
+    isDeepStrictEqual(besides(after, key), besides(dataOf(parse, content), key))
+  )
+    return result;
+  throw new EditError(
+    "cannot be edited at this key without changing others, which may refer to it. Manage it with a file step",
+  );
+}
+
+/** All but the value at the key, and but the objects that only lead to it. */
+function besides(data: Plain | undefined, [name, ...rest]: Key): unknown {
+  if (name === undefined || data === undefined || data === null) return undefined;
+  const others = Object.entries(data).filter(([other]) => other !== name);
+  const inner = besides(childOf(data, name), rest);
+  return others.length === 0 && inner === undefined ? undefined : [new Map(others), inner];
+}
+
+const isHollow = (data: Plain): boolean => isPlainObject(data) && Object.values(data).every(isHollow);

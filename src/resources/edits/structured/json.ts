@@ -1,0 +1,111 @@
+/**
+ * @module JSON (RFC 8259), with the comments and trailing commas that many programs accept in their settings.
+ */
+import type { MemberNode, Node, ObjectNode, ValueNode } from "@humanwhocodes/momoa";
+import { isPlainObject, type Plain } from "../../../values/plain.ts";
+import { addMember, type Braces, removeMember } from "./braces.ts";
+import {
+  hang,
+  indentAt,
+  type Key,
+  nested,
+  type Parse,
+  plainNumber,
+  type Span,
+  splice,
+  syntaxError,
+} from "./format.ts";
+
+export const parseJson: Parse = (source) => {
+  const text = source.trim() === "" ? "{}\n" : source;
+  const root = syntaxTree(text);
+  const nodeAt = (key: Key) => key.reduce(child, root);
+  const unit = /^[ \t]+(?=")/m.exec(text)?.[0] ?? "  ";
+  /** What is written into something on one line stays on that line. */
+  const unitIn = ({ loc }: Node) => (loc.start.line === loc.end.line ? undefined : unit);
+  return {
+    value: plainOf(root, text),
+    replace(key, value) {
+      const span = spanOf(nodeAt(key));
+      return splice(
+        text,
+        span,
+        hang(print(value, unitIn(nodeAt(key.slice(0, -1)))), indentAt(text, span.start)),
+      );
+    },
+    insert(parent, rest, value) {
+      const object = nodeAt(parent) as ObjectNode;
+      const braces = bracesOf(object);
+      if (text.slice(braces.start + 1, braces.end - 1).trim() === "")
+        return splice(text, braces, hang(print(nested(rest, value), unit), indentAt(text, braces.start)));
+      return addMember(text, braces, printMember(rest[0]!, nested(rest.slice(1), value), unitIn(object)));
+    },
+    remove(key) {
+      const object = nodeAt(key.slice(0, -1)) as ObjectNode;
+      return removeMember(
+        text,
+        bracesOf(object),
+        object.members.findLastIndex((member) => nameOf(member) === key.at(-1)),
+      );
+    },
+  };
+};
+
+function syntaxTree(text: string): ValueNode {
+  // Not imported, so that only a run with such a step loads the library.
+  const { parse }: typeof import("@humanwhocodes/momoa") = require("@humanwhocodes/momoa");
+  try {
+    return parse(text, { mode: "jsonc", allowTrailingCommas: true }).body;
+  } catch (error) {
+    throw syntaxError("JSON", (error as { line?: number }).line);
+  }
+}
+
+const spanOf = ({ loc }: Node): Span => ({ start: loc.start.offset, end: loc.end.offset });
+const bracesOf = (object: ObjectNode): Braces => ({ ...spanOf(object), members: object.members.map(spanOf) });
+const nameOf = ({ name }: MemberNode): string => (name.type === "String" ? name.value : name.name);
+
+/** Of equal names the last counts, as in nearly all readers. */
+const child = (node: ValueNode, name: string): ValueNode =>
+  node.type === "Array"
+    ? node.elements[Number(name)]!.value
+    : (node as ObjectNode).members.findLast((member) => nameOf(member) === name)!.value;
+
+function plainOf(node: ValueNode, text: string): Plain {
+  switch (node.type) {
+    case "Object":
+      return Object.fromEntries(node.members.map((member) => [nameOf(member), plainOf(member.value, text)]));
+    case "Array":
+      return node.elements.map(({ value }) => plainOf(value, text));
+    case "Number": {
+      const digits = text.slice(node.loc.start.offset, node.loc.end.offset);
+      return plainNumber(/^-?\d+$/.test(digits) ? BigInt(digits) : node.value);
+    }
+    default:
+      return "value" in node ? node.value : null;
+  }
+}
+
+/** `JSON.stringify` has no integers beyond 2^53. @param unit one level of indentation; undefined: all on one line */
+function print(value: Plain, unit: string | undefined): string {
+  const between = (open: string, items: readonly string[], close: string) =>
+    unit === undefined || items.length === 0
+      ? `${open}${items.join(", ")}${close}`
+      : `${open}${hang(`\n${items.join(",\n")}`, unit)}\n${close}`;
+  if (Array.isArray(value))
+    return between(
+      "[",
+      value.map((item) => print(item, unit)),
+      "]",
+    );
+  if (isPlainObject(value))
+    return between(
+      "{",
+      Object.entries(value).map(([name, item]) => printMember(name, item, unit)),
+      "}",
+    );
+  return typeof value === "bigint" ? String(value) : JSON.stringify(value);
+}
+
+const printMember = (name: string, value: Plain, unit: string | undefined): string =>
+  `${JSON.stringify(name)}: ${print(value, unit)}`;

@@ -1,0 +1,131 @@
+import fc from "fast-check";
+import { getStaticTOMLValue, parseTOML } from "toml-eslint-parser";
+import { describe, expect, test } from "vitest";
+import { parse, stringify } from "yaml";
+import type { Plain } from "../../../values/plain.ts";
+import { editsOf } from "../../framework/text/testing/edits.ts";
+import { jsonValueKind, tomlValueKind, yamlValueKind } from "./structured.ts";
+
+/** Undefined for the value removes the key; a regular expression is the reason of a refusal. */
+type Row = readonly [before: string, key: string, value: Plain | undefined, after: string | RegExp];
+
+const json: readonly Row[] = [
+  [
+    '{\n\t"a": 1.0, // c\n\t"b": 9007199254740993 /* d */\n}',
+    "c",
+    [1],
+    '{\n\t"a": 1.0, // c\n\t"b": 9007199254740993, /* d */\n\t"c": [\n\t\t1\n\t]\n}',
+  ],
+  ['{"a":9007199254740992}', "a", 9007199254740993n, '{"a":9007199254740993}'],
+  ['{"a":{"y":1,"x":2.0}}', "a", { x: 2, y: 1 }, "unchanged"],
+  ['{"a":"80"}', "a", 80, '{"a":80}'],
+  ['{"a":[{"b":1}]}', "a/0/c.d", true, '{"a":[{"b":1, "c.d": true}]}'],
+  ['\ufeff{\r\n  "a": 1,\r\n}\r\n', "b", 2, '\ufeff{\r\n  "a": 1,\r\n  "b": 2,\r\n}\r\n'],
+  ['{\n  "a": 1, // c, d\n  "b": 2\n}', "b", undefined, '{\n  "a": 1 // c, d\n}'],
+  ['{"a": 1, "b": 2}', "a", undefined, '{"b": 2}'],
+  ['{"a":1}', "__proto__/b", 1, '{"a":1, "__proto__": {"b": 1}}'],
+  ['{\n"secret" 1}', "a", 1, /^On the host, \/f is not valid JSON \(line 2\)\. Repair it first\.$/],
+  ['{"a":1}', "a/b", 1, /a single value where key\[1\]/],
+  ['{"a":[1,2]}', "a/0", undefined, /Set the whole list/],
+  [`${"[".repeat(200)}${"]".repeat(200)}`, "0", 1, /levels deep/],
+];
+
+const yaml: readonly Row[] = [
+  ["# c\na:    1   # d\nb: 'x'\nm: 0755\n", "a", "no", "# c\na:    \"no\"   # d\nb: 'x'\nm: 0755\n"],
+  ["a:\n    b: 1 # c\n\n# d\ne:\n- 1\n", "a/m", "0755", 'a:\n    b: 1 # c\n    m: "0755"\n\n# d\ne:\n- 1\n'],
+  ["#cloud-config\n", "a/b", 1, "#cloud-config\na:\n  b: 1\n"],
+  // Without the escapes PyYAML reads the first as { a: "x", admin: true }.
+  ["a: 1\n", "a", "x\u2028admin:\u2028 true", 'a: "x\\u2028admin:\\u2028 true"\n'],
+  ["a: 1\n", "b\u2029c", ["\x85\x7f", "="], 'a: 1\n"b\\u2029c":\n  - "\\u0085\\u007f"\n  - "="\n'],
+  ["a: !!omap\n- b: 1\n", "a/b", 2, /inside !!omap/],
+  ["---\n", "a", 1, "---\na: 1\n"],
+  ["a: # c\nb: 1\n", "a/x", 1, "a: # c\n  x: 1\nb: 1\n"],
+  ["a: # c\n- 1\n# d\nb: 1\n", "a", [2, 3], "a: # c\n  - 2\n  - 3\n# d\nb: 1\n"],
+  ["a: [1] # c\n", "a", ["x,y"], 'a: ["x,y"] # c\n'],
+  ["a: |\n  one\n\nb: 1\n", "a", "x\ny\n", 'a: "x\\ny\\n"\n\nb: 1\n'],
+  ["a:\n  # c\n  x: 1\n  y: 2\n", "a", { x: 2 }, "a:\n  # c\n  x: 2\n"],
+  ["- a: 1\n  b: 2\n", "0/a", undefined, "- b: 2\n"],
+  ["a:\n  b: 1\nc: !secret x\n", "a/b", undefined, "a:\n  {}\nc: !secret x\n"],
+  ["a: &d\n  x: 1\nb:\n  <<: *d\n", "b/x", 2, "a: &d\n  x: 1\nb:\n  <<: *d\n  x: 2\n"],
+  ["a: &d\n  x: 1\nb: *d\n", "a/x", 2, /without changing others/],
+  ["a: &d\n  x: 1\nb: *d\n", "b/x", 2, /through a YAML alias/],
+  ["a: &d [*d]\n", "b", 1, /circular/],
+  ["a: 1\n---\na: 2\n", "a", 3, /several YAML documents/],
+];
+
+const toml: readonly Row[] = [
+  ["# c\n[t]\n  a = 0x10 # d\n\n[u]\n", "t/b", "x", '# c\n[t]\n  a = 0x10 # d\n  b = "x"\n\n[u]\n'],
+  ["a = 0.5 # c\n", "a", 1, "a = 1.0 # c\n"],
+  ["a = 2020-01-01\n", "a", "2021-02-03", "a = 2021-02-03\n"],
+  ["[t]\n", "a", 1, "a = 1\n\n[t]\n"],
+  ["[p]\n", "p/io.cri/x", true, '[p]\n\n[p."io.cri"]\nx = true\n'],
+  ["a.b = 1\n", "a/c", 2, "a.b = 1\na.c = 2\n"],
+  ["a = { b = 1 }\n", "a/c", [1], "a = { b = 1, c = [1] }\n"],
+  ["[[r]]\nn = 1\n[[r]]\nn = 2\n", "r/0/d/i", 1, "[[r]]\nn = 1\nd.i = 1\n[[r]]\nn = 2\n"],
+  ["[t]\na = 1\n[u]\n[t.v]\nb = 1\n", "t", undefined, "[u]\n"],
+  ["[[r]]\n[r.d]\nn = 1\n[[r]]\n[u]\n", "r", undefined, "[u]\n"],
+  ["", "a", [null], /no null/],
+  ["a = 1\na = 2\n", "a", 1, /not valid TOML \(line 2\)/],
+];
+
+const name = fc.constantFrom("a", "b", "c.d", "no", "x y", "é");
+const scalar = fc.oneof(
+  fc.integer(),
+  fc.boolean(),
+  fc.string(),
+  fc.constantFrom("on", "1e3", "~", "a\nb\n", "- a", "---", "1:30", 0.25),
+);
+const objectOf = (value: fc.Arbitrary<Plain>) =>
+  fc.dictionary(name, value, { maxKeys: 3, noNullPrototype: true });
+const around = (inner: fc.Arbitrary<Plain>) =>
+  fc.oneof(scalar, fc.array(inner, { maxLength: 2 }), objectOf(inner));
+const value = around(around(scalar));
+
+describe.each([
+  ["JSON", jsonValueKind, json, JSON.parse, JSON.stringify({ t: { a: [1] } }, null, 2)],
+  [
+    "YAML",
+    yamlValueKind,
+    yaml,
+    (text: string) => parse(text, { version: "1.1" }),
+    stringify({ t: { a: [1], b: "x\ny\n" } }),
+  ],
+  [
+    "TOML",
+    tomlValueKind,
+    toml,
+    (text: string) => getStaticTOMLValue(parseTOML(text, { tomlVersion: "1.0" })),
+    "[t]\nb.a = 1\n[t.a]\nb = 1\n",
+  ],
+] as const)("%s", (_, kind, rows, read, start) => {
+  const { edit, imported } = editsOf(kind);
+  const settings = (key: readonly string[], wanted: Plain | undefined) =>
+    wanted === undefined ? { key, state: "absent" } : { key, value: wanted };
+
+  test.each(rows)("%j at %s", (before, key, wanted, after) =>
+    expect(edit(before, settings(key.split("/"), wanted))).toEqual(
+      typeof after === "string" ? after : expect.stringMatching(after),
+    ),
+  );
+
+  test("any series of edits is read back by a strict reader of the older version", () => {
+    const edits = fc.array(fc.tuple(name, fc.option(value, { nil: undefined })), { maxLength: 8 });
+    const property = fc.property(edits, (series) => {
+      let text: string = start;
+      const { t: expected } = read(start);
+      for (const [key, wanted] of series) {
+        const result = edit(text, settings(["t", key], wanted));
+        if (result !== "unchanged") text = result;
+        expected[key] = wanted;
+        expect(read(text), text).toEqual({ t: expected });
+      }
+    });
+    fc.assert(property, { seed: 1, numRuns: 60 });
+  });
+
+  test("an import names a key with dots", () =>
+    expect(imported(edit("", { key: ["a", "b.c"], value: [1] }), "/f:a.b\\.c")).toMatchObject({
+      key: ["a", "b.c"],
+      value: [1],
+    }));
+});

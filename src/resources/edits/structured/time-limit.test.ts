@@ -1,0 +1,11 @@
+import { expect, test } from "vitest";
+import { EditError } from "../../framework/text/edit-error.ts";
+import { withinTime } from "./time-limit.ts";
+
+test("work without end is refused, and later work is done", () => {
+  const endless = () => {
+    for (;;);
+  };
+  expect(() => withinTime(endless, 0.01)).toThrow(EditError);
+  expect(withinTime(() => 1)).toBe(1);
+});

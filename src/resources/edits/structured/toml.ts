@@ -1,0 +1,158 @@
+/**
+ * @module TOML: read as version 1.1, written as 1.0. Dates and times are strings here.
+ */
+import type { AST } from "toml-eslint-parser";
+import { groupBy } from "../../../values/group-by.ts";
+import { isPlainObject, type Plain } from "../../../values/plain.ts";
+import { EditError } from "../../framework/text/edit-error.ts";
+import { addMember, type Braces, removeMember } from "./braces.ts";
+import {
+  appendLines,
+  indentAt,
+  insertAt,
+  type Key,
+  lineEnd,
+  type Parse,
+  plainNumber,
+  removeLines,
+  type Span,
+  splice,
+  syntaxError,
+} from "./format.ts";
+
+type Table = AST.TOMLTopLevelTable | AST.TOMLTable | AST.TOMLInlineTable;
+
+/** A table or a value with its whole key; numbers in `path` are positions in arrays. */
+interface Item {
+  readonly path: readonly (string | number)[];
+  readonly node: Table | AST.TOMLContentNode;
+}
+
+export const parseToml: Parse = (text) => {
+  const items = itemsOf(syntaxTree(text), []);
+  return {
+    value: plainOf(items, 0),
+    replace(key, value) {
+      const node = items.find(({ path }) => path.length === key.length && startsWith(path, key))?.node;
+      if (node !== undefined && node.type !== "TOMLTable")
+        return splice(text, spanOf(node), printLike(node, value));
+      return parseToml(remove(text, key)).insert([], key, value);
+    },
+    insert: (parent, rest, value) => insert(text, items, [...parent, ...rest], value),
+    remove: (key) => remove(text, key),
+  };
+};
+
+function syntaxTree(text: string): AST.TOMLTopLevelTable {
+  // Not imported, so that only a run with such a step loads the library.
+  const { parseTOML }: typeof import("toml-eslint-parser") = require("toml-eslint-parser");
+  try {
+    return parseTOML(text, { tomlVersion: "1.1" }).body[0];
+  } catch (error) {
+    throw syntaxError("TOML", (error as { lineNumber?: number }).lineNumber);
+  }
+}
+
+const namesOf = ({ key }: AST.TOMLKeyValue): Key =>
+  key.keys.map((part) => (part.type === "TOMLBare" ? part.name : part.value));
+const spanOf = ({ range: [start, end] }: AST.TOMLNode): Span => ({ start, end });
+const bracesOf = (table: AST.TOMLInlineTable): Braces => ({
+  ...spanOf(table),
+  members: table.body.map(spanOf),
+});
+const startsWith = (path: Item["path"], prefix: Item["path"]): boolean =>
+  prefix.length <= path.length && prefix.every((name, i) => String(name) === String(path[i]));
+
+/** The node and all below it, in the order of the text. */
+function itemsOf(node: Item["node"], path: Item["path"]): readonly Item[] {
+  if (node.type === "TOMLValue") return [{ path, node }];
+  const below =
+    node.type === "TOMLArray"
+      ? node.elements.flatMap((element, i) => itemsOf(element, [...path, i]))
+      : node.body.flatMap((one) =>
+          one.type === "TOMLTable"
+            ? itemsOf(one, one.resolvedKey)
+            : itemsOf(one.value, [...path, ...namesOf(one)]),
+        );
+  return [{ path, node }, ...below];
+}
+
+/** @param items all whose paths agree in the first `depth` names */
+function plainOf(items: readonly Item[], depth: number): Plain {
+  const own = items.find(({ path }) => path.length === depth)?.node;
+  if (own?.type === "TOMLValue") return scalarOf(own);
+  const below = items.filter(({ path }) => path.length > depth);
+  const members = [...groupBy(below, ({ path }) => String(path[depth]))].map(
+    ([name, group]) => [name, plainOf(group, depth + 1)] as const,
+  );
+  const isArray = own?.type === "TOMLArray" || typeof below[0]?.path[depth] === "number";
+  return isArray ? members.map(([, value]) => value) : Object.fromEntries(members);
+}
+
+function scalarOf(node: AST.TOMLValue): Plain {
+  if (node.kind === "integer") return plainNumber(node.bigint);
+  if (node.kind === "float") return plainNumber(node.value);
+  return "datetime" in node ? node.datetime : node.value;
+}
+
+/** Into the innermost table that is written out; below a new header where that is allowed and the key would need dots. */
+function insert(text: string, items: readonly Item[], key: Key, value: Plain): string {
+  const { path, node } = items
+    .filter((item) => "body" in item.node && startsWith(key, item.path))
+    .reduce((outer, inner) => (inner.path.length > outer.path.length ? inner : outer));
+  const table = node as Table;
+  const rest = key.slice(path.length);
+  if (table.type === "TOMLInlineTable") return addMember(text, bracesOf(table), printPair(rest, value));
+  const pairs = [...table.body].filter((one) => one.type === "TOMLKeyValue");
+  const isDotted = pairs.some((pair) => namesOf(pair)[0] === rest[0]);
+  if (rest.length > 1 && !isDotted && path.every((name) => typeof name === "string")) {
+    const gap = text.trim() === "" ? "" : "\n";
+    return appendLines(text, `${gap}[${printKey(key.slice(0, -1))}]\n${printPair(key.slice(-1), value)}`);
+  }
+  const line = printPair(rest, value);
+  const last = pairs.at(-1) ?? (table.type === "TOMLTable" ? table : undefined);
+  if (last === undefined) return table.body.length === 0 ? appendLines(text, line) : `${line}\n\n${text}`;
+  return insertAt(text, lineEnd(text, last.range[1]), `\n${indentAt(text, last.range[0])}${line}`);
+}
+
+/** A table may be spread over several headers and dotted keys: each goes in turn, the last header first. */
+function remove(text: string, key: Key): string {
+  for (let rest = text; ; ) {
+    const shorter = removeOne(rest, key);
+    if (shorter === undefined) return rest;
+    rest = shorter;
+  }
+}
+
+function removeOne(text: string, key: Key): string | undefined {
+  const items = itemsOf(syntaxTree(text), []);
+  const nodes = items.filter(({ path }) => startsWith(path, key)).map(({ node }) => node);
+  const node = nodes.findLast(({ type }) => type === "TOMLTable") ?? nodes[0];
+  if (node === undefined) return undefined;
+  const statement = node.parent.type === "TOMLKeyValue" ? node.parent : node;
+  const { parent } = statement;
+  return parent.type === "TOMLInlineTable"
+    ? removeMember(text, bracesOf(parent), parent.body.indexOf(statement as AST.TOMLKeyValue))
+    : removeLines(text, spanOf(statement));
+}
+
+/** Configurations have one type of number and no dates, and readers of TOML insist on theirs: the old type stays. */
+function printLike(old: Item["node"], value: Plain): string {
+  if (old.type !== "TOMLValue") return print(value);
+  if (old.kind === "float" && Number.isInteger(value)) return `${value}.0`;
+  const isDate = typeof value === "string" && /^(\d{4}-\d\d-\d\d|\d\d:\d\d)[\d:.TZ +-]*$/.test(value);
+  return "datetime" in old && isDate ? value : print(value);
+}
+
+function print(value: Plain): string {
+  if (value === null) throw new EditError("cannot hold the value: TOML has no null");
+  if (Array.isArray(value)) return `[${value.map(print).join(", ")}]`;
+  if (typeof value === "string") return JSON.stringify(value).replaceAll("\x7f", "\\u007f");
+  if (!isPlainObject(value)) return String(value);
+  const pairs = Object.entries(value).map(([name, item]) => printPair([name], item));
+  return pairs.length === 0 ? "{}" : `{ ${pairs.join(", ")} }`;
+}
+
+const printKey = (key: Key): string =>
+  key.map((name) => (/^[\w-]+$/.test(name) ? name : print(name))).join(".");
+const printPair = (key: Key, value: Plain): string => `${printKey(key)} = ${print(value)}`;

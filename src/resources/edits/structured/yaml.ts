@@ -1,0 +1,188 @@
+/**
+ * @module YAML: read as version 1.2 with merge keys, written so that readers of 1.1 see the same (`"no"`, `"0755"`).
+ */
+import type { Pair, ParsedNode, YAMLMap, YAMLSeq } from "yaml";
+import type { Plain } from "../../../values/plain.ts";
+import { EditError } from "../../framework/text/edit-error.ts";
+import { addMember, type Braces, removeMember } from "./braces.ts";
+import {
+  appendLines,
+  hang,
+  insertAt,
+  type Key,
+  lineEnd,
+  lineStart,
+  nested,
+  type Parse,
+  plainNumber,
+  removeLines,
+  type Span,
+  splice,
+  syntaxError,
+} from "./format.ts";
+
+/** Not imported, so that only a run with such a step loads the library. */
+const yaml = (): typeof import("yaml") => require("yaml");
+
+type Member = Pair<ParsedNode, ParsedNode | null>;
+
+export const parseYaml: Parse = (text) => {
+  const { root, value } = syntaxTree(text);
+  const nodeAt = (key: Key) => key.reduce(child, root);
+  return {
+    value: value ?? {},
+    replace(key, wanted) {
+      const parent = nodeAt(key.slice(0, -1));
+      if (isList(parent)) return splice(text, spanOf(text, nodeAt(key)!), printFlow(wanted));
+      return setMember(text, asMap(parent), key.at(-1)!, wanted);
+    },
+    insert: (parent, rest, wanted) =>
+      value === null
+        ? appendLines(text, printBlock(nested(rest, wanted)))
+        : setMember(text, asMap(nodeAt(parent)), rest[0]!, nested(rest.slice(1), wanted)),
+    remove: (key) => unsetMember(text, asMap(nodeAt(key.slice(0, -1))), key),
+  };
+};
+
+function syntaxTree(text: string): { readonly root: ParsedNode | null; readonly value: Plain } {
+  const document = yaml().parseDocument(text, { intAsBigInt: true, merge: true });
+  const [error] = document.errors;
+  if (error?.code === "MULTIPLE_DOCS")
+    throw new EditError("has several YAML documents. Manage it with a file step");
+  if (error !== undefined) throw syntaxError("YAML", error.linePos?.[0].line);
+  try {
+    return { root: document.contents, value: plainOf(document.toJS({ mapAsMap: true })) };
+  } catch {
+    throw new EditError("has YAML aliases that are undefined, circular or too many. Repair it first");
+  }
+}
+
+function plainOf(data: unknown): Plain {
+  if (data instanceof Map)
+    return Object.fromEntries([...data].map(([name, item]) => [String(name), plainOf(item)]));
+  if (Array.isArray(data)) return data.map(plainOf);
+  if (typeof data === "number" || typeof data === "bigint") return plainNumber(data);
+  return data === null || typeof data === "boolean" ? data : String(data);
+}
+
+const viaAlias = () =>
+  new EditError("gets this key through a YAML alias, which other keys may share. Write it out there first");
+
+function asMap(node: ParsedNode | null): YAMLMap.Parsed {
+  if (!yaml().isMap(node)) throw viaAlias();
+  return node;
+}
+
+function isList(node: ParsedNode | null): node is YAMLSeq.Parsed {
+  if (!yaml().isSeq(node)) return false;
+  if (!node.items.some(yaml().isPair)) return true;
+  throw new EditError("has this key inside !!omap or !!pairs. Manage it with a file step");
+}
+
+const memberOf = (map: YAMLMap.Parsed, name: string): Member | undefined =>
+  map.items.find(({ key }) => yaml().isScalar(key) && String(key.value) === name);
+
+const child = (node: ParsedNode | null, name: string): ParsedNode | null =>
+  isList(node) ? (node.items[Number(name)] as ParsedNode) : (memberOf(asMap(node), name)?.value ?? null);
+
+/** Without the comments and white space that the parser counts to its end. */
+function spanOf(text: string, node: ParsedNode | Member): Span {
+  if (yaml().isPair(node)) return { start: node.key.range[0], end: spanOf(text, node.value ?? node.key).end };
+  const [start, end] = node.range;
+  if (yaml().isCollection(node) && !node.flow) return { start, end: spanOf(text, node.items.at(-1)!).end };
+  const last = text.slice(0, end).trimEnd().length;
+  return { start, end: last };
+}
+
+const bracesOf = (text: string, map: YAMLMap.Parsed): Braces => ({
+  ...spanOf(text, map),
+  members: map.items.map((member) => spanOf(text, member)),
+});
+
+/** A member that a merge key brings has no text of its own: it is overridden by a new one. */
+function setMember(text: string, map: YAMLMap.Parsed, name: string, value: Plain): string {
+  const member = memberOf(map, name);
+  const old = member?.value ? spanOf(text, member.value) : undefined;
+  const block = printBlock({ [name]: value });
+  if (old !== undefined && old.end > old.start) {
+    if (map.flow || /[[{]/.test(text[old.start]!)) return splice(text, old, printFlow(value));
+    const isOneLine = lineEnd(text, member!.key.range[0]) >= old.end && !block.includes("\n");
+    if (isOneLine) return splice(text, old, printBlock(value));
+  }
+  const indent = " ".repeat(map.range[0] - lineStart(text, map.range[0]));
+  // What the removal of a last member has left.
+  if (text.startsWith(`${indent}{}\n`, map.range[0] - indent.length))
+    return splice(text, spanOf(text, map), hang(block, indent));
+  if (map.flow) {
+    const flow = `${printFlow(name)}: ${printFlow(value)}`;
+    return member ? splice(text, spanOf(text, member), flow) : addMember(text, bracesOf(text, map), flow);
+  }
+  if (member !== undefined) return rewriteMember(text, member, hang(block, indent));
+  return insertAt(text, lineEnd(text, spanOf(text, map).end), hang(`\n${block}`, indent));
+}
+
+/** The comment on the line of the key stays on that line. */
+function rewriteMember(text: string, member: Member, written: string): string {
+  const { start, end } = spanOf(text, member);
+  const firstEnd = lineEnd(text, start);
+  const comment =
+    end <= firstEnd
+      ? text.slice(end, firstEnd)
+      : (/^:(?: +[|>]\S*)?(\s+#.*)/.exec(text.slice(member.key.range[1], firstEnd))?.[1] ?? "");
+  return splice(
+    text,
+    { start, end: lineEnd(text, end) },
+    insertAt(written, lineEnd(written, 0), comment.trimEnd()),
+  );
+}
+
+function unsetMember(text: string, map: YAMLMap.Parsed, key: Key): string {
+  const member = memberOf(map, key.at(-1)!);
+  if (member === undefined) throw viaAlias();
+  const index = map.items.indexOf(member);
+  if (map.flow) return removeMember(text, bracesOf(text, map), index);
+  const span = spanOf(text, member);
+  // Without any member a block mapping would be null.
+  if (map.items.length === 1 && key.length > 1) return splice(text, span, "{}");
+  const next = map.items[index + 1];
+  const followsDash = text.slice(lineStart(text, span.start), span.start).trim() !== "";
+  return followsDash && next
+    ? splice(text, { ...span, end: next.key.range[0] }, "")
+    : removeLines(text, span);
+}
+
+const style = { compat: "yaml-1.1", lineWidth: 0, aliasDuplicateObjects: false } as const;
+
+/** Text of several lines is quoted: what a block scalar holds depends on the blank lines and comments after it. */
+const oneLineStrings = { ...style, blockQuote: false, doubleQuotedMinMultiLineLength: Infinity } as const;
+
+/**
+ * The library writes these as they are. To a reader of YAML 1.1, U+0085, U+2028 and U+2029 end a line, so that the rest of a
+ * string could add keys; the others make it refuse the file (YAML 1.1, "Character Set" and "Line Break Characters").
+ */
+const needsEscape = /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g;
+
+const escaped = (text: string): string =>
+  text.replace(needsEscape, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
+/** A bare `=` has a type of its own in YAML 1.1. */
+const needsQuotes = (text: string): boolean => text.includes("\n") || text === "=" || escaped(text) !== text;
+
+function print(value: Plain, collectionStyle: "block" | "flow"): string {
+  const document = new (yaml().Document)(value, style);
+  yaml().visit(document, {
+    Scalar(_, scalar) {
+      if (needsQuotes(String(scalar.value))) scalar.type = "QUOTE_DOUBLE";
+    },
+  });
+  const layout = collectionStyle === "flow" ? { collectionStyle } : {};
+  return escaped(document.toString({ ...oneLineStrings, ...layout, flowCollectionPadding: false })).slice(
+    0,
+    -1,
+  );
+}
+
+const printBlock = (value: Plain): string => print(value, "block");
+
+/** As an element of a list, where commas and brackets in a string get it quoted. */
+const printFlow = (value: Plain): string => print([value], "flow").slice(1, -1);

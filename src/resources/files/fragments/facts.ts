@@ -1,0 +1,113 @@
+/**
+ * @module Reads an assembled file and the names in its directory of parts; then, in a second question, those parts.
+ */
+import { posix } from "node:path";
+import { lines, script } from "../../../host/shell/script.ts";
+import { walk } from "../../../host/shell/walk/go.ts";
+import { plainPath } from "../../../values/host-path.ts";
+import { askContents, mostOfContents, parseContents } from "../../framework/paths/file-contents.ts";
+import { checkSourcesOfFile } from "../../framework/paths/owned-inputs.ts";
+import { setting, simplePath } from "../../framework/paths/settings.ts";
+import { type PathSubject, pathSubject } from "../../framework/paths/subject.ts";
+import { AnswerError, type Closer } from "../../framework/reading.ts";
+import { compileGlob } from "../../framework/regexp.ts";
+import { textFacts } from "../../framework/text/read.ts";
+import { asTextFile, type TextFile } from "../../framework/text/text-file.ts";
+
+export interface FragmentFacts extends TextFile {
+  /** Paths of the parts in the directory. */
+  readonly paths: readonly string[];
+  /** Their contents by name, once they were read. */
+  readonly others?: ReadonlyMap<string, Buffer>;
+  /** Why not all of them are known, as a sentence without its stop. */
+  readonly problem?: string;
+}
+
+export type FragmentSubject = readonly [file: PathSubject, directory: string | null, pattern: string];
+
+/** Names between slashes, which none can contain, or why there are none; then a NUL. */
+const list = script`c3x_list() (
+  if ! c3x_go "$1"; then printf %s "$c3x_why"
+  elif ! [ -r . ]; then printf 'must not be read by the user that acts'
+  else
+    printf /
+    for f in *; do if [ -e "./$f" ] && ! [ -d "./$f" ]; then printf %s/ "$f"; fi; done
+  fi
+  printf '\0'
+)`;
+
+const leftOver = /(~|\.(bak|orig|swp|rpm(new|save|orig)|pac(new|save)|apk-new|(dpkg|ucf)-\w+))$/;
+
+export const fragmentFacts = textFacts<FragmentFacts, FragmentSubject, string>({
+  subject: (object) => [
+    pathSubject(object),
+    setting(object, "directory") ?? null,
+    setting(object, "pattern") ?? "*",
+  ],
+  files: ([file]) => [file],
+  also: {
+    ask: (subjects) =>
+      lines([
+        walk,
+        list,
+        ...subjects.map(([, directory]) =>
+          directory === null ? script`printf '/\0'` : script`c3x_list ${simplePath(directory)}`,
+        ),
+      ]),
+    parse(stdout, subjects) {
+      const listings = stdout.toString().split("\0").slice(0, -1);
+      if (listings.length !== subjects.length) throw new AnswerError("the answer about parts ends too early");
+      return listings;
+    },
+  },
+  combine([file], listing, [[path], directory, pattern]) {
+    if (!listing.startsWith("/"))
+      return {
+        state: "present",
+        facts: { ...file!, paths: [], problem: `its parts in ${directory} ${listing}` },
+      };
+    const paths = listing
+      .split("/")
+      .filter((name) => name !== "" && !leftOver.test(name) && compileGlob(pattern).test(name))
+      .map((name) => plainPath(`${directory}/${name}`))
+      .filter((part) => part !== plainPath(path));
+    return { state: "present", facts: { ...file!, paths } };
+  },
+});
+
+/** Links count, as in `sites-enabled`, where nobody but root and the acting user can have made them. */
+const subjectsOf = ({ paths }: FragmentFacts) => paths.map((path): PathSubject => [path, true]);
+
+/** Exit status of the query if another user can modify the parts. Its output is then the reason. */
+const untrustedStatus = 77;
+
+/** An empty directory is checked too: a user who can delete parts also decides the content. */
+export const otherParts: Closer<FragmentFacts> = {
+  ask(facts, object) {
+    const directory = setting(object, "directory");
+    if (directory === undefined || facts.problem !== undefined) return undefined;
+    const check = checkSourcesOfFile(
+      [directory, ...facts.paths],
+      posix.dirname(String(object.path)),
+      setting(object, "owner") ?? facts.file?.uid.toString(),
+    );
+    const read = lines([
+      script`${check} 2>&1 || exit ${untrustedStatus}`,
+      ...(facts.paths.length === 0 ? [] : [askContents(subjectsOf(facts))]),
+    ]);
+    return { ask: "script", script: read, hidesAnswer: true, most: mostOfContents(4) };
+  },
+  parse({ status, stdout }, facts) {
+    if (status === untrustedStatus) return { ...facts, problem: stdout.toString("utf8").trim() };
+    if (facts.paths.length === 0) return facts;
+    const others = new Map<string, Buffer>();
+    for (const [i, found] of parseContents(stdout, subjectsOf(facts)).map(asTextFile).entries()) {
+      const path = facts.paths[i]!;
+      const content = found.state === "present" ? found.facts.content : undefined;
+      const why = found.state === "unreadable" ? found.why : "is gone, or has a name that is not UTF-8";
+      if (content === undefined) return { ...facts, problem: `its part ${JSON.stringify(path)} ${why}` };
+      others.set(path.slice(path.lastIndexOf("/") + 1), content);
+    }
+    return { ...facts, others };
+  },
+};

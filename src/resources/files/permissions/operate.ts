@@ -1,0 +1,42 @@
+/**
+ * @module Sets mode, owner and group of something whose content may be a hostile user's.
+ */
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import { parseModeChange, setIdBits } from "../../../values/file-mode.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { changeHeld } from "../../framework/paths/change-held.ts";
+import type { PathFacts } from "../../framework/paths/path-facts.ts";
+import { formatMode, metadataChange, setting } from "../../framework/paths/settings.ts";
+import { requireTrustedContent } from "../../framework/paths/trusted.ts";
+
+/** Computed here, so that a symbolic mode means the same whichever chmod a host has. */
+export const wantedBits = (want: PlainObject, { mode, kind }: PathFacts): number =>
+  parseModeChange(setting(want, "mode") ?? "")?.(mode, kind === "directory") ?? mode;
+
+export function setPermissions(want: PlainObject, target: PathFacts): readonly Operation[] {
+  const path = String(want.path);
+  const bits = wantedBits(want, target);
+  const change = metadataChange({ ...want, mode: formatMode(bits) }, target);
+  if (change === undefined) return [];
+  const changesHands = metadataChange({ ...want, mode: null }, target) !== undefined;
+  const newSetId = bits & setIdBits & (changesHands ? setIdBits : ~target.mode);
+  const action = lines([
+    raw("c3x_act() {"),
+    stillAsRead(target),
+    ...(target.kind !== "directory" && newSetId !== 0 ? [requireTrustedContent(path, untrustedProgram)] : []),
+    change.at(raw('"$1"')),
+    raw("}"),
+  ]);
+  const purpose = `set owner and mode of ${path}`;
+  return [{ do: "script", script: changeHeld(path, action, change.deed), purpose, own: false }];
+}
+
+/** The new bits follow from those that were read: a user must not choose them on one object and then put another there. */
+const stillAsRead = ({ kind, mode, uid, gid }: PathFacts): Script =>
+  script`set -- "$1" $(c3x_stat "%u:%g $c3x_bits" -L "$1")
+[ "$2:$((0$3))" = ${`${uid}:${gid}:${mode}`} ] && [ ${raw(kind === "directory" ? "-d" : "! -d")} "$1" ] ||
+  c3x_refuse 'was changed while it was looked at'`;
+
+const untrustedProgram =
+  'can be changed or replaced by others than root, who could run any program with its set-id bits. Take them away with "ug-s", or write it with a file step.';

@@ -1,0 +1,143 @@
+/**
+ * @module What a host has at the paths of a tree: one `stat` and one `sha256sum` for each hundred of them.
+ *
+ * Only our own names are asked about, and of hashes and link targets only whether they are the wanted ones is ever used. So a
+ * user who turns a name into a link meanwhile gets nothing out of the host; what is written goes by the safe walk again.
+ */
+
+import { lines, type Script, script } from "../../../host/shell/script.ts";
+import { reportSlowRead } from "../../../host/shell/slowly.ts";
+import { walk } from "../../../host/shell/walk/go.ts";
+import { held } from "../../../host/shell/walk/held.ts";
+import { isPlainObject, type Plain } from "../../../values/plain.ts";
+import { into } from "../../framework/directories/enter.ts";
+import { slices } from "../../framework/paths/at-once.ts";
+import type { PathFacts } from "../../framework/paths/path-facts.ts";
+import { type ResolvedDirectory, simplePath } from "../../framework/paths/settings.ts";
+import { parseSquatter, reportSquatter, type Squatter } from "../../framework/paths/squatted.ts";
+import { follows } from "../../framework/paths/subject.ts";
+import { areKnown } from "../../framework/plain-settings.ts";
+import { AnswerError, type Closer, type Facts, type Found } from "../../framework/reading.ts";
+import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
+import { findExtra } from "../directory/purge.ts";
+import { manifestOf, parentsOf } from "./manifest.ts";
+
+export interface EntryFacts extends Omit<PathFacts, "size" | "names"> {
+  /** Of a link: whether its target is the wanted one. */
+  readonly leadsAsWanted: boolean;
+}
+
+export interface TreeFacts extends ResolvedDirectory {
+  /** By relative path; nothing below what is not a directory. */
+  readonly entries: ReadonlyMap<string, EntryFacts>;
+  /** The owner of the tree's own directory; set only if that directory is squatted. */
+  readonly root?: Squatter;
+  /** With `purge`: all that no other step put there, but for directories with something in them. Names need not be UTF-8. */
+  readonly leaves?: readonly Buffer[];
+}
+
+export type TreeSubject = readonly [path: string, follow: boolean, files: Plain];
+
+export const treeFacts: Facts<TreeFacts, TreeSubject> = {
+  subject: (object) => [
+    simplePath(String(object.path)),
+    follows(object),
+    isPlainObject(object.files) ? object.files : null,
+  ],
+  hidesAnswer: true,
+  most: (trees) => trees * 64 * 1024 * 1024,
+  ask: (subjects) => askRecords(subjects.map(askTree), lines([walk, held, into, functions])),
+  parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseTree),
+};
+
+const functions = script`c3x_refuse() { c3x_section unreadable "$1"; exit; }
+if [ -d /proc/1 ]; then c3x_words=%U:%G:%n; else c3x_words=%Su:%Sg:%N; fi
+c3x_tree() {
+  c3x_at "$1" "$2" || { [ $? -ne 2 ] || exit; c3x_refuse "$c3x_why"; }
+  [ ! -L "./$c3x_name" ] || c3x_refuse 'is a symbolic link, which is followed only with follow = true'
+  [ -x . ] || c3x_refuse 'is below a directory that the user may not search'
+  [ -e "./$c3x_name" ] || exit
+  [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
+  c3x_into
+  c3x_section real "$PWD"
+  ${reportSquatter}
+  c3x_section entries
+}
+c3x_entries() {
+  c3x_stat "entry:$c3x_hex:%u:%g:$c3x_words" "$@" 2>/dev/null
+  for f do
+    shift
+    if c3x_is_squatted "\${f%/*}" "$f" 2>/dev/null; then printf 'squatted:%s\n' "$f"; fi
+    if [ ! -L "$f" ] && [ -f "$f" ] && [ -r "$f" ]; then set -- "$@" "$f"; fi
+  done
+  [ $# -gt 0 ] || return 0
+  if c3x_has sha256sum; then sha256sum "$@"
+  else for f do h=$(c3x_sum <"$f") && printf '%s  %s\n' "\${h%%[ *]*}" "$f"; done; fi
+}
+c3x_leads() { if [ "$(readlink "$1" && echo .)" = "$2
+." ]; then printf 'leads:%s\n' "$1"; fi; }`;
+
+function askTree([path, follow, files]: TreeSubject): Script {
+  const entries = [...manifestOf({ files })];
+  return script`(
+c3x_tree ${path} ${follow ? "y" : "n"}
+${reportSlowRead}
+${lines(slices(entries.map(([name]) => `./${name}`)).map((some) => script`c3x_entries ${some}`))}
+${lines(entries.flatMap(([name, entry]) => (entry.type === "link" ? [script`c3x_leads ${`./${name}`} ${entry.target}`] : [])))}
+)`;
+}
+
+function parseTree(record: Sections): Found<TreeFacts> {
+  const why = record.get("unreadable");
+  if (why !== undefined) return { state: "unreadable", why };
+  if (!record.has("entries")) return { state: "absent" };
+  const printed = new Set(record.lines("entries"));
+  const matching = (form: RegExp) =>
+    [...printed].map((line) => form.exec(line)).filter((match) => match !== null);
+  // GNU's sha256sum doubles the backslashes of a name, and says so with one before the line.
+  const hashes = new Map(
+    matching(/^(\\?)([0-9a-f]{64}) [ *]\.\/(.*)$/s).map(([, escaped, hash, name = ""]) => [
+      escaped ? name.replaceAll("\\\\", "\\") : name,
+      hash,
+    ]),
+  );
+  const entries = new Map<string, EntryFacts>();
+  for (const match of matching(/^entry:(\w+):(\d+):(\d+):([^:]*):([^:]*):\.\/(.*)$/s)) {
+    const [, hex = "", uid, gid, owner = "", group = "", name = ""] = match;
+    const [parent] = parentsOf(name);
+    if (parent !== undefined && entries.get(parent)?.kind !== "directory") continue;
+    const sha256 = hashes.get(name);
+    const ownership = { uid: Number(uid), gid: Number(gid), owner, group };
+    const leadsAsWanted = printed.has(`leads:./${name}`);
+    entries.set(name, {
+      ...typeAndMode(hex),
+      ...ownership,
+      leadsAsWanted,
+      ...(sha256 && { sha256 }),
+      ...(printed.has(`squatted:./${name}`) && { squatted: true }),
+    });
+  }
+  const root = parseSquatter(record);
+  return { state: "present", facts: { entries, realPath: record.get("real"), ...(root && { root }) } };
+}
+
+/** From `st_mode` in hexadecimal: inode(7). */
+function typeAndMode(hex: string): Pick<PathFacts, "kind" | "link" | "mode"> {
+  const bits = Number.parseInt(hex, 16);
+  const type = bits & 0o170000;
+  const kind = type === 0o100000 ? "file" : type === 0o040000 ? "directory" : "other";
+  return { kind, link: type === 0o120000, mode: bits & 0o7777 };
+}
+
+export const otherLeaves: Closer<TreeFacts> = {
+  ask: (_, object) =>
+    object.purge === true && areKnown(object, ["managed", "files"])
+      ? { ask: "slow", script: findExtra(object) }
+      : undefined,
+  parse({ status, stdout, stderr }, facts) {
+    if (status !== 0)
+      throw new AnswerError(`could not be searched: ${stderr.toString().trim().split("\n", 1)[0]}`);
+    const names = stdout.toString("latin1").split("\0").slice(0, -1);
+    return { ...facts, leaves: names.map((name) => Buffer.from(name.slice("./".length), "latin1")) };
+  },
+};

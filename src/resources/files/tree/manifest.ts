@@ -1,0 +1,84 @@
+/**
+ * @module The attribute `files` of a tree: what is to be at each relative path.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { ResourceDiff } from "../../../revision/resource-diff.ts";
+import { isPlainObject, type PlainObject } from "../../../values/plain.ts";
+import type { LocalEntry, LocalTree } from "../../framework/local-tree.ts";
+import { formatMode, parseMode } from "../../framework/paths/settings.ts";
+import { onOneLine } from "../directory/contents.ts";
+
+export type Entry =
+  | { readonly type: "file"; readonly mode: string | undefined; readonly sha256: string }
+  | { readonly type: "directory"; readonly mode: string | undefined }
+  | { readonly type: "link"; readonly target: string }
+  /** Only observed: something of another type is there. */
+  | { readonly type: "other" };
+
+function parseEntry(text: string): Entry {
+  const [type, bits = "", sha256 = ""] = text.split(" ");
+  // After a read that found drift, words about that follow the type.
+  const mode = /^[0-7]+$/.test(bits) ? bits : undefined;
+  if (type === "file") return { type, mode, sha256 };
+  if (type === "directory") return { type, mode };
+  return type === "link" ? { type, target: text.slice("link ".length) } : { type: "other" };
+}
+
+/** As they are stored, each directory before what is in it. Empty while they are not known. */
+export const storedEntries = ({ files }: PlainObject): ReadonlyMap<string, string> =>
+  new Map(
+    isPlainObject(files)
+      ? Object.keys(files)
+          .sort()
+          .map((name) => [name, String(files[name])])
+      : [],
+  );
+
+export const manifestOf = (object: PlainObject): ReadonlyMap<string, Entry> =>
+  new Map([...storedEntries(object)].map(([name, text]) => [name, parseEntry(text)]));
+
+/** The directories above a relative path, the innermost first. */
+export function parentsOf(name: string): readonly string[] {
+  const slash = name.lastIndexOf("/");
+  return slash < 0 ? [] : [name.slice(0, slash), ...parentsOf(name.slice(0, slash))];
+}
+
+/** Settings with an effect on the host that `files` does not show. */
+export const besideFiles = ["owner", "group", "purge"];
+
+/** @param tree undefined while `source` or `exclude` is not known */
+export function planFiles(diff: ResourceDiff, tree: LocalTree | undefined): void {
+  if (tree === undefined || !diff.isKnown("file_mode") || !diff.isKnown("directory_mode")) {
+    diff.setNewComputed("files");
+    return;
+  }
+  const problem = "problem" in tree ? tree.problem : [...tree.entries].map(whyNotCopied).find(Boolean);
+  if ("problem" in tree || problem !== undefined) {
+    diff.veto("source", "Local directory cannot be copied", `${problem}.`);
+    return;
+  }
+  const [file = 0o644, directory] = [diff.get("file_mode"), diff.get("directory_mode")].map((mode) =>
+    typeof mode === "string" ? parseMode(mode) : undefined,
+  );
+  const files = Object.fromEntries(
+    [...tree.entries].map(([name, entry]) => [name, formatEntry(entry, file, directory)]),
+  );
+  const isEdited =
+    !isDeepStrictEqual(files, diff.lastApplied("files")) || besideFiles.some((name) => diff.hasChange(name));
+  if (isEdited || !diff.isTheirs("source")) diff.setNew("files", files);
+}
+
+function formatEntry(entry: LocalEntry, fileMode: number, directoryMode: number | undefined): string {
+  if (entry.type === "link") return `link ${entry.target}`;
+  if (entry.type !== "file")
+    return directoryMode === undefined ? "directory" : `directory ${formatMode(directoryMode)}`;
+  return `file ${formatMode(entry.executable ? fileMode | ((fileMode & 0o444) >> 2) : fileMode)} ${entry.sha256}`;
+}
+
+/** Answers have a line for each name, and engines store all text in Unicode's normal form C. */
+function whyNotCopied([name, entry]: readonly [string, LocalEntry]): string | undefined {
+  const texts = entry.type === "link" ? `${name}/${entry.target}` : name;
+  if (entry.type === "other") return `${onOneLine(name)} is no file, directory or link. Name it in exclude`;
+  if (!/[\r\n]/.test(texts) && texts === texts.normalize("NFC")) return undefined;
+  return `${onOneLine(name)} has a line end or a decomposed accent in its name. Rename it, or name it in exclude`;
+}

@@ -1,0 +1,53 @@
+/**
+ * @module Warns of an owner or a mode that makes sshd ignore the keys of the run's user.
+ */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import type { PathFacts } from "../paths/path-facts.ts";
+import { isPrincipal, parseMode, setting, simplePath } from "../paths/settings.ts";
+import type { Around } from "../plan-context.ts";
+import { lockoutWarning } from "./connection.ts";
+import { conventionalHome } from "./settings.ts";
+
+/**
+ * Returns a warning if the step changes the home, `.ssh` or `authorized_keys` of the run's user so that sshd rejects the file.
+ * With `StrictModes` (sshd_config(5)), these paths must belong to the user or root, and others must not be able to write to them.
+ * sshd also reads the file as the user. Only the conventional home is recognised, so that no query is needed.
+ *
+ * @param bits the wanted permission bits, if `mode` is not an octal number
+ */
+export function findKeyPathLockout(
+  want: PlainObject,
+  facts: Omit<PathFacts, "size" | "names">,
+  around?: Around,
+  bits?: number,
+): readonly Diagnostic[] {
+  if (around?.login === undefined || around.login.key === null) return [];
+  const { user } = around.login;
+  const path = simplePath(String(want.path));
+  if (!["", "/.ssh", "/.ssh/authorized_keys"].some((end) => path === conventionalHome(user) + end)) return [];
+  const warn = (attribute: string, problem: string) => [
+    lockoutWarning(attribute, `This run logs in as ${user}. After this step, ${problem}.`),
+  ];
+  const named = setting(want, "owner");
+  const owner = named === undefined || isPrincipal(named, facts.owner, facts.uid) ? facts.owner : named;
+  const octal = setting(want, "mode");
+  const mode = bits ?? (octal === undefined ? facts.mode : parseMode(octal));
+  const [isRoots, hasNewOwner] = [/^(?:root|0+)$/.test(owner), owner !== facts.owner];
+  // A new number may be the user's own, unless the user owns the path now.
+  const mayBeUsers = owner === user || (/^\d+$/.test(owner) && facts.owner !== user);
+  if (hasNewOwner && !isRoots && !mayBeUsers)
+    return warn("owner", `${path} belongs to another user, so sshd ignores the keys in authorized_keys`);
+  if (mode & ~facts.mode & 0o022)
+    return warn(
+      "mode",
+      `${path} is writable by its group or by everyone, so sshd ignores the keys in authorized_keys. Only some distributions accept a group with no other members`,
+    );
+  const access = facts.kind === "directory" ? 0o011 : 0o044;
+  if (isRoots && user !== "root" && !(mode & access) && (hasNewOwner || facts.mode & access))
+    return warn(
+      hasNewOwner ? "owner" : "mode",
+      `only root can access ${path}, but sshd reads authorized_keys as ${user}`,
+    );
+  return [];
+}

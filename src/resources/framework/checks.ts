@@ -1,0 +1,63 @@
+/**
+ * @module Building blocks for the `check` of a setting.
+ */
+import type { Show } from "../../values/schema/schema.ts";
+
+/** Returns what is wrong with a value, as the rest of a sentence that starts with the setting's name. */
+export type Check<T> = (value: T, show: Show) => string | undefined;
+
+/**
+ * The characters that some program reads as the end of a line. Python's `str.splitlines`, which pip and others use, has the
+ * longest list; systemd and the Unicode line breaking rules use parts of it.
+ */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: these separators are the subject
+const lineBreaks = /[\n\v\f\r\x1c-\x1e\x85\u2028\u2029]/g;
+
+/** Whether any program may read the string as more than one line. */
+export const hasLineBreak = (text: string): boolean => text.search(lineBreaks) >= 0;
+
+/**
+ * Returns a check that a string matches a pattern. Where the pattern refuses a line feed, it refuses every other line break too.
+ *
+ * @param expected completes "must be …"
+ */
+export const matching =
+  (pattern: RegExp, expected: string): Check<string> =>
+  (value, show) =>
+    typeof value === "string" && pattern.test(value) && pattern.test(value.replace(lineBreaks, "\n"))
+      ? undefined
+      : `must be ${expected}${show(`, not ${JSON.stringify(value)}`)}`;
+
+export const oneLine: Check<string> = (text) => (hasLineBreak(text) ? "must be in one line" : undefined);
+
+export const singleLine = matching(/^(?=.*\S).*$/, "one line that is not empty");
+
+export const wholeNumber =
+  (least: number): Check<number> =>
+  (value) =>
+    Number.isInteger(value) && value >= least && value < 2 ** 31
+      ? undefined
+      : `must be a whole number, ${least} or more`;
+
+/** The first problem that one of the checks finds. */
+export const allOf =
+  <T>(...checks: readonly Check<T>[]): Check<T> =>
+  (value, show) =>
+    checks.map((check) => check(value, show)).find(Boolean);
+
+/** The first problem among the elements of a list, worded as "has an element that …". None may be null. */
+export const each =
+  (check: Check<string>): Check<readonly string[]> =>
+  (values, show) => {
+    const problem = values
+      .map((value) => (typeof value === "string" ? check(value, show) : "must not be null"))
+      .find(Boolean);
+    return problem && `has an element that ${problem}`;
+  };
+
+/** Checks for the keys and the values of a map. */
+export const entries =
+  (key: Check<string>, value: Check<string>): Check<Readonly<Record<string, string>>> =>
+  (map, show) =>
+    each(key)(Object.keys(map), show)?.replace("an element", "a key") ??
+    each(value)(Object.values(map), show);

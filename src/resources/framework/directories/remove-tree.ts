@@ -1,0 +1,38 @@
+/**
+ * @module Removes a directory with everything in it, unless something is mounted there.
+ */
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import { noneMovedBelow, notMovedHere } from "../../files/directory/not-moved.ts";
+import { goToHolder } from "./enter.ts";
+import { mounts } from "./mounts.ts";
+import { toEach } from "./one-by-one.ts";
+
+/**
+ * `c3x_remove_tree` removes `./$c3x_name`. The `rm` of GNU and BSD does not follow a link that replaces a directory while it runs,
+ * and skips file systems that are mounted meanwhile. BusyBox and uutils 0.0.30 delete by path, although uutils accepts GNU's
+ * options. With any other `rm`, each name is therefore removed from inside its directory.
+ */
+const removeTree = (path: string): Script => script`c3x_remove_tree() {
+  [ -d "./$c3x_name" ] && ! [ -L "./$c3x_name" ] || return 0
+  if ! [ -d /proc/1 ]; then rm -rfx -- "./$c3x_name"; return; fi
+  [ -r /proc/self/mountinfo ] || { printf '%s\n' ${`what is mounted below ${path} is not known: /proc/self/mountinfo cannot be read. Nothing was deleted.`} >&2; return 1; }
+  m=$(c3x_mounts "$c3x_reached/$c3x_name") || return
+  if [ -n "$m" ]; then
+    printf '%s\n' "nothing was deleted, since this is mounted there:" "$m" "Unmount it first." >&2
+    return 1
+  fi
+  ( cd -P -- "./$c3x_name" && [ "$PWD" = "$c3x_reached/$c3x_name" ] || exit
+    c3x_not_moved || exit
+    set --
+    ${noneMovedBelow}
+  ) || return
+  case $(rm --version 2>/dev/null) in *'(GNU coreutils)'*) rm -rf --one-file-system -- "./$c3x_name"; return ;; esac
+  ( cd -P -- "./$c3x_name" && [ "$PWD" = "$c3x_reached/$c3x_name" ] || exit
+    find . -mindepth 1 -xdev -depth ! -type d -print0 | ${toEach(raw('c3x_act() { rm -f -- "$@"; }'))} || exit
+    find . -mindepth 1 -xdev -depth -type d -print0 | ${toEach(raw('c3x_act() { rmdir -- "$@"; }'))}
+  ) && rmdir -- "./$c3x_name"
+}`;
+
+/** Fails, and deletes nothing, where the directory or something in it is a mount point. */
+export const removeWithContents = (path: string): Script =>
+  lines([goToHolder(path, false), mounts, notMovedHere, removeTree(path), raw("c3x_remove_tree")]);

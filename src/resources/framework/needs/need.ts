@@ -1,0 +1,76 @@
+/**
+ * @module What an object needs of its host besides what it is made of: looked at while planning, so that a missing user or
+ * a full disk shows before anything is touched (P4).
+ */
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { nearest } from "../../../diagnostics/nearest.ts";
+import { quoted } from "../../../diagnostics/quoted.ts";
+import { at } from "../../../values/path.ts";
+import type { Around, NamedNeed, Need } from "../kind.ts";
+import type { Found } from "../reading.ts";
+import type { NeedFacts } from "./facts.ts";
+
+/** Less than this is not worth asking for. Bytes. */
+export const largeContent = 1024 * 1024;
+
+export const asOptional = (need: NamedNeed): NamedNeed => ({ ...need, optional: true });
+
+/**
+ * @param found what was found of the need
+ * @param othersChange whether the same run changes something else on the host, which may bring what is missing
+ */
+export function unmet<F>(
+  need: Need<F>,
+  found: Found<NeedFacts>,
+  object: Found<F>,
+  othersChange: boolean,
+  provided?: Around["provided"],
+): readonly Diagnostic[] {
+  if (found.state !== "present") return [];
+  const attribute = { attribute: at(need.attribute) };
+  const { facts } = found;
+  if (need.what === "space") {
+    if (facts.what !== "space" || need.bytes <= facts.bytes || need.isMet(object)) return [];
+    const diagnostic = othersChange ? warningDiagnostic : errorDiagnostic;
+    const detail = `${need.path} takes ${size(need.bytes)}, and its file system on the host has ${size(facts.bytes)} left.`;
+    return [diagnostic("Not enough space", detail, attribute)];
+  }
+  if (facts.what === "space" || facts.exists) return [];
+  if (/^\d+$/.test(need.name)) return facts.nearest === undefined ? [] : [hasName(need, facts.nearest)];
+  // A new user gets a group of its own name.
+  const types = need.what === "user" ? ["conn3x_user"] : ["conn3x_group", "conn3x_user"];
+  const coming = types.map((type) => provided?.(type) ?? new Set<string>());
+  if (coming.some((names) => names.has(need.name))) return [];
+  const meant =
+    nearest(
+      need.name,
+      coming.flatMap((names) => [...names]),
+    ) ?? facts.nearest;
+  // A package or a command may make it: only what looks like a typing error is worth a warning then.
+  const mayBeRight = othersChange || need.optional === true;
+  if (mayBeRight && meant === undefined) return [];
+  const advice =
+    meant === undefined ? "Name another, or let an earlier step make it." : `Did you mean ${quoted(meant)}?`;
+  const diagnostic = mayBeRight ? warningDiagnostic : errorDiagnostic;
+  return [
+    diagnostic(`No such ${need.what}`, `The host has no ${need.what} ${need.name}. ${advice}`, attribute),
+  ];
+}
+
+/** A number needs no name, but where it has one, that is likelier to mean the same on every host. */
+const hasName = ({ what, name, attribute }: NamedNeed, meant: string): Diagnostic => ({
+  ...warningDiagnostic(
+    `Number of a ${what} that has a name`,
+    `On the host, ${what} ${name} is ${quoted(meant)}; on another it may be somebody else. If that ${what} is meant, write ${attribute} = ${quoted(meant)}.`,
+    { attribute: at(attribute) },
+  ),
+  withoutValues: `The host has a ${what} with the number in ${attribute}; on another it may be somebody else. If that ${what} is meant, write its name.`,
+});
+
+/** `1.5 GiB` */
+function size(bytes: number): string {
+  const units = ["bytes", "KiB", "MiB", "GiB", "TiB"];
+  const power = bytes < 1024 ? 0 : Math.min(units.length - 1, Math.floor(Math.log2(bytes) / 10));
+  const amount = bytes / 1024 ** power;
+  return `${power === 0 ? amount : amount.toFixed(1)} ${units[power]}`;
+}

@@ -1,0 +1,11 @@
+/**
+ * @module Facts of kinds without anything to read on the host: the stored object counts.
+ */
+import { raw } from "../../host/shell/script.ts";
+import type { Facts } from "./reading.ts";
+
+export const nothingToRead: Facts<null, null> = {
+  subject: () => null,
+  ask: () => raw(""),
+  parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: null })),
+};

@@ -1,0 +1,169 @@
+/**
+ * @module Reasons why an object cannot be made as wanted, stated once: as errors of a plan, and as refusals of an apply.
+ */
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { didYouMean } from "../../diagnostics/nearest.ts";
+import { quoted } from "../../diagnostics/quoted.ts";
+import { isUnsafePath } from "../../host/shell/walk/go.ts";
+import { at } from "../../values/path.ts";
+import type { PlainObject } from "../../values/plain.ts";
+import type { Around, StepKind } from "./kind.ts";
+import type { Operation, Refusal } from "./operation.ts";
+import type { Found } from "./reading.ts";
+
+/** What is found of an object whose settings do not yet say where to look. No plan reports it. */
+export const notKnownYet: Found<never> = {
+  state: "unreadable",
+  why: "depends on values that are not known yet",
+};
+
+export const obstacle = (setting: string, summary: string, detail: string): Diagnostic =>
+  errorDiagnostic(summary, detail, { attribute: at(setting) });
+
+export const warningAt = (setting: string, summary: string, detail: string): Diagnostic =>
+  warningDiagnostic(summary, detail, { attribute: at(setting) });
+
+/** What a plan reports as an error, as the operation that fails an apply. */
+export const asRefusal = ({ summary, detail }: Pick<Diagnostic, "summary" | "detail">): Refusal => ({
+  do: "refuse",
+  summary,
+  detail,
+});
+
+type MaybeLasting = Diagnostic & { readonly lasting?: true };
+
+/** Marks an error that no earlier step is likely to resolve: see {@link lastingAsWarnings}. */
+export const lasting = (error: Diagnostic): MaybeLasting => ({ ...error, lasting: true });
+
+type MaybeBlocking = Diagnostic & { readonly blocking?: true };
+
+/** Marks an error that fails the plan even if other steps change the host, because an apply that stops at this step does harm. */
+export const blocking = (error: Diagnostic): MaybeBlocking => ({ ...error, blocking: true });
+
+/**
+ * Returns the diagnostics of a plan check that the plan reports.
+ *
+ * @param othersChange whether the run changes more on the host. An earlier step may then resolve an error, so only warnings, and
+ *   errors that are {@link lasting} or {@link blocking}, remain.
+ */
+export const reportedInPlan = (
+  found: readonly MaybeBlocking[],
+  othersChange: boolean,
+): readonly Diagnostic[] =>
+  found.flatMap(({ blocking: isBlocking, ...one }) =>
+    isBlocking
+      ? [one]
+      : lastingAsWarnings([one], othersChange).filter(
+          ({ severity }) => !othersChange || severity === "warning",
+        ),
+  );
+
+export const lastingObstacle = (setting: string, summary: string, detail: string): Diagnostic =>
+  lasting(obstacle(setting, summary, detail));
+
+/**
+ * Where the run changes more on the host, a plan drops the errors of a check, since an earlier step may resolve them. Those
+ * that are {@link lasting} become warnings instead.
+ */
+export const lastingAsWarnings = (
+  found: readonly MaybeLasting[],
+  othersChange: boolean,
+): readonly Diagnostic[] =>
+  found.map(({ lasting: isLasting, ...one }) =>
+    isLasting && othersChange ? { ...one, severity: "warning" } : one,
+  );
+
+/**
+ * The diagnostics of a plan check, such that a path which is refused as unsafe shows whatever else the run changes: an error
+ * about it is {@link lasting}, and there is a warning where the kind has said nothing.
+ *
+ * @param what the object, as the subject of a sentence
+ */
+export function showingUnsafePath(
+  checked: readonly Diagnostic[],
+  what: string,
+  found: Found<unknown>,
+): readonly Diagnostic[] {
+  if (checked.some(({ detail }) => isUnsafePath(detail)))
+    return checked.map((one) => (isUnsafePath(one.detail) ? lasting(one) : one));
+  if (found.state !== "unreadable" || !isUnsafePath(found.why)) return checked;
+  const detail = `${what} ${found.why}. The step fails unless that is changed before: write the path without links, or choose another one.`;
+  return [...checked, warningDiagnostic("Path is not safe", detail)];
+}
+
+/** @param what the object, as the subject of a sentence */
+export const cannotRead = (what: string, found: Found<unknown>): Refusal => ({
+  do: "refuse",
+  summary: "Cannot be read on the host",
+  detail: `${what} ${found.state === "unreadable" ? found.why : "does not exist"}.`,
+});
+
+/**
+ * An error for each name that the host does not have, with the nearest one that it has.
+ *
+ * @param what `role`, `extension`
+ */
+export const unknownNames = (
+  setting: string,
+  what: string,
+  names: readonly string[],
+  existing: readonly string[],
+): readonly Diagnostic[] =>
+  names
+    .filter((name) => !existing.includes(name))
+    .map((name) => ({
+      ...obstacle(
+        setting,
+        `Unknown ${what}`,
+        `${setting}: there is no ${what} ${quoted(name)}.${didYouMean(name, existing)}`,
+      ),
+      withoutValues: `${setting}: there is no such ${what}.`,
+    }));
+
+type Changing = Parameters<StepKind<unknown>["operate"]>[3];
+
+/** A kind whose facts describe the surroundings of an object as well, and so are present without it. */
+interface Guarded<F> {
+  /** For messages: `role`. */
+  readonly noun: string;
+  /** The object may hold `Unknown`s. */
+  readonly obstacles?: (want: PlainObject, facts: F, prior?: PlainObject) => readonly Diagnostic[];
+  /** What a plan reports besides, where there is no obstacle. */
+  readonly planCheck?: (want: PlainObject, facts: F, around?: Around) => readonly Diagnostic[];
+  /** Called only where there is no obstacle. */
+  readonly operate: (
+    want: PlainObject,
+    facts: F,
+    prior?: PlainObject,
+    changing?: Changing,
+  ) => readonly Operation[];
+  readonly remove: (prior: PlainObject, facts: F, holderMade: boolean) => readonly Operation[];
+}
+
+/** The parts of a kind that must not go on when the host cannot be read, or something is in the way. */
+export function guarded<F>(
+  kind: Guarded<F>,
+): Required<Pick<StepKind<F>, "planCheck" | "operate" | "remove">> {
+  const unread = (found: Found<F>): Diagnostic => {
+    const { summary, detail } = cannotRead(`The ${kind.noun}`, found);
+    return errorDiagnostic(summary, detail);
+  };
+  const obstacles = (want: PlainObject, found: Found<F>, prior?: PlainObject) =>
+    found.state === "present" ? (kind.obstacles?.(want, found.facts, prior) ?? []) : [unread(found)];
+  return {
+    planCheck(want, found, around) {
+      const problems = found === notKnownYet ? [] : obstacles(want, found, around?.prior);
+      const more =
+        found.state === "present" && problems.length === 0 && kind.planCheck?.(want, found.facts, around);
+      return more || problems;
+    },
+    operate(want, found, prior, changing) {
+      const refusals = obstacles(want, found, prior).map(asRefusal);
+      return found.state !== "present" || refusals.length > 0
+        ? refusals
+        : kind.operate(want, found.facts, prior, changing);
+    },
+    remove: (prior, found, holderMade = false) =>
+      found.state === "present" ? kind.remove(prior, found.facts, holderMade) : [asRefusal(unread(found))],
+  };
+}

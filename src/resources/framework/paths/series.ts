@@ -1,0 +1,37 @@
+/**
+ * @module Which steps of a series change what a later one has found at its path.
+ */
+import type { PlainObject } from "../../../values/plain.ts";
+import { type DecidedStep, type InSeries, type ReadStep, resolvedKey } from "../series.ts";
+
+/** Without steps that run a command of the user's, or reach files under other names than their own. */
+export const filesFamily = ({
+  validate,
+  unsafe_write,
+  recurse,
+  purge,
+  kind,
+}: PlainObject): string | undefined =>
+  validate || unsafe_write || recurse || purge || kind === "hard" ? undefined : "files";
+
+/** For kinds that own all that is at a path. */
+export const pathInSeries = <F>(): InSeries<F> => ({
+  family: filesFamily,
+  predict: (step, earlier) => (earlier.some((one) => affects(one, step)) ? undefined : step.found),
+});
+
+export function affects(earlier: DecidedStep, later: ReadStep): boolean {
+  const [first, second] = [resolvedKey(earlier), resolvedKey(later)];
+  if (first === second || first.startsWith(`${second}/`)) return true;
+  // The earlier step is verified after both, when its path may lead elsewhere.
+  if (later.type === "conn3x_link" && earlier.found.realNames !== undefined) return true;
+  // What was missing in a missing directory is still missing in the new one.
+  if (earlier.type === "conn3x_directory" && earlier.found.state === "absent") return false;
+  // Only the end of a chain of links is known: any link or directory may be a part of it.
+  return second.startsWith(`${first}/`) || (later.found.realNames !== undefined && mayRedirect(earlier));
+}
+
+/** Whether it does anything but write regular files, or writes one in the place of a link. */
+const mayRedirect = ({ operations, found }: DecidedStep): boolean =>
+  operations.some((operation) => operation.do !== "put") ||
+  (found.state === "present" && (found.facts as { readonly link?: boolean }).link === true);

@@ -1,0 +1,32 @@
+/**
+ * @module Refuses a working directory that another user may have created in advance, for commands and timers.
+ */
+import { posix } from "node:path";
+import { quote } from "../../../host/shell/script.ts";
+
+/**
+ * Exits with status 126 if the path leads through another user's entry in a directory such as `/tmp`: see `squatted.ts`.
+ * Like `cd`, it removes `..` lexically and then follows links. It starts no program unless the path contains a link or a
+ * directory with the sticky bit.
+ *
+ * @param user the user whose entries are accepted besides root's. Default: the effective user.
+ */
+export const requireUnsquattedCwd = (
+  cwd: string,
+  user?: string,
+): string => `(entry= rest=${quote(`${posix.resolve(cwd).slice(1)}/`)}
+while [ -n "$rest" ]; do
+  parent=$entry/ entry=$entry/\${rest%%/*} rest=\${rest#*/}
+  if [ -k "$parent" ] && [ -n "$(find "$parent" -prune -perm -002)" ]; then
+    foreign=$(find "$entry" -prune ! -user 0 ! -user ${user === undefined ? '"$(id -u)"' : quote(user)}) || exit
+    [ -z "$foreign" ] || { printf '%s %s\\n' "$entry" ${quote(squattedCwd)} >&2; exit 1; }
+  fi
+  [ -L "$entry" ] || continue
+  [ -e "$entry" ] || { printf '%s %s\\n' "$entry" 'is a broken symbolic link' >&2; exit 1; }
+  target=$(readlink "$entry") || exit
+  case $target in /*) entry= ;; *) entry=\${parent%/} ;; esac
+  rest=\${target#/}/$rest
+done) || exit 126`;
+
+const squattedCwd =
+  "is in a directory that every user can write to, and its owner may have created it in advance. Remove it, choose another cwd, or run the command as its owner. If tar gave it to that owner, remove it and add --no-same-owner.";

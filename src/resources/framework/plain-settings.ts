@@ -1,0 +1,34 @@
+/**
+ * @module Typed access to the settings of an object.
+ */
+import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
+import { Unknown } from "../../values/value.ts";
+
+export function hasUnknown(value: Plain | undefined): boolean {
+  if (value instanceof Unknown) return true;
+  return typeof value === "object" && value !== null && Object.values(value).some(hasUnknown);
+}
+
+/** Whether the named settings, by default all, are wholly known. */
+export const areKnown = (object: PlainObject, names: readonly string[] = Object.keys(object)): boolean =>
+  !names.some((name) => hasUnknown(object[name]));
+
+/** The named settings, null for those that are missing; null if one of them is not known yet. */
+export function knownSettings(object: PlainObject, names: readonly string[]): PlainObject | null {
+  const settings = Object.fromEntries(names.map((name) => [name, object[name] ?? null]));
+  return hasUnknown(settings) ? null : settings;
+}
+
+/** The known elements of a list of strings; none for one that is not set. */
+export const stringsOf = (list: Plain | undefined): readonly string[] =>
+  Array.isArray(list) ? list.filter((element) => typeof element === "string") : [];
+
+/** The known entries of a map of strings that are not null, sorted by key. */
+export const entriesOf = (map: Plain | undefined): readonly (readonly [string, string])[] =>
+  Object.entries(isPlainObject(map) ? map : {})
+    .filter((entry): entry is [string, string] => typeof entry[1] === "string")
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+
+/** A number that is set and known, otherwise the fallback. */
+export const numberOr = (value: Plain | undefined, fallback: number): number =>
+  typeof value === "number" ? value : fallback;

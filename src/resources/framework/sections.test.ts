@@ -1,0 +1,57 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { type Script, script } from "../../host/shell/script.ts";
+import { AnswerError } from "./reading.ts";
+import { askRecords, askSections, parseRecords, parseSections } from "./sections.ts";
+
+const root = mkdtempSync(join(tmpdir(), "conn3x-sections-"));
+afterAll(() => rmSync(root, { recursive: true }));
+
+const shells = [["/bin/sh"], ["bash"], ["busybox", "sh"]].filter(
+  ([program]) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0,
+);
+
+describe.each(shells)("with %s", (program, ...args) => {
+  const run = ({ text }: Script) => spawnSync(program!, args, { input: text, cwd: root }).stdout;
+
+  test("values, output, files and programs, without any program on the path", () => {
+    writeFileSync(join(root, "text"), " a\\\n\nb");
+    const bodies = [
+      script`c3x_section v 1%s; c3x_section v; echo 2; c3x_section ${"é\n"}`,
+      script``,
+      script`c3x_show text missing .; c3x_programs /bin/sh no-such-program`,
+    ];
+    const [first, second, third] = parseRecords(run(askRecords(bodies, script`PATH=/nowhere`)), 3);
+    expect([first!.all("v"), first!.get("v"), first!.get("é\n")]).toEqual([["1%s", "2\n"], "2\n", ""]);
+    expect(second!.names).toEqual([]);
+    expect([third!.lines("text"), third!.has("missing"), third!.has(".")]).toEqual([
+      [" a\\", "", "b"],
+      false,
+      false,
+    ]);
+    expect(["/bin/sh", "no-such-program"].map(third!.hasProgram)).toEqual([true, false]);
+  });
+
+  test("sections survive a command substitution", () => {
+    expect(parseSections(run(askSections(script`printf %s "$(c3x_section a b)"`))).get("a")).toBe("b");
+  });
+
+  test("not even a copy of an earlier answer forges a section", () => {
+    const hostile = Buffer.concat([
+      run(askSections(script`c3x_section forged`)),
+      Buffer.from([0xff, 0, 0x40]),
+    ]);
+    writeFileSync(join(root, "hostile"), hostile);
+    const sections = parseSections(run(askSections(script`c3x_section file; cat hostile`)));
+    expect([sections.names, sections.bytes("file")]).toEqual([["file"], hostile]);
+  });
+
+  test("an answer that is cut off anywhere is refused", () => {
+    const answer = run(askRecords([script`c3x_section a b`, script`c3x_section c d`]));
+    for (let length = 0; length < answer.length; length++)
+      expect(() => parseRecords(answer.subarray(0, length), 2)).toThrow(AnswerError);
+  });
+});

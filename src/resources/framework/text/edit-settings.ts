@@ -1,0 +1,60 @@
+/**
+ * @module Settings that the kinds share which edit a part of a file.
+ */
+
+import { type AttributeSchema, bool, type Show, string } from "../../../values/schema/schema.ts";
+import { hasLineBreak } from "../checks.ts";
+import { fileMode, group, owner } from "../paths/settings.ts";
+import { backup, follow, unsafeWrite, validate } from "../paths/writing.ts";
+import { badRegexp } from "../regexp.ts";
+
+export const writeSettings = {
+  follow: follow("its target is then read and edited, and the link stays. False: a link is an error."),
+  validate,
+  backup,
+  unsafe_write: unsafeWrite,
+};
+
+const ofNewFile = ({ check }: AttributeSchema, describe: string): AttributeSchema =>
+  string({ optional: true, hostEffect: false, describe, ...(check && { check }) });
+
+export const createSettings = {
+  create: bool({
+    optional: true,
+    hostEffect: false,
+    describe:
+      "Whether a missing file is created, with its directories; it is removed with the step if nothing else is in it. Default false: that is an error.",
+  }),
+  create_mode: ofNewFile(
+    fileMode("0644"),
+    "Permission bits of a file that is created, in octal. Default `0644`.",
+  ),
+  create_owner: ofNewFile(owner, "Owner of a file that is created. Default: the acting user."),
+  create_group: ofNewFile(group, "Group of a file that is created. Default: that of the acting user."),
+};
+
+const anchor = (word: "EOF" | "BOF", describe: string) =>
+  string({
+    optional: true,
+    hostEffect: false,
+    oneOf: "anchor",
+    describe,
+    check: (regexp: string, show: Show) => (regexp === word ? undefined : badRegexp(regexp, show)),
+  });
+
+export const anchorSettings = (what: "line" | "block") => ({
+  insert_after: anchor(
+    "EOF",
+    `A regular expression: a new ${what} is inserted after the last matching line, or, with a warning, at the end of the file if none matches. \`EOF\` (default): at the end.`,
+  ),
+  insert_before: anchor(
+    "BOF",
+    `A regular expression: a new ${what} is inserted before the first matching line, or, with a warning, at the end of the file if none matches. \`BOF\`: at the beginning.`,
+  ),
+});
+
+/** A `check` of a name that has to be found again in a line of a file. */
+export const badName = (name: string): string | undefined =>
+  name === "" || name !== name.trim() || hasLineBreak(name)
+    ? "must be one line that is not empty, without white space around it"
+    : undefined;

@@ -1,0 +1,133 @@
+/**
+ * @module Whether a command has to run: `creates`, `unless` and `only_if`.
+ */
+
+import { quote, raw } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { askPaths, type DanglingLink, type PathFacts, parsePaths } from "../../framework/paths/path-facts.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { findSquatted, type Squatter } from "../../framework/paths/squatted.ts";
+import type { PathSubject } from "../../framework/paths/subject.ts";
+import { AnswerError, type Closer, type Facts, isOfPlan } from "../../framework/reading.ts";
+import { invocation, writtenInvocation } from "./invocation.ts";
+
+/** What the guards that are set say. */
+export interface GuardFacts {
+  /** Whether what `creates` names exists. */
+  readonly created?: boolean;
+  /** Set if another user may have created that path in advance. */
+  readonly squatter?: Squatter;
+  /** Exit status. */
+  readonly unless?: number;
+  /** Exit status. */
+  readonly onlyIf?: number;
+}
+
+/** Whether it is done already; undefined when no guard says. */
+export function isDone({ created, unless }: GuardFacts): boolean | undefined {
+  if (created === undefined && unless === undefined) return undefined;
+  return created === true || unless === 0;
+}
+
+/** Whether it can be run now. */
+export const isPossible = ({ onlyIf }: GuardFacts): boolean => onlyIf === undefined || onlyIf === 0;
+
+/** What `creates` names, of all commands at once. */
+export const guardFacts: Facts<GuardFacts, string | null> = {
+  subject: ({ creates }) => (typeof creates === "string" ? creates : null),
+  ask(subjects) {
+    const paths = pathsOf(subjects);
+    return paths.length === 0 ? raw("") : askPaths(paths.map(itself), false);
+  },
+  parse(stdout, subjects) {
+    const paths = pathsOf(subjects);
+    const found = new Map(
+      paths.length === 0
+        ? []
+        : parsePaths(stdout, paths.map(itself), false).map((one, i) => [paths[i]!, one]),
+    );
+    return subjects.map((path) => {
+      const one = path === null ? undefined : found.get(path);
+      if (one === undefined) return { state: "present", facts: {} };
+      if (one.state === "unreadable") return one;
+      if (one.state === "absent") return { state: "present", facts: { created: false } };
+      const squatter = squatterIn(one.facts);
+      return { state: "present", facts: { created: true, ...(squatter && { squatter }) } };
+    });
+  },
+};
+
+function squatterIn(facts: PathFacts | DanglingLink): GuardFacts["squatter"] {
+  if (facts.kind === "dangling") return facts.squatter;
+  return facts.squatted || facts.parentSquatter ? facts : undefined;
+}
+
+/** Returns the reason why `creates` is no evidence that the command has run, or undefined if it is. */
+export function findUntrustedResult({ squatter }: GuardFacts, object: PlainObject): string | undefined {
+  const squatted = findSquatted(String(object.creates), squatter, setting(object, "user"));
+  return (
+    squatted &&
+    `On the host, ${squatted} is in a directory that every user can write to, and its owner may have created it to skip the command. Remove it, or use a path that other users cannot create. If tar gave it to that user, remove it and add --no-same-owner. If you trust that user, use unless instead of creates.`
+  );
+}
+
+/** A link counts as well, wherever it leads to. */
+const itself = (path: string): PathSubject => [path, false];
+
+const pathsOf = (subjects: readonly (string | null)[]): readonly string[] =>
+  subjects.filter((path) => path !== null);
+
+/** `unless` and `only_if`, which run what the user wrote. */
+export const guardCommands: Closer<GuardFacts> = {
+  ask({ created }, object, look) {
+    if (isOfPlan(look) || look === "in_place" || created === true) return undefined;
+    const guards = (["unless", "only_if"] as const).flatMap((name) => {
+      const text = object[name];
+      return typeof text === "string" ? [guardLine(name, text)] : [];
+    });
+    if (guards.length === 0) return undefined;
+    const timeout = typeof object.timeout === "number" ? { timeout: object.timeout } : {};
+    const text = [...guards, `echo ${end}`].join("\n");
+    return {
+      ask: "command",
+      script: invocation(object, text),
+      written: writtenInvocation(object, text),
+      ...timeout,
+    };
+  },
+  parse({ stdout, stderr }, facts) {
+    const reported = new Map(
+      [...stdout.toString("utf8").matchAll(/^conn3x-(unless|only_if) (\d+)$/gm)].map(([, name, status]) => [
+        name,
+        Number(status),
+      ]),
+    );
+    if (!stdout.toString("utf8").endsWith(`${end}\n`)) {
+      // The output of the guards is discarded, so this is the reason why they could not start, such as a refused cwd.
+      const reason = stderr.toString("utf8").trim().replace(/\.$/, "");
+      throw new AnswerError(`could not be checked: ${reason || "unless or only_if did not come to an end"}`);
+    }
+    const unless = reported.get("unless");
+    const onlyIf = reported.get("only_if");
+    return {
+      ...facts,
+      ...(unless === undefined ? {} : { unless }),
+      ...(onlyIf === undefined ? {} : { onlyIf }),
+    };
+  },
+};
+
+/** Last line of the answer: something that kills the shell is no answer. */
+const end = "conn3x-guards-end";
+
+/** Each in a subshell, its output away: only its status counts. */
+const guardLine = (name: "unless" | "only_if", text: string): string =>
+  `( eval ${quote(` ${text}\n`)} ) </dev/null >/dev/null 2>&1; echo "conn3x-${name} $?"`;
+
+/** A command whose guards say that it has to be run stands for nothing on the host. */
+export function isInPlace(facts: GuardFacts, object: PlainObject): boolean {
+  if (findUntrustedResult(facts, object) !== undefined) return false;
+  const done = isDone(facts);
+  if (!isPossible(facts)) return true;
+  return done === undefined ? object.ran !== false : done;
+}

@@ -1,0 +1,111 @@
+/**
+ * @module Compares a wanted state with a present one, as text or as JSON. Numbers keep all of their digits.
+ */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import {
+  isJsonArray,
+  isJsonObject,
+  type Json,
+  jsonText,
+  tryParseJson,
+} from "../../../values/json/json-text.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { oneOf, stringList } from "../../../values/schema/schema.ts";
+import { obstacle } from "../../framework/obstacles.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import { badPath, child, graft, parsePath } from "./json-path.ts";
+
+/** The settings `compare` and `ignore`. @param standard the default of `compare` */
+export const comparisonSettings = (standard: string) => ({
+  compare: oneOf(["text", "json", "json_subset"], {
+    optional: true,
+    standard,
+    describe: `\`text\`: equal but for line ends at the end. \`json\`: equal as JSON, whatever the layout and the order of members. \`json_subset\`: the same, and members that only the host has are left to it. Default \`${standard}\`.`,
+  }),
+  ignore: stringList({
+    optional: true,
+    standard: [],
+    describe:
+      'Paths in the JSON that somebody else owns, such as `updated_at`, `items[*].id` or `labels["a.b"]`: they are not compared, and an update keeps the values of the host.',
+    check: (paths, show) => paths.map((path) => badPath(path, show)).find(Boolean),
+  }),
+});
+
+export interface Comparison {
+  /** The present state as far as it is compared; `wanted` itself where they are equal. */
+  readonly observed: (wanted: string, present: string) => string;
+  /** What an update writes: the wanted state, with all that is left to the host as the host has it. */
+  readonly written: (wanted: string, present: string) => string;
+  /** A text that is the same for equal states. */
+  readonly canonical: (state: string) => string;
+}
+
+/** Strings of the language are in NFC, whatever the host printed. */
+const trimmed = (text: string): string => text.normalize().replace(/(?<![\r\n])[\r\n]+$/, "");
+
+const asText: Comparison = {
+  observed: (wanted, present) =>
+    trimmed(wanted) === trimmed(present) ? wanted : trimmed(present) + (wanted.endsWith("\n") ? "\n" : ""),
+  written: (wanted) => wanted,
+  canonical: trimmed,
+};
+
+/** By the settings `compare` (null: `text`) and `ignore`. A present state that is not JSON differs as a whole. */
+export function comparisonOf({ compare, ignore }: PlainObject): Comparison {
+  if (compare !== "json" && compare !== "json_subset") return asText;
+  const paths = stringsOf(ignore).map((path) => parsePath(path)!);
+  const withIgnored = (target: Json, source: Json | undefined): string =>
+    jsonText(paths.reduce<Json | undefined>((json, path) => graft(json, source, path), target) ?? null);
+  return {
+    observed(wanted, present) {
+      const [want, have] = [tryParseJson(wanted), tryParseJson(present)];
+      if (want === undefined || have === undefined) return asText.observed(wanted, present);
+      const compared = compare === "json" ? have : restricted(have, want);
+      const isEqual =
+        withIgnored(compared, undefined).normalize() === withIgnored(want, undefined).normalize();
+      const seen = withIgnored(compared, want);
+      return isEqual || seen === jsonText(want) ? wanted : seen;
+    },
+    written(wanted, present) {
+      const [want, have] = [tryParseJson(wanted), tryParseJson(present)];
+      if (want === undefined || have === undefined) return wanted;
+      const text = withIgnored(compare === "json" ? want : merged(have, want), have);
+      return text === jsonText(want) ? wanted : text;
+    },
+    canonical(state) {
+      const json = tryParseJson(state);
+      return json === undefined ? state : withIgnored(json, undefined);
+    },
+  };
+}
+
+/** `have` without the members that `want` does not name, at any depth. */
+function restricted(have: Json, want: Json | undefined): Json {
+  if (isJsonArray(have)) return have.map((element, index) => restricted(element, child(want, index)));
+  if (!isJsonObject(have) || !isJsonObject(want)) return have;
+  const named = Object.entries(have).filter(([key]) => Object.hasOwn(want, key));
+  return Object.fromEntries(named.map(([key, member]) => [key, restricted(member, want[key])]));
+}
+
+/** `want` laid over `have`. An array that differs is replaced whole: positions do not say which element is which. */
+function merged(have: Json | undefined, want: Json): Json {
+  if (isJsonArray(have) && jsonText(restricted(have, want)) === jsonText(want)) return have;
+  if (!isJsonObject(have) || !isJsonObject(want)) return want;
+  const members = Object.entries(want).map(([key, member]) => [key, merged(child(have, key), member)]);
+  return { ...have, ...Object.fromEntries(members) };
+}
+
+/** @param setting the one with the wanted state */
+export function checkComparison(config: PlainObject, setting: string): readonly Diagnostic[] {
+  const compare = config.compare ?? "text";
+  if (compare === "text") {
+    return stringsOf(config.ignore).length === 0
+      ? []
+      : [obstacle("ignore", "Text has no paths", 'ignore names parts of JSON: set compare = "json".')];
+  }
+  const wanted = config[setting];
+  if (typeof compare !== "string" || typeof wanted !== "string" || tryParseJson(wanted) !== undefined)
+    return [];
+  const detail = `${setting} is compared as JSON, and is none. Write it with jsonencode(), or set compare = "text".`;
+  return [obstacle(setting, "Invalid JSON", detail)];
+}

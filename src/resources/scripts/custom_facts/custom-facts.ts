@@ -1,0 +1,108 @@
+/**
+ * @module `conn3x_custom_facts`: facts of the user's own, from a script that prints JSON.
+ *
+ * Faults of `facts.d` and external facts that it avoids: the script has to be copied to the host, and is only seen by the next
+ * run; one that fails or prints something else yields an empty fact, on which conditions then act.
+ *
+ * Reported in ansible/ansible#41609.
+ */
+
+import { BigFloat } from "../../../values/big-float.ts";
+import {
+  isJsonArray,
+  isJsonObject,
+  type Json,
+  jsonText,
+  tryParseJson,
+} from "../../../values/json/json-text.ts";
+import { type Plain, type PlainObject, toPlain } from "../../../values/plain.ts";
+import { dynamic, string } from "../../../values/schema/schema.ts";
+import { numberValue } from "../../../values/value.ts";
+import { needsNamed } from "../../framework/accounts/settings.ts";
+import type { StepKind } from "../../framework/kind.ts";
+import { guarded } from "../../framework/obstacles.ts";
+import type { Found } from "../../framework/reading.ts";
+import { runsWhenChanged } from "../../framework/run-condition.ts";
+import { hostResource } from "../../framework/settings.ts";
+import { stepTriggers } from "../../framework/triggers.ts";
+import { invocation } from "../command/invocation.ts";
+import { masker } from "../command/secrets.ts";
+import { notEmpty } from "../command/settings.ts";
+import { failedRead, readByScripts, type ScriptResult } from "../custom/read-scripts.ts";
+import { scriptSettings } from "../custom/schema.ts";
+
+const schema = hostResource(
+  "Facts of your own, from a script that prints JSON. They are first known when the step has been applied, so that earlier steps can install what the script needs; from then on each refresh reads them again, and keeps the stored ones if that fails.",
+  {
+    read: string({
+      required: true,
+      describe:
+        "Script for `/bin/sh` that prints one JSON value. Every plan runs it, so it must change nothing.",
+      check: notEmpty,
+    }),
+    ...scriptSettings,
+    triggers: stepTriggers,
+    facts: dynamic({
+      computed: true,
+      observed: true,
+      volatile: true,
+      reveals: ["read", "environment"],
+      describe: "What the script printed, decoded.",
+    }),
+  },
+);
+
+export const customFactsKind: StepKind<Plain, PlainObject | null> = {
+  role: "step",
+  name: "custom_facts",
+  type: "conn3x_custom_facts",
+  example: `step "site" {
+  custom_facts {
+    read = "cat /etc/site.json"
+  }
+}
+
+step "motd" {
+  file {
+    path    = "/etc/motd"
+    content = "Rack \${step.site.facts.rack}\\n"
+  }
+}`,
+  schema,
+  id: { from: [], of: () => "custom_facts" },
+  facts: readByScripts({
+    settings: ["read", ...Object.keys(scriptSettings)],
+    script: (settings) => invocation(settings, String(settings.read)),
+    interpret,
+  }),
+  observe: (facts, object) => ({ ...object, facts }),
+  isThere: () => false,
+  needs: (object) => needsNamed(object, "user", "user"),
+  plan: runsWhenChanged(schema, ["facts"]).plan,
+  ...guarded<Plain>({ noun: "facts", operate: () => [], remove: () => [] }),
+};
+
+function interpret(result: ScriptResult, settings: PlainObject): Found<Plain> {
+  if (result.status !== 0) return failedRead("read", result, settings);
+  const json = tryParseJson(result.stdout);
+  return json === undefined
+    ? { state: "unreadable", why: "could not be read: what read printed is not one JSON value" }
+    : { state: "present", facts: plainOf(json, masker(settings)) };
+}
+
+/** A secret may be anywhere: in a string, a key or a number. */
+function plainOf(json: Json, mask: (text: string) => string): Plain {
+  if (json instanceof BigFloat) {
+    const digits = jsonText(json);
+    return mask(digits) === digits ? toPlain(numberValue(json)) : mask(digits);
+  }
+  if (isJsonArray(json)) return json.map((element) => plainOf(element, mask));
+  if (!isJsonObject(json)) return typeof json === "string" ? mask(json) : json;
+  const members = new Map<string, Plain>();
+  for (const [key, member] of Object.entries(json)) {
+    const name = mask(key);
+    // Masked keys may be equal.
+    members.set(members.has(name) ? `${name} ${members.size + 1}` : name, plainOf(member, mask));
+  }
+  return Object.fromEntries(members);
+}

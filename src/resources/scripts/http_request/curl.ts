@@ -1,0 +1,96 @@
+/**
+ * @module Requests by the host's curl(1). URL, headers and body reach it through pipes: none is an argument or in a file.
+ */
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import { squattedTest } from "../../../host/shell/walk/squatted-test.ts";
+import type { Plain, PlainObject } from "../../../values/plain.ts";
+import { printHeld } from "../../framework/paths/held.ts";
+import { checkAuthorityFiles, checkOwnedPath } from "../../framework/paths/owned-inputs.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
+
+export interface Request {
+  readonly method: string;
+  readonly url: string;
+  readonly body?: string;
+}
+
+/** The settings that {@link curl} uses. */
+export const curlSettings = [
+  "compare",
+  "headers",
+  "secret_headers",
+  "headers_file",
+  "unix_socket",
+  "ca_file",
+  "insecure",
+];
+
+/** Prints the body of the response, a line feed, and its status. */
+export const curl = (settings: PlainObject, request: Request): Script =>
+  script`command -v curl >/dev/null 2>&1 || { echo 'the host has no curl: install it in an earlier step' >&2; exit 127; }
+${requireTrustedPaths(settings)}
+${withHeadersOf(
+  settings.headers_file,
+  script`printf %s ${request.body ?? ""} | { printf %s ${configuration(settings, request)} | curl -q -g -sS -K - -w '\n%{http_code}'; } 3<&0`,
+)}`;
+
+/** Whoever controls the socket or the trusted certificates receives the request with its secrets, and chooses the response. */
+const requireTrustedPaths = ({ unix_socket: socket, ca_file: authorities, insecure }: PlainObject): Script =>
+  lines([
+    ...(typeof socket === "string" ? [script`${checkOwnedPath(socket)} || exit`] : []),
+    ...(typeof authorities === "string" && insecure !== true
+      ? [script`${checkAuthorityFiles([authorities])} || exit`]
+      : []),
+  ]);
+
+/** A user who creates the file first in a directory such as `/tmp` could choose the token, or send the request to another `Host`. */
+const requireUnsquatted = script`${squattedTest}
+[ -z "$c3x_squatted_dir" ] && ! c3x_is_squatted . "./$c3x_name" || exit`;
+
+/**
+ * Runs the request with the file's content on descriptor 4. By name, curl would follow a user's link and send the lines of
+ * `/etc/shadow`; and without the file some versions only warn and go on, which many servers answer with 404: "absent".
+ */
+const withHeadersOf = (file: Plain | undefined, request: Script): Script =>
+  typeof file === "string"
+    ? script`c3x_headers=$( ${printHeld(file, true, "", raw("cat"), requireUnsquatted)} 2>/dev/null) ||
+  { echo 'headers_file cannot be read: write it in an earlier step, where no other user can create or replace it' >&2; exit 26; }
+printf '%s\n' "$c3x_headers" | { ${request}; } 4<&0`
+    : request;
+
+/** Fails with the response unless its status is 2xx. */
+export const curlOrFail = (
+  settings: PlainObject,
+  request: Request,
+): Script => script`c3x_response=$(${curl(settings, request)}) || exit
+c3x_status=\${c3x_response##*[!0-9]}
+case $c3x_status in 2??) exit 0 ;; esac
+printf '%sHTTP status %s\n' "\${c3x_response%???}" "$c3x_status" >&2
+exit 22`;
+
+function configuration(settings: PlainObject, { method, url, body }: Request): string {
+  const isText = settings.compare === "text";
+  const headers = [
+    ["Accept", isText ? "*/*" : "application/json"],
+    ...(body === undefined
+      ? []
+      : [["Content-Type", isText ? "text/plain; charset=utf-8" : "application/json"]]),
+    ...entriesOf(settings.headers),
+    ...entriesOf(settings.secret_headers),
+  ];
+  const lastOfEach = new Map(headers.map(([name, value]) => [name!.toLowerCase(), `${name}: ${value}`]));
+  return [
+    option("url", url),
+    option("request", method),
+    ...[...lastOfEach.values()].map((header) => option("header", header)),
+    option("header", settings.headers_file && "@/dev/fd/4"),
+    option("unix-socket", settings.unix_socket),
+    option("cacert", settings.ca_file),
+    body === undefined ? "" : option("data-binary", "@/dev/fd/3"),
+    settings.insecure === true ? "insecure\n" : "",
+  ].join("");
+}
+
+/** A line as `--config` reads it; none for a setting that is not set. */
+const option = (name: string, value: Plain | undefined): string =>
+  typeof value === "string" ? `${name} = "${value.replace(/["\\]/g, "\\$&").replaceAll("\n", "\\n")}"\n` : "";

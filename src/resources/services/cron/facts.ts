@@ -1,0 +1,71 @@
+/**
+ * @module Jobs in `/etc/cron.d` and in users' crontabs. Those are read with crontab(1), once for each user: where they are kept,
+ * and under which header, differs between crons.
+ */
+
+import { script } from "../../../host/shell/script.ts";
+import type { View } from "../../framework/observed-settings.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { AnswerError } from "../../framework/reading.ts";
+import type { Sections } from "../../framework/sections.ts";
+import { systemFacts } from "../../framework/system/facts.ts";
+import { type TextFile, textOf } from "../../framework/text/text-file.ts";
+import { parseCronFile, parseCrontab, withoutHeader } from "./job.ts";
+
+export interface CronFacts {
+  /** The job's file, or the whole crontab. */
+  readonly table: TextFile;
+  readonly job: View | undefined;
+  readonly hasCron: boolean;
+  readonly hasDirectory: boolean;
+}
+
+/** `crontab` is empty for a job in `/etc/cron.d`. */
+export type CronSubject = readonly [name: string, crontab: string];
+
+export const cronFile = (name: string): string => `/etc/cron.d/${name}`;
+
+/** `c3x_crontab USER ARGUMENT`. Only root may use `-u`, even for the own crontab. */
+export const crontabFunction = script`c3x_crontab() {
+  if ! [ -O / ] && [ "$1" = "$(id -un)" ]; then crontab "$2"; else crontab -u "$1" "$2"; fi
+}`;
+
+export const cronFacts = systemFacts<CronFacts, CronSubject>({
+  subject: (object) => [String(object.name), setting(object, "crontab") ?? ""],
+  files: ([name, crontab]) => (crontab === "" ? [cronFile(name)] : []),
+  ask: (subjects) => script`${crontabFunction}
+c3x_programs crontab
+if [ -d /etc/cron.d ]; then c3x_section directory; fi
+for user in ${[...new Set(subjects.map(([, user]) => user))].filter((user) => user !== "")}; do
+  c3x_has crontab || break
+  if table=$(c3x_crontab "$user" -l 2>/dev/null && printf .); then c3x_section "crontab $user" "\${table%.}"
+  elif id "$user" >/dev/null 2>&1; then c3x_section "error $user"; c3x_crontab "$user" -l 2>&1 >/dev/null
+  fi
+done`,
+  isTidy: true,
+  facts([file], sections, [name, user]) {
+    const table = file ?? crontabOf(sections, user);
+    return {
+      table,
+      job: file === undefined ? parseCrontab(textOf(table), name) : jobInFile(file),
+      hasCron: sections.hasProgram("crontab"),
+      hasDirectory: sections.has("directory"),
+    };
+  },
+});
+
+/** @throws AnswerError for any failure but "no crontab": what is taken for empty would be overwritten */
+function crontabOf(sections: Sections, user: string): TextFile {
+  const error = sections.get(`error ${user}`);
+  if (error !== undefined && !/no crontab for|can't open .*No such file/.test(error))
+    throw new AnswerError(`is in a crontab that cannot be read: ${error.split("\n")[0]}`);
+  const text = withoutHeader(sections.bytes(`crontab ${user}`)?.toString("latin1") ?? "");
+  return { content: Buffer.from(text, "latin1") };
+}
+
+function jobInFile(table: TextFile): View | undefined {
+  if (table.file === undefined) return undefined;
+  const text = textOf(table);
+  const isIgnored = table.file.uid !== 0 || (table.file.mode & 0o022) !== 0 || !text.endsWith("\n");
+  return { ...parseCronFile(text), ...(isIgnored && { enabled: false }) };
+}

@@ -1,0 +1,46 @@
+/**
+ * @module Checks the time fields of a job: crontab(5). Cron ignores a whole file with one wrong line, and only says so in its log.
+ * Libraries for this accept the syntax of Quartz and Jenkins, which cron does not.
+ */
+import type { Show } from "../../../values/schema/schema.ts";
+import { wordsOf } from "../../framework/tool-output.ts";
+
+const nicknames = wordsOf("@reboot @yearly @annually @monthly @weekly @daily @midnight @hourly");
+
+interface Field {
+  readonly name: string;
+  readonly least: number;
+  readonly most: number;
+  /** Names that stand for its values, starting at `least`: `jan`, `feb`, … */
+  readonly names?: readonly string[];
+}
+
+const fields: readonly Field[] = [
+  { name: "minute", least: 0, most: 59 },
+  { name: "hour", least: 0, most: 23 },
+  { name: "day of the month", least: 1, most: 31 },
+  { name: "month", least: 1, most: 12, names: wordsOf("jan feb mar apr may jun jul aug sep oct nov dec") },
+  { name: "day of the week", least: 0, most: 7, names: wordsOf("sun mon tue wed thu fri sat") },
+];
+
+export function checkSchedule(schedule: string, show: Show): string | undefined {
+  if (nicknames.includes(schedule)) return undefined;
+  const words = wordsOf(schedule);
+  if (words.length !== fields.length)
+    return `must be five fields (minute, hour, day, month, weekday) such as "30 2 * * *", or one of ${nicknames.join(", ")}`;
+  const wrong = fields.findIndex((field, i) => !words[i]!.split(",").every((range) => isRange(range, field)));
+  if (wrong < 0) return undefined;
+  const { name, least, most } = fields[wrong]!;
+  return `must have values, rising ranges and steps from ${least} to ${most} as its ${name}${show(`, not "${words[wrong]}"`)}`;
+}
+
+function isRange(text: string, { least, most, names = [] }: Field): boolean {
+  const [whole, from, to, step] = /^(?:\*|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/.exec(text.toLowerCase()) ?? [];
+  if (whole === undefined) return false;
+  // `*/90` would not run every 90 minutes, and Debian's cron rejects a step after a single value.
+  if (step !== undefined && (Number(step) < 1 || Number(step) > most + 1 || (from && !to))) return false;
+  if (from === undefined) return true;
+  const numberOf = (word: string) => (/^\d+$/.test(word) ? Number(word) : least + names.indexOf(word));
+  const [first, last] = [numberOf(from), numberOf(to ?? from)];
+  return least <= first && first <= last && last <= most;
+}

@@ -1,0 +1,36 @@
+/**
+ * @module Warns about a step that stops or disables the SSH server.
+ */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { lockoutWarning } from "../../framework/accounts/connection.ts";
+import type { Around } from "../../framework/plan-context.ts";
+import type { ServiceFacts } from "./init-system.ts";
+
+const sshServer = /^(?:sshd?|dropbear)(?:\.service|\.socket)?$/;
+
+/** Returns a warning if the run uses SSH, and the step stops, disables or masks a running or enabled SSH server. */
+export function findSshLockout(
+  want: PlainObject,
+  facts: ServiceFacts,
+  around?: Around,
+): readonly Diagnostic[] {
+  if (around?.login === undefined || !sshServer.test(facts.id ?? String(want.name))) return [];
+  const changes = {
+    running: want.running === false && facts.running,
+    enabled: want.enabled === false && facts.enabled,
+    masked: want.masked === true && (facts.running || facts.enabled),
+  };
+  const [setting] = Object.entries(changes).find(([, isChanged]) => isChanged) ?? [];
+  if (setting === undefined) return [];
+  const effect =
+    setting === "running"
+      ? "stops, so new logins fail"
+      : "no longer starts, so logins fail after the next boot";
+  return [
+    lockoutWarning(
+      setting,
+      `This run logs in over SSH. The SSH server ${effect}, unless another unit provides it.`,
+    ),
+  ];
+}

@@ -1,0 +1,32 @@
+/**
+ * @module The answer about services without systemd: three words on a line.
+ */
+import { AnswerError } from "../../framework/reading.ts";
+import { rowsOf } from "../../framework/tool-output.ts";
+import type { InitName, ServiceFacts } from "./init-system.ts";
+
+/** @throws AnswerError */
+export function parseWords(
+  init: InitName,
+  answer: string,
+  units: readonly string[],
+): readonly ServiceFacts[] {
+  const reported = rowsOf(answer);
+  if (reported.length !== units.length) {
+    throw new AnswerError(
+      `the host reported ${reported.length} services and was asked about ${units.length}`,
+    );
+  }
+  return reported.map((line) => {
+    const words = /^(exists|missing) (running|stopped) (enabled|disabled)$/.exec(line);
+    if (words === null) throw new AnswerError(`the host reported "${line}" of a service`);
+    return {
+      init,
+      exists: words[1] === "exists",
+      running: words[2] === "running",
+      enabled: words[3] === "enabled",
+      masked: false,
+      canEnable: true,
+    };
+  });
+}

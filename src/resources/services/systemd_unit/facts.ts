@@ -1,0 +1,46 @@
+/**
+ * @module Unit files in `/etc/systemd/system`, and the state of their units from one `systemctl show`.
+ */
+import { script, tidy } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import type { Facts } from "../../framework/reading.ts";
+import { textFacts } from "../../framework/text/read.ts";
+import type { TextFile } from "../../framework/text/text-file.ts";
+import type { ServiceFacts } from "../service/init-system.ts";
+import { systemd } from "../service/systemd.ts";
+
+export const unitDirectory = "/etc/systemd/system";
+
+export interface UnitFacts {
+  /** In the order of the subject's. */
+  readonly files: readonly TextFile[];
+  /** Undefined where systemd does not run. */
+  readonly unit: ServiceFacts | undefined;
+}
+
+/** The unit, and names of files relative to {@link unitDirectory}. */
+export type UnitSubject = readonly [unit: string, ...files: string[]];
+
+export const isTemplate = (unit: string): boolean => /@\.\w+$/.test(unit);
+
+/** systemd only loads instances of a template. */
+export const loadableName = (unit: string): string => unit.replace(/@(?=\.\w+$)/, "@instance");
+
+const namesOf = (subjects: readonly UnitSubject[]) => subjects.map(([unit]) => loadableName(unit));
+
+export const unitFacts = (subject: (object: PlainObject) => UnitSubject): Facts<UnitFacts, UnitSubject> =>
+  textFacts<UnitFacts, UnitSubject, ServiceFacts | undefined>({
+    subject,
+    files: ([, ...names]) => names.map((name) => [`${unitDirectory}/${name}`, true]),
+    also: {
+      ask: (subjects) =>
+        tidy(script`if [ -d /run/systemd/system ]; then ${systemd.ask(namesOf(subjects))}; fi`),
+      parse: (stdout, subjects) =>
+        stdout.length === 0
+          ? subjects.map(() => undefined)
+          : systemd.parse(stdout.toString("utf8"), namesOf(subjects)),
+    },
+    // The file of a masked unit is a link to /dev/null.
+    advice: ([unit]) => `If it is masked, run \`systemctl unmask ${unit}\``,
+    combine: (files, unit) => ({ state: "present", facts: { files, unit } }),
+  });

@@ -1,0 +1,81 @@
+/**
+ * @module Operations on unit files, which `systemd_unit` and `timer` share.
+ */
+
+import { posix } from "node:path";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { lines, script } from "../../../host/shell/script.ts";
+import { obstacle } from "../../framework/obstacles.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { systemFile } from "../../framework/system/config-files.ts";
+import { slowScript } from "../../framework/system/converge.ts";
+import type { TextFile } from "../../framework/text/text-file.ts";
+import { writeText } from "../../framework/text/write.ts";
+import { current } from "../service/unit-files.ts";
+import { loadableName, type UnitFacts, unitDirectory } from "./facts.ts";
+
+/** What keeps unit files from being written. */
+export function unitObstacle(name: string, { unit, files }: UnitFacts): Diagnostic | undefined {
+  if (unit === undefined)
+    return obstacle("name", "Host does not run systemd", "Use file, service or cron steps there.");
+  if (!files.some(({ file }) => file?.link)) return undefined;
+  const detail = `The file of ${name} in ${unitDirectory} is a symbolic link, and writing it would change another file. Name the unit that it leads to, use a drop-in, or remove the link.`;
+  return obstacle("name", "Unit is an alias or a link", detail);
+}
+
+export const writeUnitFile = (name: string, old: TextFile, text: string): readonly Operation[] =>
+  writeText(old, text, systemFile(`${unitDirectory}/${name}`));
+
+/**
+ * Lets systemd parse new files before they are installed. A unit that it would refuse is an error. Lines that it would ignore are
+ * a warning, since a fleet has several versions of it; a program that a later step installs is neither.
+ *
+ * @param files texts by name, relative to the unit directory
+ * @param strict whether ignored lines are errors too
+ */
+export function verifyUnit(unit: string, files: Readonly<Record<string, string>>, strict = false): Operation {
+  const copies = Object.entries(files).map(
+    ([name, text]) => script`mkdir -p "$d"/${posix.dirname(name)} && printf %s ${text} >"$d"/${name} || exit`,
+  );
+  return slowScript(
+    `verify the unit ${unit}`,
+    script`command -v systemd-analyze >/dev/null || exit 0
+d=$(mktemp -d /run/.conn3x-XXXXXX) || exit
+trap 'rm -rf "$d"' EXIT
+trap 'exit 1' HUP INT TERM PIPE
+${lines(copies)}
+messages=$(SYSTEMD_UNIT_PATH=$d: systemd-analyze --man=no verify -- ${loadableName(unit)} 2>&1)
+case $messages in
+  *${`${loadableName(unit)} has a bad unit file setting`}* | *${`${loadableName(unit)} failed to load`}* ${strict ? script`| *"$d/"*[Ii]gnoring*` : []})
+    printf '%s\n' "$messages" | sed "s|$d/||" >&2; exit 1 ;;
+  *"$d/"*) printf '%s\n' "$messages" | sed -n "s|^$d/||p" >&2 ;;
+esac`,
+    { warns: "systemd has objections to the unit", advice: "No unit file was changed." },
+  );
+}
+
+export const reloadUnits = slowScript("make systemd read its unit files", script`systemctl daemon-reload`);
+
+/** For files that are as wanted: an interrupted run may have written them, and not reloaded. */
+export const reloadIfStale = (unit: string): Operation =>
+  slowScript("make systemd read its unit files", current(loadableName(unit)));
+
+/**
+ * Stops and disables units while they still have their files, and removes those. A unit that a package also provides goes on
+ * with the package's file.
+ */
+export const removeUnits = (units: readonly string[]): Operation =>
+  slowScript(
+    `remove ${units.join(" and ")}`,
+    script`for unit in ${units}; do
+  [ -f ${unitDirectory}/"$unit" ] && ! [ -L ${unitDirectory}/"$unit" ] || continue
+  if ! [ -e "/usr/lib/systemd/system/$unit" ] && ! [ -e "/lib/systemd/system/$unit" ]; then
+    case $unit in *@.*) all="\${unit%@*}@*\${unit##*@}" ;; *) all=$unit ;; esac
+    systemctl stop -- "$all" || ! systemctl is-active --quiet -- "$all" || exit
+    systemctl disable --no-reload -- "$unit" || exit
+    systemctl reset-failed -- "$all" 2>/dev/null
+  fi
+  rm -f -- ${unitDirectory}/"$unit" "/var/lib/systemd/timers/stamp-$unit" || exit
+done
+systemctl daemon-reload`,
+  );

@@ -1,0 +1,68 @@
+/**
+ * @module Groups of alternatives, from the administrative files that dpkg's and Red Hat's tools keep in the same form: what the
+ * two print differs, and would take a process for each name.
+ */
+
+import { script } from "../../../host/shell/script.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import type { Facts } from "../../framework/reading.ts";
+import { askRecords, parseRecords } from "../../framework/sections.ts";
+import { rowsOf } from "../../framework/tool-output.ts";
+import { type Group, parseGroup } from "./group.ts";
+
+export interface AlternativesFacts {
+  readonly hasTool: boolean;
+  readonly group: Group | undefined;
+  /** Where the name leads; undefined if one of its two links is missing or leads elsewhere. */
+  readonly selected: string | undefined;
+  /** Whether the path that was asked about is a candidate. */
+  readonly isRegistered: boolean;
+  /** All names of the host, if it lacks this one. */
+  readonly names: readonly string[];
+}
+
+export type AlternativesSubject = readonly [name: string, path: string];
+
+const functions = script`if [ -d /var/lib/dpkg/alternatives ]; then admin=/var/lib/dpkg/alternatives; else admin=/var/lib/alternatives; fi
+c3x_group() {
+  if ! [ -f "$admin/$1" ]; then
+    for f in "$admin"/*; do c3x_section name "\${f##*/}"; done
+    return 1
+  fi
+  c3x_show_as group "$admin/$1"
+  { read -r line; IFS= read -r link; } <"$admin/$1"
+  [ -L "/etc/alternatives/$1" ] && [ "$link" -ef "/etc/alternatives/$1" ] && c3x_section linked
+}
+set --`;
+
+export const alternativesFacts: Facts<AlternativesFacts, AlternativesSubject> = {
+  subject: (object) => [String(object.name), setting(object, "path") ?? ""],
+  ask: (subjects) =>
+    askRecords(
+      [
+        ...subjects.map(
+          ([name]) => script`if c3x_group ${name}; then set -- "$@" ${`/etc/alternatives/${name}`}; fi`,
+        ),
+        script`c3x_programs update-alternatives
+[ $# -eq 0 ] || c3x_section targets "$(readlink -- "$@" 2>/dev/null || for f do readlink "$f"; done)"`,
+      ],
+      functions,
+    ),
+  parse(stdout, subjects) {
+    const records = parseRecords(stdout, subjects.length + 1);
+    const host = records.at(-1)!;
+    const targets = [...rowsOf(host.get("targets"))];
+    return subjects.map(([, path], i) => {
+      const record = records[i]!;
+      const group = record.get("group") ? parseGroup(record.lines("group")) : undefined;
+      const facts = {
+        hasTool: host.hasProgram("update-alternatives"),
+        group,
+        selected: record.has("linked") ? targets.shift() : undefined,
+        isRegistered: group?.candidates.has(path) ?? false,
+        names: record.all("name"),
+      };
+      return { state: "present", facts };
+    });
+  },
+};

@@ -1,0 +1,211 @@
+/**
+ * @module The scripts that install and remove the files of an archive. It is extracted in a private directory inside the
+ * destination and moved into place by renames: a bad archive changes nothing, and a running program can be replaced.
+ */
+
+import { randomBytes } from "node:crypto";
+import { posix } from "node:path";
+import { renameOver } from "../../../host/shell/rename-over.ts";
+import { raw, type Script, script } from "../../../host/shell/script.ts";
+import { held } from "../../../host/shell/walk/held.ts";
+import { squattedReason, squattedTest } from "../../../host/shell/walk/squatted-test.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { enter } from "../../framework/directories/enter.ts";
+import { printHeld } from "../../framework/paths/held.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { requireTrustedContent } from "../../framework/paths/trusted.ts";
+import { trustChecks } from "../../framework/paths/trusted-tree.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import { failures } from "../../framework/programs.ts";
+import { fetchTo, verifyChecksum } from "../download/fetch.ts";
+import { enterOrCreate } from "../shared/as-owner.ts";
+import { extract, refuseExternalLinks } from "./extract.ts";
+import { awkEntry, removeListed, statFormat, statListed } from "./manifest.ts";
+
+/** Where an archive from the controller waits to be unpacked. */
+export const uploadPath = (manifest: string): string => `${manifest}.upload`;
+
+/**
+ * Whoever owns the destination can give any directory in it the name of a staging directory. A real one is private, and empty
+ * or marked. `c3x_clean` also removes what a killed run has left.
+ *
+ * A default ACL overrides the umask, so the mode is set again from inside. `mkdir -m` is not safe for that: BusyBox calls
+ * chmod(2) with the name, which may be a link by then.
+ */
+const staging = (
+  manifest: string,
+): Script => script`manifest=${manifest} prefix=${`.conn3x-unpack-${posix.basename(manifest)}-`}
+c3x_enter_private() {
+  set -- "$PWD/$1" "./$1"
+  cd -P -- "$2" && [ "$PWD" = "$1" ] && set -- $(c3x_stat "$c3x_modes" .) && [ "$1" = "$c3x_me" ] && [ $((0x$2 & 0x3f)) -eq 0 ]
+}
+c3x_enter_new_private() {
+  set -- "$PWD/$1" "./$1"
+  cd -P -- "$2" && [ "$PWD" = "$1" ] && [ "$(c3x_stat %u .)" = "$c3x_me" ] && c3x_is_empty && chmod go-rwx . && c3x_is_empty
+}
+c3x_clean() {
+  for d in "$prefix"*; do
+    [ -d "$d" ] || continue
+    (c3x_enter_private "$d" && [ -f .conn3x-staging ] && chmod -R u+rwX . && rm -rf -- ./* .conn3x-staging)
+    rmdir -- "$d"
+  done 2>/dev/null
+}`;
+
+/**
+ * awk, over the old manifest, what is in the destination, and the new entries. Writes the next manifest and the old entries
+ * that have to go; fails where a directory and something else would replace each other, unless that is the old archive's.
+ */
+const reconcile = `${awkEntry}
+input == "old" { old[path] = $0; ours[path] = part[1] == "new"; wasDirectory[path] = part[2] ~ /^4/; next }
+input == "now" { isDirectory[path] = part[1] ~ /^4/; next }
+{
+  directory = part[1] ~ /^4/; parent = path; sub(/\\/[^\\/]*$/, "", parent)
+  if (parent in replaced) { replaced[path] = 1; delete isDirectory[path] }
+  if (!(path in isDirectory) || isDirectory[path] == directory) delete old[path]
+  else if (ours[path] && wasDirectory[path] == isDirectory[path]) replaced[path] = 1
+  else {
+    print path (directory ? " is a file or a link, where the archive has a directory" : " is a directory, where the archive has a file")
+    failed = 1
+  }
+  print ((path in isDirectory) && !ours[path] ? "old:" : "new:") $0 >"next"
+}
+END {
+  root = ENVIRON["c3x_root"]
+  if (ours[root] || made > 0) print "new:4000:" wanted " " root >"next"
+  for (path in old) print old[path] >"obsolete"
+  exit failed
+}`;
+
+/**
+ * `c3x_merge DIRECTORY` moves its entries into the working directory. It descends only into real directories, checked from
+ * inside, and rename(2) replaces a link instead of following it. uutils cannot move a dangling link into a directory, so after a
+ * failure the remaining entries are renamed one by one. In a directory such as `/tmp`, an existing directory must belong to a
+ * trusted user or to the owner in `$wanted`.
+ */
+const merge = script`${renameOver}
+${squattedTest}
+c3x_move_here() {
+  mv -f -- "$@" . 2>/dev/null || for moved do
+    if [ -e "$moved" ] || [ -L "$moved" ]; then c3x_rename "$moved" "./\${moved##*/}" || return; fi
+  done
+}
+c3x_merge() (
+  from=$1 here=$PWD
+  set --
+  for entry in "$from"/* "$from"/.[!.]* "$from"/..?*; do
+    name=\${entry##*/}
+    if [ -d "$entry" ] && ! [ -L "$entry" ] && [ -d "./$name" ]; then
+      ( cd -P -- "./$name" && [ "$PWD" = "$here/$name" ] || c3x_fail "$here/$name was changed by somebody else meanwhile"
+        ! c3x_is_squatted .. . || [ "$(c3x_stat %u .)" = "\${wanted%:*}" ] ||
+          c3x_fail "$PWD (owner $(c3x_stat %U .)) "${squattedReason("owner")}
+        c3x_merge "$entry" ) || exit
+    elif [ -L "./$name" ] && { [ -e "$entry" ] || [ -L "$entry" ]; }; then c3x_rename "$entry" "./$name" || exit
+    elif [ -e "$entry" ] || [ -L "$entry" ]; then set -- "$@" "$entry"; fi
+    if [ $# -ge 200 ]; then c3x_move_here "$@" || exit; set --; fi
+  done
+  [ $# -eq 0 ] || c3x_move_here "$@"
+)`;
+
+/** Brings the archive to `./archive`, verified. */
+function obtain(want: PlainObject, manifest: string): Script {
+  const file = raw("archive");
+  if (typeof want.url === "string") return fetchTo(want, file);
+  const path = setting(want, "host_source");
+  const copy =
+    path === undefined
+      ? script`mv -- ${uploadPath(manifest)} archive || exit`
+      : script`${printHeld(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist, or is no file that may be read`}`;
+  if (path !== undefined && setting(want, "checksum") === undefined)
+    return script`if [ "$c3x_me" = 0 ]; then
+${requireTrustedContent(path, "can be changed by other users, who would decide what root unpacks: set checksum, or keep it where only root can write")}
+else (${trustChecks}
+c3x_require_trusted ${path}) || c3x_fail 'To unpack a file that another user can modify, set checksum.'; fi
+${copy}`;
+  return script`${copy}
+${verifyChecksum(want, file)}`;
+}
+
+/** Directories that an earlier archive has made get a new owner, too; each from inside, and only from the former owner. */
+const ownDirectories = script`awk ${`${awkEntry} part[1] == "new" && part[2] ~ /^4/ && part[3] ":" part[4] != wanted { print part[3] " " path }`} wanted="$wanted" "$staged/previous" |
+  while IFS= read -r line; do
+    if cd -P -- "\${line#* }" 2>/dev/null && [ "$PWD" = "\${line#* }" ] && [ "$(c3x_stat %u .)" = "\${line%% *}" ]; then
+      c3x_may_here give || c3x_fail "$PWD $c3x_why"
+      chown -- "$wanted" . || exit
+    fi
+  done`;
+
+/**
+ * Takes excluded files off the list of obsolete entries if their size or time has changed. Another step or an application has
+ * written them, which is the usual reason for a new `exclude` pattern.
+ */
+const keepChangedExclusions = (patterns: readonly string[]): Script =>
+  patterns.length === 0
+    ? raw("")
+    : script`while IFS= read -r line; do
+    file=\${line#* }
+    for pattern in ${patterns}; do
+      case $file in "$c3x_root"/$pattern | "$c3x_root"/$pattern/*) ;; *) continue ;; esac
+      [ -f "$file" ] && now=$(stat -c %s:%Y -- "$file") || break
+      case \${line%% *} in *:"$now") break ;; *) continue 2 ;; esac
+    done
+    printf '%s\n' "$line"
+  done <obsolete >removable && mv -f removable obsolete || exit`;
+
+export function installArchive(want: PlainObject, manifest: string, fingerprint: string): Script {
+  const [owner, group] = [setting(want, "owner"), setting(want, "group")];
+  return script`${failures}
+trap ${script`rm -f -- ${uploadPath(manifest)}`.text} EXIT
+(
+${enterOrCreate(String(want.path), owner)}
+${held}
+${statListed}
+${removeListed}
+${staging(manifest)}
+${merge}
+export c3x_root="$PWD"
+owners=${`${owner ?? ""}${group === undefined ? "" : `:${group}`}`} stage="$prefix"${randomBytes(8).toString("hex")}
+trap 'c3x_clean; c3x_unmake' EXIT
+c3x_clean
+umask 022
+c3x_mkdir 077 "$stage" || exit
+(
+  exec 7<.
+  c3x_enter_new_private "$stage" || c3x_refuse 'was changed by somebody else meanwhile'
+  exec 8<.
+  staged=/proc/self/fd/8
+  touch .conn3x-staging obsolete previous || exit
+${obtain(want, manifest)}
+${extract(want)}
+  [ -z "$owners" ] || chown -hR -- "$owners" tree || exit
+  wanted=$(c3x_stat %u:%g tree)
+  ${want.allow_external_links === true ? raw("") : script`if c3x_is_trusted "\${wanted%:*}"; then ${refuseExternalLinks}; fi`}
+  find tree -mindepth 1 -exec stat -c ${statFormat} {} + | awk '{ print $1 " " ENVIRON["c3x_root"] substr($0, index($0, "/")) }' >entries || exit
+  [ ! -f "$manifest" ] || cat "$manifest" >previous || exit
+  c3x_stat_listed entries | awk ${reconcile} made="$c3x_made" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||
+    c3x_fail 'Nothing was changed: remove it, or leave it out with exclude.'
+  ${keepChangedExclusions(stringsOf(want.exclude))}
+  cd -P /proc/self/fd/7 && [ "$PWD" = "$c3x_root" ] || c3x_refuse 'was changed by somebody else meanwhile'
+  mkdir -p -- "\${manifest%/*}" && umask 077 && cat "$staged/next" >"$manifest.new" && rm -f -- "$manifest.done" || exit
+  [ ! -s "$staged/obsolete" ] || c3x_remove_listed <"$staged/obsolete" || exit
+  mv -f -- "$manifest.new" "$manifest" && c3x_merge "$staged/tree" || exit
+  ${ownDirectories} || exit
+) || exit
+c3x_clean
+[ "$c3x_made" -eq 0 ] || [ -z "$owners" ] || chown -- "$owners" . || exit
+trap - EXIT
+source=${setting(want, "host_source") ?? ""}
+if [ "$source" -nt "$manifest" ]; then touch -r "$source" "$manifest"; fi
+echo ${fingerprint} >"$manifest.done"
+)`;
+}
+
+/** Removes what the archive has added, and the directory if it was created for it and is empty then. */
+export const uninstallArchive = (path: string, manifest: string): Script => script`${enter(path, true)}
+export LC_ALL=C
+${removeListed}
+${staging(manifest)}
+c3x_clean
+c3x_remove_listed <"$manifest" || exit
+if grep -q ^new:4000: "$manifest"; then name=\${PWD##*/}; cd -P .. && rmdir -- "./$name" 2>/dev/null; fi
+rm -f -- "$manifest" "$manifest".* || exit
+rmdir -- "\${manifest%/*}" "\${manifest%/*/*}" 2>/dev/null || :`;

@@ -1,0 +1,184 @@
+/**
+ * @module `conn3x_debconf`: the answer to a question of a Debian package; debconf-devel(7), "THE DEBCONF PROTOCOL".
+ *
+ * Faults of its peers that it avoids (test/e2e/software/dpkg.test.ts): a password is "changed" on every run (ansible#47676), and
+ * so is a multiselect in another order; a misspelt question or choice is accepted silently; the answer never takes effect;
+ * `debconf-set-selections` stores an answer as the template's default, too, where a reset finds it again.
+ */
+
+import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { didYouMean, suggestion } from "../../../diagnostics/nearest.ts";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import type { Changing } from "../../../revision/decide.ts";
+import { at, pathEquals } from "../../../values/path.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import type { StepKind } from "../../framework/kind.ts";
+import { guarded, obstacle } from "../../framework/obstacles.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { failures, missingProgram } from "../../framework/programs.ts";
+import { sameSet } from "../../framework/string-sets.ts";
+import { onlyRoot, tryWithLock } from "../package/with-lock.ts";
+import { type DebconfFacts, debconfFacts, packageOf, packageTemplates } from "./facts.ts";
+import { debconfSchema } from "./schema.ts";
+
+export const debconfKind: StepKind<DebconfFacts> = {
+  role: "step",
+  name: "debconf",
+  type: "conn3x_debconf",
+  example: `step "mailer" {
+  debconf {
+    question = "postfix/main_mailer_type"
+    type     = "select"
+    value    = "Satellite system"
+  }
+}`,
+  schema: debconfSchema,
+  id: { from: ["question"], of: ({ question }) => String(question) },
+  shown: { removal: () => "is reset to its default" },
+  imported: (identity) => ({ question: identity.slice(1) }),
+  check: checkDebconf,
+  facts: debconfFacts,
+  closer: packageTemplates,
+  isOurs: ({ question }) => question?.isAnswered === true,
+  observe: ({ question }, object) =>
+    question === undefined || question.isPassword || isSameAnswer(question.value, object)
+      ? object
+      : { ...object, value: question.value },
+  exclusive: () => "packages",
+  ...guarded<DebconfFacts>({
+    noun: "question",
+    obstacles,
+    planCheck: misspellings,
+    operate: operateDebconf,
+    remove: removeDebconf,
+  }),
+};
+
+function checkDebconf({ type, value, password }: PlainObject): readonly Diagnostic[] {
+  if (value === null && password === null)
+    return [obstacle("value", "Missing answer", "A question needs value or password.")];
+  if (type === "boolean" && typeof value === "string" && value !== "true" && value !== "false")
+    return [obstacle("value", "Not a boolean", "The answer to a question of type boolean is true or false.")];
+  return [];
+}
+
+const choicesIn = (text: string): readonly string[] =>
+  text.split(/\s*(?<!\\),\s*/).filter((choice) => choice !== "");
+
+const isSameAnswer = (found: string, { type, value }: PlainObject): boolean =>
+  type === "multiselect" && typeof value === "string"
+    ? sameSet(choicesIn(found), choicesIn(value))
+    : found === value;
+
+function obstacles(
+  { value, password }: PlainObject,
+  { hasDebconf, question }: DebconfFacts,
+): readonly Diagnostic[] {
+  if (!hasDebconf) return [missingProgram("question", "debconf")];
+  if (question?.isPassword === true && typeof value === "string")
+    return [
+      obstacle(
+        "value",
+        "Question asks for a password",
+        "Set password instead of value, so that it is not stored in the state.",
+      ),
+    ];
+  if (question?.isPassword === false && typeof password === "string")
+    return [
+      obstacle(
+        "password",
+        "Question asks for no password",
+        "debconf would keep the answer in a file that everybody may read. Set value instead.",
+      ),
+    ];
+  return [];
+}
+
+/** Warnings: packages also register questions that none of their templates names. */
+function misspellings(object: PlainObject, { question, templates }: DebconfFacts): readonly Diagnostic[] {
+  const name = String(object.question);
+  const template = templates?.get(name);
+  if (template === undefined) {
+    if (question !== undefined || !templates?.size) return [];
+    const detail = `The package ${packageOf(object)} has no question "${name}".${didYouMean(name, templates.keys())}`;
+    return [warningDiagnostic("No such question", detail, { attribute: at("question") })];
+  }
+  const listed = template.Type === "boolean" ? "true, false" : (template["Choices-C"] ?? template.Choices);
+  const { value } = object;
+  if (listed === undefined || listed.includes("$") || typeof value !== "string") return [];
+  const choices = choicesIn(listed);
+  const wrong = (template.Type === "multiselect" ? choicesIn(value) : [value.replaceAll(",", "\\,")]).find(
+    (one) => !choices.includes(one),
+  );
+  if (wrong === undefined) return [];
+  return [
+    warningDiagnostic(
+      "No such choice",
+      `The answer is not among the choices of ${name}. ${suggestion(wrong, choices).trim()}`,
+      { attribute: at("value") },
+    ),
+  ];
+}
+
+/** `c3x_debconf COMMAND…` talks to debconf through a pipe, waits for its lock, and leaves the replies in `$c3x_out`. */
+const run = (purpose: string, object: PlainObject, body: Script): Operation => ({
+  do: "script",
+  script: script`${onlyRoot}
+${failures}
+${tryWithLock({ lockTimeout: 300 }, { locked: raw("*'locked by another process'*") })}
+export DEBIAN_FRONTEND=noninteractive LC_ALL=C
+package=${packageOf(object)} question=${String(object.question)}
+c3x_communicate() { printf '%s\n' "$@" | debconf-communicate "$package"; }
+c3x_debconf() { c3x_try c3x_communicate "$@"; }
+c3x_is_installed() { [ "$(dpkg-query -W -f '\${db:Status-Status}' "$package" 2>/dev/null)" = installed ]; }
+${body}`,
+  purpose,
+  own: true,
+  work: "packages",
+});
+
+/** With `CAPB escape`, escaped spaces keep runs of them as they are. */
+const setAnswer = (answer: string): Script =>
+  script`c3x_debconf 'CAPB escape' "FSET $question seen true" "SET $question "${answer.replace(/[\\\s]/g, "\\$&")}`;
+
+function operateDebconf(
+  want: PlainObject,
+  facts: DebconfFacts,
+  _prior?: PlainObject,
+  changing?: Changing,
+): readonly Operation[] {
+  const { question } = facts;
+  const password = setting(want, "password");
+  const answer = password ?? setting(want, "value");
+  const isSame =
+    password === undefined
+      ? question?.isSeen && isSameAnswer(question.value, want)
+      : changing?.changes.every(({ path }) => !pathEquals(path, at("password")));
+  if (answer === undefined || (question?.isAnswered && isSame)) return [];
+  const type = password === undefined ? (setting(want, "type") ?? "string") : "password";
+  const register = script`c3x_register() { echo "$package $question ${type}" | debconf-set-selections; }
+c3x_try c3x_register || exit`;
+  const body = lines([
+    ...(question === undefined ? [register] : []),
+    script`${setAnswer(type === "multiselect" ? choicesIn(answer).join(", ") : answer)} || exit`,
+    ...(want.reconfigure === true ? [reconfigure(question?.value ?? "", type)] : []),
+  ]);
+  return [run(`answer ${String(want.question)}`, want, body)];
+}
+
+/** After a failure the old answer is put back, so that the next apply tries again. */
+const reconfigure = (old: string, type: string): Script => script`c3x_is_installed || exit 0
+c3x_debconf "GET $question" && wanted=$c3x_out || exit
+c3x_try dpkg-reconfigure -f noninteractive "$package" || { ${setAnswer(old)}; exit 1; }
+case ${type} in password | multiselect) exit 0 ;; esac
+c3x_debconf "GET $question" && [ "$c3x_out" = "$wanted" ] ||
+  c3x_fail "$package has replaced the answer: once installed, it takes this setting from its configuration files. Edit those instead."`;
+
+function removeDebconf(prior: PlainObject, facts: DebconfFacts): readonly Operation[] {
+  if (facts.question === undefined) return [];
+  const reset = script`set -- "SET $question" "RESET $question"
+c3x_is_installed || set -- "$@" "UNREGISTER $question"
+c3x_debconf "$@"`;
+  return [run(`reset ${String(prior.question)}`, prior, reset)];
+}

@@ -1,0 +1,87 @@
+/**
+ * @module Questions of debconf, read from its files (debconf.conf(5), format 822): its tools start Perl and lock the database.
+ * Passwords never leave the host.
+ */
+
+import { script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { type Closer, type Facts, isOfPlan } from "../../framework/reading.ts";
+import { askSections, parseSections } from "../../framework/sections.ts";
+
+export interface DebconfFacts {
+  readonly hasDebconf: boolean;
+  /** Undefined if debconf does not know the question. */
+  readonly question:
+    | {
+        readonly value: string;
+        readonly isAnswered: boolean;
+        readonly isSeen: boolean;
+        readonly isPassword: boolean;
+      }
+    | undefined;
+  /** The templates of the package by name, for a plan; empty if it is not installed. */
+  readonly templates?: ReadonlyMap<string, Paragraph>;
+}
+
+type Paragraph = Readonly<Record<string, string | undefined>>;
+
+function parseParagraphs(text: string, key: string): ReadonlyMap<string, Paragraph> {
+  const paragraphs = text
+    .split(/\n\n+/)
+    .map(
+      (part): Paragraph =>
+        Object.fromEntries([...part.matchAll(/^([\w-]+): ?(.*)$/gm)].map(([, name, value]) => [name, value])),
+    );
+  return new Map(paragraphs.flatMap((one) => (one[key] === undefined ? [] : [[one[key], one]])));
+}
+
+const selectQuestions = String.raw`BEGIN { count = split(ENVIRON["names"], names, " "); for (i = 1; i <= count; i++) wanted[names[i]] = 1 }
+/^Name: / { on = $2 in wanted; secret = FILENAME ~ /passwords/; if (on) print "\n" $0 (secret ? "\nPassword: yes" : "") }
+on && /^Flags:/
+on && /^Value:/ { print secret ? "Value: " : $0 }`;
+
+export const debconfFacts: Facts<DebconfFacts> = {
+  subject: ({ question }) => String(question),
+  hidesAnswer: true,
+  ask: (names) =>
+    askSections(
+      script`if c3x_has debconf-communicate; then
+  set -- /dev/null
+  for f in /var/cache/debconf/config.dat /var/cache/debconf/passwords.dat; do [ ! -r "$f" ] || set -- "$@" "$f"; done
+  questions=$(names=${names.join(" ")} awk ${selectQuestions} "$@") || exit
+  c3x_section questions "$questions"
+fi`,
+    ),
+  parse(stdout, names) {
+    const text = parseSections(stdout).get("questions");
+    const questions = parseParagraphs(text ?? "", "Name");
+    return names.map((name) => {
+      const one = questions.get(name);
+      const question = one && {
+        value: one.Value ?? "",
+        isAnswered: one.Value !== undefined,
+        isSeen: /\bseen\b/.test(one.Flags ?? ""),
+        isPassword: one.Password !== undefined,
+      };
+      return { state: "present", facts: { hasDebconf: text !== undefined, question } };
+    });
+  },
+};
+
+export const packageOf = (object: PlainObject): string =>
+  setting(object, "package") ?? String(object.question).split("/", 1)[0]!;
+
+export const packageTemplates: Closer<DebconfFacts> = {
+  ask: ({ hasDebconf }, object, look) =>
+    hasDebconf && isOfPlan(look)
+      ? {
+          ask: "script",
+          script: script`dpkg-query --control-show ${packageOf(object)} templates 2>/dev/null | grep -E '^((Template|Type|Choices|Choices-C):|$)'`,
+        }
+      : undefined,
+  parse: ({ stdout }, facts) => ({
+    ...facts,
+    templates: parseParagraphs(stdout.toString("utf8"), "Template"),
+  }),
+};

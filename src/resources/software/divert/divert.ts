@@ -1,0 +1,161 @@
+/**
+ * @module `conn3x_divert`: a local diversion, dpkg-divert(1).
+ *
+ * Faults of commands and modules around `dpkg-divert` that it avoids (test/e2e/software/dpkg.test.ts): a new target is refused, or
+ * strands the original; a package's own diversion is taken over; a diversion that somebody removed cannot be added again because
+ * both files exist; a removal overwrites the replacement.
+ *
+ * Reported in home-assistant/supervised-installer#158.
+ */
+
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { lines, type Script, script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import type { StepKind } from "../../framework/kind.ts";
+import { guarded, lastingObstacle, obstacle } from "../../framework/obstacles.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { importPath, pathId, setting, simplePath } from "../../framework/paths/settings.ts";
+import { requireTrustedParents } from "../../framework/paths/trusted-tree.ts";
+import { failures } from "../../framework/programs.ts";
+import type { Facts } from "../../framework/reading.ts";
+import { askSections, parseSections } from "../../framework/sections.ts";
+import { divertSchema } from "./schema.ts";
+
+interface DivertFacts {
+  readonly hasDpkg: boolean;
+  /** Both undefined without a diversion. */
+  readonly to: string | undefined;
+  /** The package that it belongs to, or {@link local}. */
+  readonly holder: string | undefined;
+}
+
+const local = ":";
+
+/** dpkg's database has three lines for each diversion: path, target, holder. */
+const divertFacts: Facts<DivertFacts> = {
+  subject: ({ path }) => simplePath(String(path)),
+  ask: () =>
+    askSections(
+      script`c3x_programs dpkg-divert
+[ ! -f /var/lib/dpkg/diversions ] || while IFS= read -r from && IFS= read -r to && read -r holder; do
+  c3x_section "to $from" "$to"
+  c3x_section "holder $from" "$holder"
+done </var/lib/dpkg/diversions || exit`,
+    ),
+  parse(stdout, paths) {
+    const record = parseSections(stdout);
+    return paths.map((path) => ({
+      state: "present",
+      facts: {
+        hasDpkg: record.hasProgram("dpkg-divert"),
+        to: record.get(`to ${path}`),
+        holder: record.get(`holder ${path}`),
+      },
+    }));
+  },
+};
+
+const targetOf = (object: PlainObject): string =>
+  simplePath(setting(object, "to") ?? `${divertFacts.subject(object)}.distrib`);
+
+export const divertKind: StepKind<DivertFacts> = {
+  role: "step",
+  name: "divert",
+  type: "conn3x_divert",
+  example: `step "keep_original" {
+  divert {
+    path = "/usr/share/nginx/html/index.html"
+  }
+}`,
+  schema: {
+    ...divertSchema,
+    paths: [
+      { pattern: "{path}.distrib", unless: "to", occupies: () => ({ what: "nothing", followsLinks: false }) },
+    ],
+  },
+  id: pathId,
+  imported: importPath,
+  check: ({ path, to }) =>
+    typeof to === "string" && to === path
+      ? [obstacle("to", "Diversion to itself", "to must be another path than path.")]
+      : [],
+  facts: divertFacts,
+  isOurs: ({ holder }) => holder === local,
+  observe: ({ to }, object) => (to === targetOf(object) ? object : { ...object, to: to ?? null }),
+  asFound: ["to"],
+  exclusive: () => "packages",
+  ...guarded<DivertFacts>({ noun: "diversion", obstacles, operate: operateDivert, remove: removeDivert }),
+};
+
+function obstacles(
+  { path }: PlainObject,
+  { hasDpkg, to, holder = local }: DivertFacts,
+): readonly Diagnostic[] {
+  if (!hasDpkg)
+    return [
+      lastingObstacle(
+        "path",
+        "Host has no dpkg",
+        "Diversions exist on Debian and its descendants only. Leave other hosts out with when.",
+      ),
+    ];
+  if (holder === local) return [];
+  return [
+    lastingObstacle(
+      "path",
+      "File is diverted by a package",
+      `The package ${holder} diverts ${String(path)} to ${to}, and a file can have one diversion only.`,
+    ),
+  ];
+}
+
+const run = (purpose: string, path: string, body: Script): Operation => ({
+  do: "script",
+  script: script`${failures}
+c3x_exists() { [ -e "$1" ] || [ -L "$1" ]; }
+c3x_divert() { dpkg-divert --quiet --local "$@" ${path}; }
+${body}`,
+  purpose,
+  own: true,
+});
+
+function operateDivert(want: PlainObject, facts: DivertFacts): readonly Operation[] {
+  const [path, to] = [divertFacts.subject(want), targetOf(want)];
+  const old = facts.to;
+  if (old === to) return [];
+  const add = script`if c3x_exists ${to}; then how=--no-rename; else how=${want.rename === false ? "--no-rename" : "--rename"}; fi
+c3x_divert $how --divert ${to} --add`;
+  const change =
+    old === undefined
+      ? lines([requireTrustedParents([path, to]), add])
+      : lines([requireTrustedParents([path, old, to]), retarget(old, to)]);
+  return [run(`divert ${path}`, path, change)];
+}
+
+/** dpkg-divert cannot change a diversion. The replacement at the path stays where it is throughout. */
+const retarget = (
+  old: string,
+  to: string,
+): Script => script`if c3x_exists ${old} && c3x_exists ${to}; then c3x_fail ${`${to} exists, and is not overwritten`}; fi
+c3x_divert --no-rename --remove || exit
+c3x_divert --no-rename --divert ${to} --add && { ! c3x_exists ${old} || mv -- ${old} ${to}; } && exit
+c3x_divert --no-rename --remove
+c3x_divert --no-rename --divert ${old} --add
+exit 1`;
+
+function removeDivert(prior: PlainObject, facts: DivertFacts): readonly Operation[] {
+  const path = divertFacts.subject(prior);
+  if (facts.holder !== local) return [];
+  const moveBack = script`${requireTrustedParents([path, facts.to!])}
+if c3x_exists ${path} && c3x_exists ${facts.to!}; then
+  c3x_fail ${`${path} has replaced the original, and is not overwritten: remove it first`}
+fi
+c3x_divert --rename --remove`;
+  return [
+    run(
+      `remove the diversion of ${path}`,
+      path,
+      prior.rename === false ? script`c3x_divert --no-rename --remove` : moveBack,
+    ),
+  ];
+}

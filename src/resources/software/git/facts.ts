@@ -1,0 +1,194 @@
+/**
+ * @module Facts about checkouts, read as their owners, and the references of their repositories: git-status(1), "Porcelain Format
+ * Version 2", and git-ls-remote(1).
+ */
+
+import { lines, quote, raw, type Script, script } from "../../../host/shell/script.ts";
+import { reportSlowRead } from "../../../host/shell/slowly.ts";
+import { plainPath } from "../../../values/host-path.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { enter } from "../../framework/directories/enter.ts";
+import { checkOwnedPath } from "../../framework/paths/owned-inputs.ts";
+import { type ResolvedDirectory, setting } from "../../framework/paths/settings.ts";
+import { parseSquatter, reportSquatter, type Squatter } from "../../framework/paths/squatted.ts";
+import { AnswerError, type Closer, type Facts, type Found, isOfPlan } from "../../framework/reading.ts";
+import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
+import { rowsOf } from "../../framework/tool-output.ts";
+import { asOwner, reportOwner } from "../shared/as-owner.ts";
+import { reportLocation, unsafeLocation } from "../shared/unsafe-location.ts";
+import { isCommit } from "./schema.ts";
+import { gitTrustChecks } from "./trust.ts";
+
+export interface GitFacts extends ResolvedDirectory {
+  readonly hasGit: boolean;
+  /** Whether something that is no checkout is at the path. */
+  readonly isOccupied: boolean;
+  /** Undefined where nothing is checked out. */
+  readonly checkout?: Checkout;
+  /** Commits by the full names of the repository's references, where it was asked and has answered. */
+  readonly remote?: ReadonlyMap<string, string>;
+}
+
+export type GitSubject = readonly [path: string, owner: string];
+
+export interface Checkout {
+  readonly url: string;
+  readonly commit: string;
+  readonly branch: string | null;
+  /** Of the directory, where the object has an `owner`. */
+  readonly owner?: string | undefined;
+  /** Set if any user could have created the directory in advance. */
+  readonly squatter?: Squatter | undefined;
+  readonly editedFiles: readonly string[];
+  /** Submodules that are missing, edited, or at another commit. */
+  readonly staleSubmodules: readonly string[];
+}
+
+/** Git asks nobody, writes nothing when it only reads, and never takes a repository further up for this one. */
+export function gitEnvironment(object: PlainObject): Script {
+  const key = setting(object, "ssh_key_file");
+  const ssh = `ssh -o BatchMode=yes -o IdentitiesOnly=yes -i ${quote(key ?? "")}`;
+  return script`unset GIT_DIR GIT_WORK_TREE LANGUAGE XDG_CONFIG_HOME
+export LC_ALL=C GIT_TERMINAL_PROMPT=0 GIT_OPTIONAL_LOCKS=0 GIT_CEILING_DIRECTORIES="\${PWD%/*}" SSH_ASKPASS_REQUIRE=force SSH_ASKPASS=false
+${
+  key === undefined
+    ? raw("")
+    : script`${checkOwnedPath(key)} || exit
+export GIT_SSH_COMMAND=${ssh}`
+}`;
+}
+
+/**
+ * Sets `c3x_upload` to the option, if any, with which `git fetch` and `git ls-remote` can read `url`. Some versions, Debian 12's
+ * among them, refuse to fetch from a repository on the host that belongs to another user, even to root, who is trusted here.
+ * `c3x_require_trusted_url` must have passed: otherwise the path could be a link to any repository of root.
+ */
+export function trustRootsRepository(url: string): Script {
+  const path = /^(?:file:\/\/)?(\/.*)/.exec(url)?.[1];
+  return path === undefined
+    ? raw("c3x_upload=")
+    : script`c3x_upload=
+[ "$(stat -Lc %u -- ${path} ${`${path}/.git`} 2>/dev/null | uniq)" != 0 ] || c3x_upload='--upload-pack=git -c "safe.directory=*" upload-pack'`;
+}
+
+const status = script`${gitEnvironment({})}
+${gitTrustChecks}
+c3x_require_trusted_checkout . || exit
+git -c core.fsmonitor= -c core.quotePath=false status --porcelain=v2 --branch --untracked-files=no --no-renames || exit
+printf '# url %s\n' "$(git config remote.origin.url)"
+[ ! -f .gitmodules ] || git submodule status --recursive
+echo '# end'`;
+
+/** A user's checkout can make git run anything: neither that nor a child that keeps the pipe open may hold up the host. */
+const functions = script`${reportLocation}
+${asOwner}
+${reportOwner}
+${reportSlowRead}
+c3x_refuse() { c3x_section unreadable "$1"; exit; }
+! c3x_has timeout || c3x_limit='timeout -s KILL 25'
+c3x_status=${status.text}
+c3x_checkout() (
+  c3x_programs git
+  c3x_go "$1"
+  case $? in
+    1) c3x_refuse "$c3x_why" ;;
+    2) [ ! -e "$1" ] || c3x_section occupied; c3x_report_location "$1"; exit ;;
+  esac
+  if ! [ -e .git ]; then [ -z "$(ls -A)" ] || c3x_section occupied; exit; fi
+  c3x_has git || c3x_refuse 'cannot be read: the host has no git'
+  c3x_section real "$PWD"
+  c3x_find_owner
+  c3x_report_owner . "$2"
+  ${reportSquatter}
+  if [ -z "$c3x_user" ]; then c3x_section status "$(c3x_as_user "$c3x_status" 2>&1)"
+  else c3x_section status "$(c3x_as_user "$c3x_status" 2>&1 | $c3x_limit head -c 4000000)"; fi
+)`;
+
+export const gitFacts: Facts<GitFacts, GitSubject> = {
+  subject: (object) => [plainPath(String(object.path)), setting(object, "owner") ?? ""],
+  ask: (subjects) =>
+    askRecords(
+      subjects.map((subject) => script`c3x_checkout ${subject}`),
+      functions,
+    ),
+  parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(foundOf),
+  // A remote that somebody has set by hand may have a password.
+  hidesAnswer: true,
+};
+
+function foundOf(record: Sections): Found<GitFacts> {
+  const why = record.get("unreadable");
+  if (why !== undefined) return { state: "unreadable", why };
+  const printed = rowsOf(record.get("status"));
+  if (record.has("status") && printed.at(-1) !== "# end")
+    return { state: "unreadable", why: `cannot be read by git: ${printed[0] ?? "it did not answer"}` };
+  const checkout = parseCheckout(printed);
+  return (
+    unsafeLocation(record) ?? {
+      state: "present",
+      facts: {
+        hasGit: record.hasProgram("git"),
+        realPath: record.get("real"),
+        isOccupied: record.has("occupied"),
+        ...(checkout && {
+          checkout: { ...checkout, owner: record.get("owner"), squatter: parseSquatter(record) },
+        }),
+      },
+    }
+  );
+}
+
+function parseCheckout(printed: readonly string[]): Checkout | undefined {
+  const all = (pattern: RegExp) => printed.flatMap((line) => pattern.exec(line)?.[1] ?? []);
+  const [commit] = all(/^# branch\.oid (.*)/);
+  if (!isCommit(commit)) return undefined;
+  return {
+    commit,
+    url: (all(/^# url (.*)/)[0] ?? "").replace(/(?<=:\/\/)[^/@]*:[^/]*@|(?<=^https?:\/\/)[^/]*@/i, "***@"),
+    branch: all(/^# branch\.head (?!\(detached\))(.*)/)[0] ?? null,
+    editedFiles: all(/^(?:1 .. N(?:\S+ ){6}|u (?:\S+ ){9})(.*)/),
+    staleSubmodules: [...new Set(all(/^(?:1 .. S(?:\S+ ){6}|-[0-9a-f]+ )(.*)/))],
+  };
+}
+
+/** Seconds for a repository to list its references. */
+const listTimeout = 60;
+
+/** A refresh asks for the followed branch. A plan asks for all names, to check `ref`; an earlier step may yet have to grant access. */
+export const remoteReferences: Closer<GitFacts> = {
+  ask({ hasGit, checkout }, object, look) {
+    const { url, ref, branch } = object;
+    if (!hasGit || typeof url !== "string") return undefined;
+    const requireTrust = script`${gitTrustChecks}
+${checkout === undefined ? raw("") : raw("c3x_require_trusted_checkout . || exit")}
+c3x_require_trusted_url ${url} || exit`;
+    const list = (names: readonly string[]) =>
+      lines([
+        checkout === undefined
+          ? script`${asOwner}
+cd / && c3x_user=${setting(object, "owner") ?? ""}
+[ "$(id -u)" = 0 ] || c3x_user=`
+          : lines([enter(String(object.path), true), asOwner, raw("c3x_find_owner")]),
+        script`c3x_as_user ${lines([gitEnvironment(object), requireTrust, trustRootsRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
+      ]);
+    if (look === "refresh" && checkout !== undefined && typeof branch === "string" && object.update !== false)
+      return { ask: "slow", script: list([`refs/heads/${branch}`]), timeout: listTimeout };
+    if (isOfPlan(look) && typeof ref === "string" && !isCommit(object.commit))
+      return {
+        ask: "slow",
+        script: script`(${list(["refs/heads/*", "refs/tags/*", ref])}) || :`,
+        timeout: listTimeout,
+      };
+    return undefined;
+  },
+  parse({ status: exit, stdout, stderr }, facts) {
+    if (exit !== 0)
+      throw new AnswerError(
+        `cannot be compared with its repository: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`,
+      );
+    const rows = [...stdout.toString("utf8").matchAll(/^([0-9a-f]{40,64})\t([^\s^]+)$/gm)];
+    return rows.length === 0
+      ? facts
+      : { ...facts, remote: new Map(rows.map(([, commit, name]) => [name!, commit!])) };
+  },
+};

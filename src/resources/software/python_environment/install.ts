@@ -1,0 +1,124 @@
+/**
+ * @module The scripts that build, fill and empty a virtual environment. They run inside it, as its owner.
+ */
+
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import { newestRequirements } from "./newest-requirements.ts";
+import {
+  listRecordedFiles,
+  requireTrustedEnvironment,
+  requireTrustedReferences,
+  requireTrustedSettings,
+} from "./trust.ts";
+
+export interface EnvironmentChange {
+  /** `configure` rewrites `pyvenv.cfg` and keeps the packages; `switch` rebuilds unless the interpreter is the same program. */
+  readonly venv: "create" | "rebuild" | "switch" | "configure" | "keep";
+  /** Projects that are no longer wanted for themselves. */
+  readonly uninstall: readonly string[];
+  /** Versions to return to, as `NAME==VERSION`. Constraints, so that a private project is never looked up in an index. */
+  readonly constraints: readonly string[];
+}
+
+/**
+ * Only what `venv` and pip make: people keep their application beside it, also in `bin` and `lib`. What a project has installed
+ * outside site-packages is listed in its `RECORD`. `pyvenv.cfg` goes last, for a run that is killed.
+ */
+export const emptyEnvironment: Script = script`${requireTrustedEnvironment}
+${listRecordedFiles} |
+  while IFS= read -r file; do
+    case $file in */../*) continue ;; esac
+    rm -f "$file" || exit
+    rmdir -p "\${file%/*}" 2>/dev/null || :
+  done || exit
+set --
+for file in bin/*; do
+  if [ "$file" != bin/python ] && [ "$file" -ef bin/python ]; then set -- "$@" "$file"; fi
+done
+rm -f "$@" bin/python bin/python3 bin/python3.[0-9]* bin/activate bin/activate.csh bin/activate.fish bin/Activate.ps1 || exit
+[ ! -L lib64 ] || rm lib64 || exit
+rm -rf lib/python3.* lib64/python3.* lib/pypy3.* || exit
+! grep -qs '^# Created by venv' .gitignore || rm .gitignore || exit
+rmdir include/python3.* bin include lib lib64 share 2>/dev/null
+rm -f pyvenv.cfg`;
+
+/** Python: creates an environment without pip and without `bin/activate`, whose absence marks it as incomplete. */
+const createBare = `import sys, venv
+class Builder(venv.EnvBuilder):
+    def setup_scripts(self, context):
+        pass
+Builder(symlinks=True).create(sys.argv[1])`;
+
+/**
+ * pip is installed separately. `venv` would run `python -m ensurepip` inside the environment (CPython gh-98251), which imports
+ * from the working directory: another user's data directory named `html` would replace the standard module.
+ */
+function venv(want: PlainObject, how: EnvironmentChange["venv"]): Script {
+  const options = want.system_site_packages === true ? ["--system-site-packages"] : [];
+  const python = setting(want, "python") ?? "python3";
+  const configure = script`${python} -I -m venv --without-pip ${options} "$environment" >&2`;
+  const make = script`( cd / && ${python} -I -c ${createBare} "$environment" &&
+"$environment/bin/python" -I -m ensurepip --upgrade --default-pip >/dev/null && ${configure} )`;
+  const requireEnsurepip = script`${python} -I -c 'import ensurepip' || c3x_fail ${`${python} cannot make environments: install its venv package`}`;
+  switch (how) {
+    case "keep":
+      return raw("");
+    case "configure":
+      return script`${configure} || exit`;
+    case "create":
+      // The directory was empty.
+      return script`${requireEnsurepip}
+${make} || { rm -rf bin include lib lib64 share .gitignore pyvenv.cfg; exit 1; }`;
+    case "switch":
+      return script`if [ bin/python -ef "$(command -v ${python})" ]; then ${venv(want, "configure")}; else ${venv(want, "rebuild")}; fi`;
+    case "rebuild":
+      return script`${requireEnsurepip}
+rm -rf bin/python bin/python3 bin/python3.* bin/activate lib/python3.* && ${make} || exit`;
+  }
+}
+
+export function installEnvironment(want: PlainObject, change: EnvironmentChange): Script {
+  const [file, index, links] = [
+    setting(want, "requirements_file"),
+    setting(want, "index_url"),
+    stringsOf(want.find_links),
+  ];
+  const packages = stringsOf(want.packages);
+  const options = [
+    ...(index === undefined ? [] : ["--index-url", index]),
+    ...(index === undefined && links.length > 0 ? ["--no-index"] : []),
+    ...links.flatMap((link) => ["--find-links", link]),
+    ...(file === undefined ? [] : ["-r", file]),
+  ];
+  // Paths in a requirements file are relative to its directory. pip must not run in one such as /tmp: it tries each URL as a
+  // relative path first, so any user could supply packages in /tmp/https:/pypi.org/simple.
+  const inDirectory = (body: Script) =>
+    script`( ${file === undefined ? raw("cd /") : script`cd -- "$(dirname -- ${file})" && { c3x_require_trusted . 2>/dev/null || cd /; }`} || exit
+${body} ) || exit`;
+  // By pipes: the URL of a requirement may hold a token.
+  const install = inDirectory(
+    script`printf '%s\n' ${change.constraints} | { printf '%s\n' ${packages} | c3x_pip install ${options} -c /dev/fd/3 -r /dev/stdin; } 3<&0`,
+  );
+  const installs = packages.length > 0 || file !== undefined ? [install] : [];
+  const runsPip = installs.length > 0 || change.uninstall.length > 0;
+  return lines([
+    script`environment=$PWD
+c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-version-check --no-cache-dir "$@"; }`,
+    requireTrustedEnvironment,
+    requireTrustedSettings(want),
+    venv(want, change.venv),
+    ...(runsPip ? [inDirectory(requireTrustedReferences(file))] : []),
+    // Nothing is uninstalled unless the new list can be installed; what another package still needs comes back after it.
+    ...installs,
+    ...(change.uninstall.length === 0
+      ? []
+      : [script`c3x_pip uninstall -y ${change.uninstall} || exit`, ...installs]),
+    // The time of the last installation; no earlier than that of the requirements, whose clock may have been ahead.
+    script`${newestRequirements}
+newest=$(c3x_newest_requirements ${file ?? ""})
+if touch pyvenv.cfg && [ "$newest" -nt pyvenv.cfg ]; then touch -r "$newest" pyvenv.cfg; fi`,
+  ]);
+}

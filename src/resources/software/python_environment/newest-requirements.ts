@@ -1,0 +1,26 @@
+/**
+ * @module Finds the most recently modified of a requirements file and the files that it includes.
+ */
+import { type Script, script } from "../../../host/shell/script.ts";
+
+/** sed: prints the argument of `-r` and `-c`, in short or long form (pip's "Requirements File Format"). */
+const includedNames = String.raw`s/^[[:space:]]*(-[rc]|--requirement[= ]|--constraint[= ])[[:space:]]*([^[:space:]]+).*/\2/p`;
+
+/**
+ * `c3x_newest_requirements FILE` prints that file's path. An included path is relative to the file that names it. Missing files
+ * and URLs are skipped. At most 100 files and 4 MiB of each are read, because files may include each other.
+ */
+export const newestRequirements: Script = script`c3x_newest_requirements() (
+  set -f
+  newest=$1 count=0
+  while [ $# -gt 0 ] && [ $((count += 1)) -le 100 ]; do
+    if [ "$1" -nt "$newest" ]; then newest=$1; fi
+    if [ -f "$1" ] && [ -s "$1" ]; then
+      for name in $(head -c 4194304 "$1" 2>/dev/null | sed -nE ${includedNames}); do
+        case $name in /*) set -- "$@" "$name" ;; *) set -- "$@" "\${1%/*}/$name" ;; esac
+      done
+    fi
+    shift
+  done
+  printf '%s\n' "$newest"
+)`;

@@ -1,0 +1,135 @@
+/**
+ * @module Checks that no other user controls the code that Python and pip load or install. The scripts run inside the environment, as
+ * its owner.
+ */
+import { type Script, script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { trustChecks } from "../../framework/paths/trusted-tree.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import { localPath } from "../shared/local-path.ts";
+import { requirementUrl } from "./requirement.ts";
+
+/** Prints the files that installed projects have outside site-packages, from their `RECORD`, as `./PATH`. */
+export const listRecordedFiles: Script = script`sed -n 's|^\.\./\.\./\.\./\([^,]*\),.*|./\1|p' lib*/*/site-packages/*.dist-info/RECORD 2>/dev/null`;
+
+/**
+ * Defines {@link trustChecks}, and ends the script unless the parts of the environment are trusted. Other entries of the directory,
+ * such as an application's data, may belong to other users.
+ */
+export const requireTrustedEnvironment: Script = script`${trustChecks}
+c3x_require_trusted . && c3x_require_trusted_tree pyvenv.cfg pip.conf bin lib lib64 include || exit
+${listRecordedFiles} | sed 's|/[^/]*$||' | sort -u | c3x_require_trusted_list c3x_require_trusted || exit`;
+
+/**
+ * After {@link requireTrustedEnvironment}: ends the script unless the interpreters, their standard libraries and the paths that the
+ * settings name are trusted. The libraries below `/usr/lib` are part of the system and are not scanned. pip installs the
+ * data files of wheels, such as manual pages, in `share`, and follows symbolic links there.
+ */
+export function requireTrustedSettings(want: PlainObject): Script {
+  const paths = [
+    ...["requirements_file", "index_url"].flatMap((name) => setting(want, name) ?? []),
+    ...stringsOf(want.find_links),
+    ...stringsOf(want.packages).flatMap((requirement) => requirementUrl(requirement) ?? []),
+  ].flatMap((location) => localPath(location) ?? []);
+  return script`interpreter=$(command -v ${setting(want, "python") ?? "python3"})
+home=$(sed -n 's/^home *= *//p' pyvenv.cfg 2>/dev/null)
+c3x_require_trusted "\${home:-.}" && c3x_require_trusted_tree "\${interpreter:-bin}" share ${paths} || exit
+prefix=\${interpreter%/*/*}
+[ ! -f "$prefix/pyvenv.cfg" ] || c3x_require_trusted_tree "$prefix/pyvenv.cfg" "$prefix/lib" || exit
+for program in "$interpreter" bin/python "\${home:+$home/python3}"; do
+  program=$(readlink -f "$program" 2>/dev/null)
+  case $program in /usr/bin/* | "$PWD"/*) ;; /*/*/*) c3x_require_trusted_tree "\${program%/*/*}"/lib*/py*3* || exit ;; esac
+done`;
+}
+
+/**
+ * Python: prints the local paths that requirements files, pip's configuration files and `.pth` files refer to. It follows pip's
+ * "Requirements File Format" and "Configuration", and the documentation of `site`. A word that might be a path is printed.
+ */
+const listReferences = String.raw`import codecs, configparser, glob, os, re, shlex, sys
+from urllib.parse import unquote, urlsplit
+
+seen = set()
+
+def report(path):
+    sys.stdout.buffer.write(os.fsencode(path).replace(b"\n", b"\1") + b"\n")
+
+def read(path):
+    report(path)
+    if not os.path.isfile(path):
+        return ""
+    with open(path, "rb") as file:
+        data = file.read()
+    for mark, encoding in (codecs.BOM_UTF32_LE, "utf-32"), (codecs.BOM_UTF16_LE, "utf-16"), (codecs.BOM_UTF16_BE, "utf-16"):
+        if data.startswith(mark):
+            return data.decode(encoding)
+    return data.decode("utf-8-sig", "surrogateescape")
+
+def locate(value, base):
+    if re.match(r"(?i)(\w+\+)?file:", value):
+        path = unquote(urlsplit(value).path)
+        return [os.path.abspath(path if value[:5].lower() == "file:" else path.rsplit("@", 1)[0])]
+    if re.match(r"[\w+.-]+:", value):
+        return []
+    # Versions of pip differ in whether they resolve ".." before or after symbolic links.
+    path = os.path.join(os.getcwd(), base, os.path.expanduser(value))
+    return sorted({path, os.path.normpath(path)})
+
+def option(name, value, base):
+    def matches(short, *names):
+        return name == short or len(name) > 3 and any(full.startswith(name) for full in names)
+    if matches("-r", "--requirement") or matches("-c", "--constraint"):
+        for path in locate(value, base):
+            requirements(path)
+    elif matches("-f", "--find-links"):
+        near = [path for path in locate(value, base) if os.path.exists(path)]
+        for path in near or locate(value, "."):
+            report(path)
+    elif matches("-i", "--index-url", "--extra-index-url", "--pypi-url") or matches("-e", "--editable"):
+        for path in locate(re.sub(r"\[[^]]*\]$", "", value), "."):
+            report(path)
+
+def requirements(path):
+    report(path)
+    identity = os.path.realpath(os.path.dirname(path)), os.path.basename(path)
+    if identity in seen:
+        return
+    seen.add(identity)
+    text = "\n".join("" if line.lstrip().startswith("#") else line for line in read(path).splitlines())
+    for line in text.replace("\\\n", "").split("\n"):
+        line = re.sub(r"\$\{([A-Z0-9_]+)\}", lambda match: os.environ.get(match.group(1)) or match.group(0), re.sub(r"\s#.*", "", line))
+        target, options = re.match(r"(.*?)((?:(?:^| )-.*)?)$", line.strip()).groups()
+        target = re.sub(r"^[\w.-]+\s*(\[[^]]*\])?\s*@\s*|\[[^]]*\]$", "", target.split(";")[0].strip())
+        if re.search(r"(?i)/|^\.|^file:|\.(whl|zip|tar|t[gbxl]z|tar\.\w+)$", target):
+            option("-e", target, ".")
+        words = shlex.split(options)
+        for word, following in zip(words, words[1:] + [""]):
+            name, value = word.partition("=")[::2] if word.startswith("--") else (word[:2], word[2:])
+            option(name, value or following, os.path.dirname(path))
+
+environment = sys.argv[1]
+for path in sys.argv[2:]:
+    requirements(path)
+for path in "/etc/xdg/pip", "/etc", "~/.pip", os.environ.get("XDG_CONFIG_HOME", "~/.config") + "/pip", environment:
+    path = os.path.expanduser(path) + "/pip.conf"
+    if os.path.exists(path):
+        configuration = configparser.RawConfigParser()
+        configuration.read_string(read(path))
+        for section in filter(configuration.has_section, ["global", "install"]):
+            for name, values in configuration.items(section):
+                for value in values.split():
+                    option("--" + name.replace("_", "-").lstrip("-"), value, ".")
+for path in glob.glob(glob.escape(environment) + "/lib*/*/site-packages/*.pth"):
+    for line in read(path).splitlines():
+        if line.strip() and not re.match(r"#|import\s", line):
+            report(os.path.join(os.path.dirname(path), line.rstrip()))
+`;
+
+/**
+ * After {@link requireTrustedSettings}, in pip's working directory and with `environment` set: ends the script unless the paths that
+ * pip finds in files are trusted. `-S` keeps Python from processing `.pth` files before they are checked.
+ */
+export const requireTrustedReferences = (requirementsFile: string | undefined): Script =>
+  script`references=$("$environment/bin/python" -I -S -c ${listReferences} "$environment" ${requirementsFile === undefined ? [] : [requirementsFile]}) || exit
+printf '%s\n' "$references" | c3x_require_trusted_list c3x_require_trusted_tree || exit`;

@@ -1,0 +1,57 @@
+/**
+ * @module Facts about a repository: the host's package manager, and the two files that belong to the name there.
+ */
+import { script } from "../../../host/shell/script.ts";
+import { hashOf } from "../../files/file/content.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import type { Facts } from "../../framework/reading.ts";
+import { textFacts } from "../../framework/text/read.ts";
+import type { PackageManager } from "../package/manager.ts";
+import { detect, managers } from "../package/managers.ts";
+import { formats, type RepositoryFormat } from "./formats.ts";
+
+export interface RepositoryFacts {
+  readonly manager: PackageManager;
+  readonly format: RepositoryFormat;
+  /** Null without a file. */
+  readonly definition: string | null;
+  readonly keySha256: string | null;
+}
+
+export type RepositorySubject = { readonly name: string; readonly key_name: string | null };
+
+/** The files of every manager: which one the host has is only known from the same answer. */
+const candidates = (subject: RepositorySubject): readonly string[] =>
+  [...formats.values()].flatMap((format) => [format.path(subject), format.keyPath(subject)]);
+
+export const repositoryFacts: Facts<RepositoryFacts, RepositorySubject> = textFacts<
+  RepositoryFacts,
+  RepositorySubject,
+  string
+>({
+  subject: (object) => ({ name: String(object.name), key_name: setting(object, "key_name") ?? null }),
+  files: (subject) => candidates(subject).map((path) => [path, true]),
+  also: {
+    ask: () => script`${detect}
+c3x_manager`,
+    parse: (stdout, subjects) => subjects.map(() => stdout.toString("utf8").trim()),
+  },
+  combine(files, name, subject) {
+    const [format, manager] = [formats.get(name), managers.find((one) => one.name === name)];
+    if (format === undefined || manager === undefined) {
+      const hint =
+        name === "pacman" ? ": write the repositories of pacman into /etc/pacman.conf with a block step" : "";
+      return {
+        state: "unreadable",
+        why: `cannot be managed, as the host has none of ${[...formats.keys()].join(", ")}${hint}`,
+      };
+    }
+    const content = (path: string) => files[candidates(subject).indexOf(path)]!.content;
+    const key = content(format.keyPath(subject));
+    const definition = content(format.path(subject))?.toString("utf8") ?? null;
+    return {
+      state: "present",
+      facts: { manager, format, definition, keySha256: key === undefined ? null : hashOf(key) },
+    };
+  },
+});

@@ -1,0 +1,90 @@
+/**
+ * @module The scripts that write and remove a repository. Both remove the stamp of the package lists, so that the next
+ * `package` step fetches them.
+ */
+
+import { produceFile } from "../../../host/shell/put-script.ts";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
+import { failures } from "../../framework/programs.ts";
+import { fetchTo } from "../download/fetch.ts";
+import { withTool } from "../package/transaction.ts";
+import type { RepositoryFacts } from "./facts.ts";
+import { hasKey } from "./formats.ts";
+import { localSources } from "./local-sources.ts";
+
+export interface RepositoryChange {
+  readonly definition: string;
+  readonly writesKey: boolean;
+  /** The file of a key that is no longer configured. */
+  readonly obsoleteKey: string | undefined;
+}
+
+const patience = { lockTimeout: 300 };
+
+const put = (path: string, produce: Script): Script =>
+  script`${produceFile({ path, mode: 0o644, follow: true, parents: true }, produce)} || exit`;
+
+const text = (content: string): Script => script`printf %s ${content} >"$held"`;
+
+/**
+ * apt takes a key's form from its file name, and rpm wants armor: a binary key, which starts with a public-key packet, gets one
+ * (RFC 9580, sections 4.2 and 6.1). Older versions of rpm insist on the CRC-24.
+ */
+const downloadKey = (want: PlainObject): Script => script`key=$c3x_scratch/download
+${fetchTo({ url: want.key_url!, checksum: want.key_checksum! }, raw('"$key"'))}
+if grep -Eq '^-----BEGIN (PGP )?PUBLIC KEY' "$key"; then cat "$key" >"$held"; exit; fi
+set -- $(od -An -v -tu1 "$key")
+case $1 in 152 | 153 | 154 | 198) ;; *) c3x_fail 'what is at key_url is not a public key' ;; esac
+crc=$((0xb704ce))
+for byte do
+  crc=$((crc ^ byte << 16))
+  for bit in 1 2 3 4 5 6 7 8; do crc=$((crc << 1 ^ (crc >> 23) * 0x1864cfb)); done
+done
+crc=$(printf "$(printf '\\%03o' $((crc >> 16)) $((crc >> 8 & 255)) $((crc & 255)))" | base64) && body=$(base64 <"$key") || exit
+printf '%s\n' '-----BEGIN PGP PUBLIC KEY BLOCK-----' '' "$body" "=$crc" '-----END PGP PUBLIC KEY BLOCK-----' >"$held"`;
+
+/** Writes key and definition and tries them; if anything fails, both are put back. */
+export function writeRepository(
+  want: PlainObject,
+  { manager, format }: RepositoryFacts,
+  change: RepositoryChange,
+): Script {
+  const [path, keyPath] = [format.path(want), format.keyPath(want)];
+  const isTried = want.update_cache !== false && !format.disabled.test(change.definition);
+  return withTool(
+    manager,
+    patience,
+    lines([
+      failures,
+      requireTrustedTrees(localSources(want)),
+      script`c3x_scratch=$(mktemp -d) || exit
+c3x_save() { [ ! -e "$1" ] || cp -p -- "$1" "$c3x_scratch/$2" || exit; }
+c3x_restore() { if [ -e "$c3x_scratch/$2" ]; then cp -p -- "$c3x_scratch/$2" "$1"; else rm -f -- "$1"; fi; }
+c3x_finish() { rm -rf -- "$c3x_scratch" ${manager.lists.stamp}; }
+c3x_undo() { c3x_restore ${path} definition; c3x_restore ${keyPath} key; c3x_finish; }
+trap c3x_finish EXIT
+c3x_save ${path} definition
+c3x_save ${keyPath} key
+trap c3x_undo EXIT
+trap 'exit 1' HUP INT TERM PIPE`,
+      ...(change.writesKey
+        ? [put(keyPath, typeof want.key === "string" ? text(want.key) : downloadKey(want))]
+        : []),
+      put(path, text(change.definition)),
+      ...(format.activate ? [script`${format.activate(want)} || exit`] : []),
+      ...(isTried ? [script`${format.refresh(want)} || exit`] : []),
+      raw("trap c3x_finish EXIT"),
+      ...(change.obsoleteKey === undefined ? [] : [script`rm -f -- ${change.obsoleteKey}`]),
+    ]),
+  );
+}
+
+/** @param keyMade whether the key's file was created for this repository: others may use one that was there before */
+export const deleteRepository = (
+  prior: PlainObject,
+  { manager, format }: RepositoryFacts,
+  keyMade: boolean,
+): Script =>
+  script`rm -f -- ${format.path(prior)} ${keyMade && hasKey(prior) ? [format.keyPath(prior)] : []} ${manager.lists.stamp}`;

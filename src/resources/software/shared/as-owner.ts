@@ -1,0 +1,135 @@
+/**
+ * @module Runs a tool in a directory with the rights of that directory's owner. git and pip execute what they find there (hooks,
+ * filters, `.pth` files), so root must not run them in a directory that a user can change.
+ */
+
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { string } from "../../../values/schema/schema.ts";
+import { asUser } from "../../framework/as-user.ts";
+import { matching } from "../../framework/checks.ts";
+import { goToHolder, into } from "../../framework/directories/enter.ts";
+import { warningAt } from "../../framework/obstacles.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { failures } from "../../framework/programs.ts";
+
+/** @param tool what runs as the owner */
+export const directoryOwner = (tool: string) =>
+  string({
+    optional: true,
+    describe: `Name of the user who owns the directory, and as whom ${tool} runs. Unset: the owner of an existing directory; a new one belongs to the acting user, or to the user in whose directory it is. Another owner of the directory is drift. One with content is never given to another user: the step fails until that is done by hand, or by a \`directory\` step with \`recurse\`.`,
+    check: matching(/^[A-Za-z_][\w.@-]*\$?$/, "the name of a user"),
+  });
+
+/**
+ * `c3x_report_owner DIR USER` writes the section `owner`: who owns the directory, as USER where that is a name of the same
+ * account. Nothing for an empty USER.
+ */
+export const reportOwner: Script = script`c3x_report_owner() {
+  [ -n "$2" ] || return 0
+  if [ -n "$(find "$1/." -prune -user "$2" 2>/dev/null)" ]; then c3x_section owner "$2"
+  else c3x_section owner "$(stat -c '%U (%u)' -- "$1/.")"; fi
+}`;
+
+/** The line of a list of drift for a directory that is not its `owner`'s; none if it is. */
+export function otherOwner(object: PlainObject, found: string | undefined): readonly string[] {
+  const owner = setting(object, "owner");
+  return owner === undefined || found === undefined || found.replace(/ \(\d+\)$/, "") === owner
+    ? []
+    : [`the directory belongs to ${found}, not to ${owner}`];
+}
+
+/**
+ * It is not put back: whoever has had the directory may have left code in it, which would then run as `owner`, and files in it
+ * may be root's on purpose. A warning, since an earlier step may give it away.
+ */
+export const otherOwnerWarning = (object: PlainObject, found: string | undefined): readonly Diagnostic[] =>
+  otherOwner(object, found).map((problem) =>
+    warningAt(
+      "owner",
+      "Directory has another owner",
+      `${String(object.path)}: ${problem}. The step fails unless it is given to ${String(object.owner)} before: by hand, or by a directory step with recurse = true.`,
+    ),
+  );
+
+const runScript = asUser({
+  user: raw('"$c3x_user"'),
+  command: 'eval "$(cat)"',
+  input: raw('printf %s "$c3x_script"'),
+  ownSession: true,
+  prefix: raw("$c3x_limit"),
+});
+
+/**
+ * After `walk`, with a `c3x_refuse`.
+ *
+ * - `c3x_find_owner` sets `c3x_user` to the name of the working directory's owner, empty for the acting user. It refuses a
+ *   directory of the acting user that others can change.
+ * - `c3x_as_user SCRIPT` runs it as that user. The script travels by a pipe, and inherits neither our terminal nor another
+ *   descriptor.
+ */
+export const asOwner: Script = script`c3x_find_owner() {
+  c3x_chain "$PWD" || c3x_refuse "$c3x_why"
+  c3x_user=
+  if [ "$c3x_owner" = "$c3x_me" ]; then
+    [ -z "$c3x_shared" ] || [ "$c3x_me" != 0 ] ||
+      c3x_refuse 'belongs to root, but other users can change it or a directory above it, and so run code as root. Choose a path in a directory that only root can write to, or set owner to the user who controls this one'
+  else
+    [ "$c3x_me" = 0 ] || c3x_refuse "belongs to user $c3x_owner, and only root can act for another user: set become in the ssh block"
+    c3x_user=$(c3x_stat %U .)
+    [ "\${c3x_user:-UNKNOWN}" != UNKNOWN ] || c3x_refuse "belongs to user $c3x_owner, who has no account"
+  fi
+}
+c3x_as_user() {
+  if [ -z "$c3x_user" ]; then (eval "$1") </dev/null; return; fi
+  c3x_script=$1
+  ${runScript} 3<&-
+}
+c3x_limit=`;
+
+/**
+ * A whole script: enters the object's directory, creates it if need be, and runs `body` there as its owner. If that fails,
+ * directories that were created and are still empty are removed.
+ * `body` must check the files that it executes: see `paths/trusted-tree.ts`.
+ */
+export function runAsOwner(object: PlainObject, body: Script): Script {
+  const owner = setting(object, "owner");
+  return lines([
+    failures,
+    enterOrCreate(String(object.path), owner),
+    asOwner,
+    ...(owner === undefined ? [] : [giveIfEmpty(owner)]),
+    script`c3x_find_owner
+c3x_as_user ${lines([failures, raw("umask 022"), body]).text} || exit
+trap - EXIT`,
+  ]);
+}
+
+/**
+ * Begins a script in a directory, created if need be: `$c3x_made` is then more than 0, and a trap removes it if it stays empty.
+ *
+ * @param owner the step's owner: in a directory such as `/tmp`, an existing directory of any other user is refused
+ */
+export const enterOrCreate = (
+  path: string,
+  owner: string | undefined,
+): Script => script`${goToHolder(path, true, true)}
+${into}
+trap c3x_unmake EXIT
+trap 'exit 1' HUP INT TERM PIPE
+if [ -e "./$c3x_name" ]; then
+  [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
+  c3x_into
+  c3x_chain "$PWD" || c3x_refuse "$c3x_why"
+else c3x_make "$c3x_reached/$c3x_name" || c3x_refuse "$c3x_why"; fi
+${requireNoSquattedParent(owner)}`;
+
+const giveIfEmpty = (
+  owner: string,
+): Script => script`uid=$(id -u -- ${owner} 2>/dev/null) || c3x_fail ${`there is no user ${owner}`}
+if [ "$uid" != "$c3x_owner" ]; then
+  c3x_is_empty || c3x_refuse "belongs to $(c3x_stat %U .) and is not empty: "${`give it to ${owner} first, with a directory step and recurse = true`}
+  chown -- "$uid:$(id -g -- ${owner})" . || exit
+fi`;

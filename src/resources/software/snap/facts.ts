@@ -1,0 +1,68 @@
+/**
+ * @module Installed snaps and their options: snap(8), `list` and `get`.
+ */
+
+import { script } from "../../../host/shell/script.ts";
+import { AnswerError, type Facts } from "../../framework/reading.ts";
+import { askRecords, parseRecords } from "../../framework/sections.ts";
+import { rowsOf } from "../../framework/tool-output.ts";
+
+export interface InstalledSnap {
+  /** `-` for a snap from a file. The list shortens a branch: `latest/stable/…`. */
+  readonly tracking: string;
+  readonly isHeld: boolean;
+  /** Its configuration as parsed JSON; empty where that was not asked for. */
+  readonly configuration: unknown;
+}
+
+export interface SnapFacts {
+  readonly hasSnap: boolean;
+  readonly installed: InstalledSnap | undefined;
+}
+
+export type SnapSubject = readonly [name: string, withOptions: boolean];
+
+/** Without its socket, `snap` waits for two minutes before it gives up. */
+const list = script`list=
+if c3x_has snap; then
+  [ -e /run/snapd.socket ] || c3x_fail 'snapd is not running: start snapd.socket'
+  list=$(LC_ALL=C.UTF-8 snap list --color=never --unicode=never) || exit
+  c3x_section list "$list"
+fi`;
+
+const options = (name: string) => script`case $list in *${`\n${name} `}*)
+  options=$(LC_ALL=C.UTF-8 snap get -d ${name} 2>&1) || case $options in *'has no configuration'*) options={} ;; *) c3x_fail "$options" ;; esac
+  c3x_section options "$options"
+esac`;
+
+export const snapFacts: Facts<SnapFacts, SnapSubject> = {
+  subject: (object) => [String(object.name), object.options !== null],
+  hidesAnswer: true,
+  ask: (subjects) =>
+    askRecords([list, ...subjects.map(([name, withOptions]) => (withOptions ? options(name) : script``))]),
+  parse(stdout, subjects) {
+    const [host, ...records] = parseRecords(stdout, subjects.length + 1);
+    // Name, version, revision, tracking, publisher, notes.
+    const rows = new Map(
+      rowsOf(host!.get("list")).map((line) => [line.split(" ", 1)[0], line.trim().split(/ +/)]),
+    );
+    return subjects.map(([name], i) => {
+      const row = rows.get(name);
+      const installed = row && {
+        tracking: row.at(-3) ?? "-",
+        isHeld: row.at(-1)!.split(",").includes("held"),
+        configuration: parseConfiguration(records[i]!.get("options") ?? "{}"),
+      };
+      return { state: "present", facts: { hasSnap: host!.has("list"), installed } };
+    });
+  },
+};
+
+/** snap may add a line about warnings of its own. */
+function parseConfiguration(text: string): unknown {
+  try {
+    return JSON.parse(text.slice(text.indexOf("{"), text.lastIndexOf("}") + 1));
+  } catch (cause) {
+    throw new AnswerError("has options that snap did not print as JSON", { cause });
+  }
+}

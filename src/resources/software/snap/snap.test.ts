@@ -1,0 +1,32 @@
+/** What the client of snapd 2.57 printed for a made-up daemon. */
+
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { snapKind } from "./snap.ts";
+
+const list = `Name  Version  Rev  Tracking       Publisher    Notes
+a     1.0      4    latest/stable  canonical**  -
+b     1.0      4    5.21/stable/…  canonical**  classic
+c     1.0      4    -              canonical**  -`;
+const options = '{\n\t"ports": {\n\t\t"http": 80\n\t}\n}';
+const answer = answerOf({ list }, { options });
+
+test.each<[PlainObject, PlainObject]>([
+  [{ name: "a", channel: "stable", options: { "ports.http": "80", ports: '{ "http": 80 }' } }, {}],
+  [{ name: "a", options: { "ports.http": "81", "ports.https": "443" } }, { options: { "ports.http": "80" } }],
+  [{ name: "b", channel: "5.21/stable/ubuntu-24.04" }, {}],
+  [
+    { name: "b", channel: "5.21", hold: true },
+    { channel: "5.21/stable/…", hold: false },
+  ],
+  [{ name: "c", channel: "stable" }, { channel: "-" }],
+  [{ name: "d" }, { state: "absent" }],
+])("%j has the drift %j", (settings, drift) => {
+  const object = { state: null, channel: null, hold: null, options: null, ...settings };
+  const [found] = snapKind.facts.parse(answer, [snapKind.facts.subject(object)]);
+  expect(found?.state === "present" && snapKind.observe(found.facts, object)).toEqual({
+    ...object,
+    ...drift,
+  });
+});

@@ -1,0 +1,45 @@
+/**
+ * @module Warns about entries of fstab that a new label or a new file system makes unmountable.
+ */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { quoted } from "../../../diagnostics/quoted.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { warningAt } from "../../framework/obstacles.ts";
+import { canMount, isRequiredAtBoot } from "../mount/boot-check.ts";
+import { type FstabEntry, fstabPath } from "../mount/fstab.ts";
+import type { FilesystemFacts } from "./facts.ts";
+
+const sourcesWithTag = (tag: "UUID" | "LABEL", value: string): readonly string[] => [
+  `${tag}=${value}`,
+  `/dev/disk/by-${tag.toLowerCase()}/${value}`,
+];
+
+/** Returns a warning for each such entry that the boot depends on. It is no error, because a later step may update the entry. */
+export function brokenEntryWarnings(
+  want: PlainObject,
+  { device, fstab }: FilesystemFacts,
+): readonly Diagnostic[] {
+  if (device.state !== "used") return [];
+  const isFormatted = device.type !== want.type && device.type === want.overwrite;
+  const label = want.label ?? (isFormatted ? "" : device.label);
+  const labelSources = sourcesWithTag("LABEL", device.label);
+  const lostSources = [
+    ...(label === device.label ? [] : labelSources),
+    ...(isFormatted ? sourcesWithTag("UUID", device.uuid) : []),
+  ];
+  const getsWrongType = ({ source, type }: FstabEntry) =>
+    isFormatted &&
+    [want.device, ...labelSources].includes(source) &&
+    !type.split(",").some((one) => canMount(one, String(want.type)));
+  return fstab
+    .filter(
+      (entry) => isRequiredAtBoot(entry) && (lostSources.includes(entry.source) || getsWrongType(entry)),
+    )
+    .map(({ source, path, type }) =>
+      warningAt(
+        isFormatted ? "overwrite" : "label",
+        `Change breaks an entry in ${fstabPath}`,
+        `${fstabPath} mounts ${quoted(source)} as ${quoted(type)} on ${quoted(path)}. After this change the next boot fails, unless a mount step of this run updates that entry.`,
+      ),
+    );
+}

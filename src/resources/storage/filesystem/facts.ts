@@ -1,0 +1,76 @@
+/**
+ * @module What devices hold, and whether their file systems fill them.
+ */
+
+import { lines, type Script, script } from "../../../host/shell/script.ts";
+import type { Facts } from "../../framework/reading.ts";
+import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
+import { type FstabEntry, fstabPath, parseFstab } from "../mount/fstab.ts";
+import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
+import type { DeviceFacts } from "../shared/device-uuid.ts";
+import { mebibyte } from "../shared/sizes.ts";
+import { formats } from "./formats.ts";
+
+export interface FilesystemFacts extends DeviceFacts {
+  readonly device: Exclude<Device, { state: "unknown" }>;
+  /** The types whose mkfs is installed. */
+  readonly available: readonly string[];
+  /** Whether the device is larger than its file system; only measured for `grow`. */
+  readonly hasRoom: boolean;
+  /** All entries of the host's fstab. */
+  readonly fstab: readonly FstabEntry[];
+}
+
+/** The device, and the type of its file system where that is to be measured. */
+export type FilesystemSubject = readonly [device: string, measured: string];
+
+/** File systems leave a remainder unused that is too small for another block group. Bytes. */
+const remainder = 64 * mebibyte;
+
+export const filesystemFacts: Facts<FilesystemFacts, FilesystemSubject> = {
+  subject: ({ device, type, grow }) => [
+    String(device),
+    grow === true && typeof type === "string" ? type : "",
+  ],
+  ask: (subjects) =>
+    askSections(script`${probeFunction}
+c3x_probe ${subjects.map(([device]) => device)}
+c3x_show ${fstabPath}
+c3x_programs ${Object.keys(formats).map((type) => `mkfs.${type}`)}
+${lines(subjects.flatMap(measure))}`),
+  parse(stdout, subjects) {
+    const sections = parseSections(stdout);
+    const available = Object.keys(formats).filter((type) => sections.hasProgram(`mkfs.${type}`));
+    const fstab = parseFstab(sections.get(fstabPath) ?? "");
+    return subjects.map(([path, measured]) => {
+      const device = parseDevice(sections, path);
+      if (device.state === "unknown") return { state: "unreadable", why: device.why };
+      const room = device.state === "used" && device.type === measured ? roomOn(sections, path, measured) : 0;
+      if (Number.isNaN(room))
+        return { state: "unreadable", why: `cannot be measured: is ${formats[measured]!.package} installed` };
+      return { state: "present", facts: { device, available, hasRoom: room > remainder, fstab } };
+    });
+  },
+};
+
+function measure([device, type]: FilesystemSubject): readonly Script[] {
+  const growth = formats[type]?.growth;
+  if (growth === undefined) return [];
+  return [
+    script`device=${device}
+if [ -b "$device" ] || [ -f "$device" ]; then
+  c3x_section "capacity $device"
+  if [ -b "$device" ]; then blockdev --getsize64 "$device"; else stat -L -c %s "$device"; fi
+  c3x_section "size $device"
+  ${growth.measure} 2>/dev/null
+fi`,
+  ];
+}
+
+/** Bytes of the device beyond its file system; NaN when a tool gave no answer. */
+function roomOn(sections: Sections, device: string, type: string): number {
+  const output = sections.get(`size ${device}`) ?? "";
+  const factors = formats[type]?.growth?.factors.map((pattern) => Number(pattern.exec(output)?.[1]));
+  if (factors === undefined) return 0;
+  return Number.parseInt(sections.get(`capacity ${device}`) ?? "", 10) - factors.reduce((a, b) => a * b);
+}

@@ -1,0 +1,77 @@
+/**
+ * @module The tools of each type of file system. In their scripts `$device` is the device, and `$point` its mount point or empty.
+ */
+import { type Script, script } from "../../../host/shell/script.ts";
+
+export interface Format {
+  /** The package with its tools. */
+  readonly package: string;
+  /** The option of mkfs that sets the label. */
+  readonly labelOption: string;
+  /** Bytes. */
+  readonly longestLabel: number;
+  readonly relabel: (label: string) => Script;
+  /** Unset: it cannot grow. */
+  readonly growth?: {
+    /** Prints a text in which each of `factors` finds a number; their product is the size in bytes. */
+    readonly measure: Script;
+    readonly factors: readonly RegExp[];
+    readonly grow: Script;
+  };
+}
+
+const requireMounted = script`[ -n "$point" ] || { echo 'this file system only grows while it is mounted' >&2; exit 1; }`;
+
+const ext: Format = {
+  package: "e2fsprogs",
+  labelOption: "-L",
+  longestLabel: 16,
+  relabel: (label) => script`tune2fs -L ${label} "$device"`,
+  growth: {
+    measure: script`dumpe2fs -h "$device"`,
+    factors: [/^Block count: +(\d+)/m, /^Block size: +(\d+)/m],
+    // resize2fs(8) wants a checked file system unless it is mounted; status 1 of e2fsck(8) means "corrected".
+    grow: script`[ -n "$point" ] || e2fsck -f -p "$device" || [ $? = 1 ] || exit
+resize2fs "$device"`,
+  },
+};
+
+export const formats: Readonly<Record<string, Format>> = {
+  ext2: ext,
+  ext3: ext,
+  ext4: ext,
+  xfs: {
+    package: "xfsprogs",
+    labelOption: "-L",
+    longestLabel: 12,
+    relabel: (
+      label,
+    ) => script`if [ -n "$point" ]; then xfs_io -c ${label === "" ? "label -c" : `label -s ${label}`} "$point"
+else xfs_admin -L ${label === "" ? "--" : label} "$device"
+fi`,
+    growth: {
+      measure: script`xfs_info "$device"`,
+      factors: [/^data .*blocks=(\d+)/m, /^data .*bsize=(\d+)/m],
+      grow: script`${requireMounted}; xfs_growfs "$point"`,
+    },
+  },
+  btrfs: {
+    package: "btrfs-progs",
+    labelOption: "-L",
+    longestLabel: 255,
+    relabel: (label) => script`btrfs filesystem label "\${point:-$device}" ${label}`,
+    growth: {
+      measure: script`btrfs inspect-internal dump-super "$device"`,
+      factors: [/^dev_item\.total_bytes\s+(\d+)/m],
+      grow: script`${requireMounted}
+id=$(btrfs inspect-internal dump-super "$device" | sed -n 's/^dev_item\.devid[[:space:]]*//p')
+btrfs filesystem resize "$id:max" "$point" && btrfs filesystem sync "$point"`,
+    },
+  },
+  vfat: {
+    package: "dosfstools",
+    labelOption: "-n",
+    longestLabel: 11,
+    relabel: (label) => (label === "" ? script`fatlabel -r "$device"` : script`fatlabel "$device" ${label}`),
+  },
+};

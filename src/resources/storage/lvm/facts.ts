@@ -1,0 +1,98 @@
+/**
+ * @module Volume groups, from one `pvs` and one `lvs`: lvmreport(7).
+ */
+
+import { script } from "../../../host/shell/script.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import type { Facts } from "../../framework/reading.ts";
+import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
+import { rowsOf } from "../../framework/tool-output.ts";
+import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
+
+/** Sizes are bytes. */
+export interface VolumeGroup {
+  readonly uuid: string;
+  readonly size: number;
+  readonly free: number;
+  readonly extent: number;
+  readonly volumes: ReadonlyMap<string, LogicalVolume>;
+  /** Device names by UUID. LVM reports a missing device as `[unknown]`. */
+  readonly physicalVolumes: ReadonlyMap<string, string>;
+}
+
+interface LogicalVolume {
+  readonly uuid: string;
+  /** Bytes. */
+  readonly size: number;
+}
+
+interface PhysicalVolume {
+  readonly state: "member";
+  readonly group: string;
+  readonly uuid: string;
+}
+
+export interface LvmFacts {
+  readonly installed: boolean;
+  readonly groups: ReadonlyMap<string, VolumeGroup>;
+  /** By configured path. The `group` of an unused physical volume is empty. */
+  readonly devices: ReadonlyMap<string, Device | PhysicalVolume>;
+}
+
+const report = ["--noheadings", "--nosuffix", "--units", "b", "--separator", "|", "-o"];
+
+/** The subject is the list of devices: all groups are read anyway. */
+export const lvmFacts: Facts<LvmFacts, readonly string[]> = {
+  subject: ({ devices }) => stringsOf(devices),
+  ask: (subjects) =>
+    askSections(script`${probeFunction}
+export LVM_SUPPRESS_FD_WARNINGS=1
+physical=
+if c3x_has pvs; then
+  physical=$(pvs ${report} pv_name,vg_name,vg_size,vg_free,vg_extent_size,vg_uuid,pv_uuid) || exit
+  c3x_section pvs; printf '%s\n' "$physical"
+  c3x_section lvs; lvs ${report} vg_name,lv_name,lv_size,lv_uuid || exit
+fi
+set -f --
+for device in ${subjects.flat()}; do
+  for row in $physical; do
+    if [ "$device" -ef "\${row%%|*}" ]; then c3x_section "member $device" "$row"; continue 2; fi
+  done
+  set -- "$@" "$device"
+done
+c3x_probe "$@"`),
+  parse(stdout, subjects) {
+    const sections = parseSections(stdout);
+    const shared = { installed: sections.has("pvs"), groups: parseGroups(sections) };
+    const deviceAt = (path: string) => {
+      const [, group, , , , , uuid = ""] = sections.get(`member ${path}`)?.split("|") ?? [];
+      return group === undefined ? parseDevice(sections, path) : { state: "member" as const, group, uuid };
+    };
+    return subjects.map((paths) => ({
+      state: "present",
+      facts: { ...shared, devices: new Map(paths.map((path) => [path, deviceAt(path)])) },
+    }));
+  },
+};
+
+function parseGroups(sections: Sections): ReadonlyMap<string, VolumeGroup> {
+  const table = (name: string) => rowsOf(sections.get(name)).map((row) => row.trim().split("|"));
+  const [physical, logical] = [table("pvs"), table("lvs")];
+  const groups = new Map<string, VolumeGroup>();
+  for (const [, name, size, free, extent, uuid = ""] of physical) {
+    if (!name || groups.has(name)) continue;
+    const members = physical.filter(([, , , , , groupUuid]) => groupUuid === uuid);
+    const volumes = logical.filter(([group]) => group === name);
+    groups.set(name, {
+      uuid,
+      size: Number(size),
+      free: Number(free),
+      extent: Number(extent),
+      volumes: new Map(
+        volumes.map(([, volume = "", bytes, id = ""]) => [volume, { uuid: id, size: Number(bytes) }]),
+      ),
+      physicalVolumes: new Map(members.map(([device = "", , , , , , id = ""]) => [id, device])),
+    });
+  }
+  return groups;
+}

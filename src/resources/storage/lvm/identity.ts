@@ -1,0 +1,74 @@
+/**
+ * @module The UUIDs of a volume group and of its physical and logical volumes: recording them, and comparing them with the host.
+ */
+import { type Script, script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import type { LvmFacts, VolumeGroup } from "./facts.ts";
+
+/** Returns the UUID attributes of the object. Recorded values are kept while their volumes exist, and others are read from the host. */
+export function recordUuids(object: PlainObject, group: VolumeGroup, { devices }: LvmFacts): PlainObject {
+  const members = stringsOf(object.devices).flatMap((path) => {
+    const device = devices.get(path);
+    return device?.state === "member" && group.physicalVolumes.has(device.uuid) ? [[path, device.uuid]] : [];
+  });
+  const volumes = entriesOf(object.volumes).flatMap(([name]) => {
+    const volume = group.volumes.get(name);
+    return volume === undefined ? [] : [[name, volume.uuid]];
+  });
+  const keptMembers = entriesOf(object.device_uuids).filter(([, uuid]) => group.physicalVolumes.has(uuid));
+  const keptVolumes = entriesOf(object.volume_uuids).filter(([name]) => group.volumes.has(name));
+  return {
+    uuid: object.uuid ?? group.uuid,
+    device_uuids: Object.fromEntries([...members, ...keptMembers]),
+    volume_uuids: Object.fromEntries([...volumes, ...keptVolumes]),
+  };
+}
+
+/** Describes how the host differs from the recorded UUIDs; undefined if it does not. A deleted volume is ordinary drift. */
+export function describeLvmMismatch(
+  facts: LvmFacts,
+  recorded: PlainObject,
+  want: PlainObject,
+): string | undefined {
+  const { name, uuid } = recorded;
+  if (typeof uuid !== "string") return undefined;
+  const group = facts.groups.get(String(name));
+  if (group === undefined) {
+    const renamed = [...facts.groups].find(([, other]) => other.uuid === uuid);
+    return renamed && `The volume group ${name} with UUID ${uuid} is now named ${renamed[0]}.`;
+  }
+  if (group.uuid !== uuid)
+    return `The volume group ${name} has UUID ${group.uuid}. The state has UUID ${uuid}.`;
+  const devices = entriesOf(recorded.device_uuids).flatMap(([path, expected]) => {
+    const [device, location] = [facts.devices.get(path), group.physicalVolumes.get(expected)];
+    // It is harmless if two members of the group exchange their names.
+    const isMember = device?.state === "member" && device.group === name;
+    return device === undefined || isMember || location === undefined
+      ? []
+      : [
+          `${path} is not in the volume group ${name}. Its physical volume with UUID ${expected} is now ${location}.`,
+        ];
+  });
+  const managed = new Map(entriesOf(want.volumes));
+  const volumes = entriesOf(recorded.volume_uuids).flatMap(([volume, expected]) => {
+    const actual = group.volumes.get(volume)?.uuid ?? expected;
+    return actual === expected || !managed.has(volume)
+      ? []
+      : [`The logical volume ${name}/${volume} has UUID ${actual}. The state has UUID ${expected}.`];
+  });
+  return [...devices, ...volumes].join(" ") || undefined;
+}
+
+/**
+ * Returns a script that exits unless the object still has the UUID that was read. It precedes the command that changes it.
+ *
+ * @param name `GROUP` for a volume group, `GROUP/VOLUME` for a logical volume
+ */
+export function requireLvmUuid(name: string, { uuid }: { readonly uuid: string }): Script {
+  const type = name.includes("/") ? "lv" : "vg";
+  return script`case $(${`${type}s`} --noheadings -o ${`${type}_uuid`} ${name}) in
+  *${uuid}*) ;;
+  *) printf '%s\n' ${`${name} no longer has UUID ${uuid}, and was not changed. Plan again.`} >&2; exit 1 ;;
+esac`;
+}

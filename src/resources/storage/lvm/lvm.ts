@@ -1,0 +1,196 @@
+/**
+ * @module `conn3x_lvm`: a volume group and its logical volumes.
+ *
+ * Faults of its peers that it avoids:
+ * - A size that LVM rounded up is to be shrunk on the second run (ansible/ansible#29201).
+ * - `100%FREE` means "shrink to nothing" on the second run (ansible/ansible-modules-extras#3527).
+ * - `50%VG` is added again on every run (ansible-collections/community.general#290).
+ * - A volume is shrunk under its file system (ansible/ansible#29194).
+ */
+
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { didYouMean } from "../../../diagnostics/nearest.ts";
+import { script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import type { StepKind } from "../../framework/kind.ts";
+import { importName, nameId } from "../../framework/name-id.ts";
+import { obstacle, warningAt } from "../../framework/obstacles.ts";
+import { type Operation, reportKept } from "../../framework/operation.ts";
+import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import { missingProgram } from "../../framework/programs.ts";
+import { converging, quickScript } from "../../framework/system/converge.ts";
+import { warnIfInFstab } from "../mount/fstab.ts";
+import { withIdentityCheck } from "../shared/identity-check.ts";
+import { formatSize } from "../shared/sizes.ts";
+import { type LvmFacts, lvmFacts, type VolumeGroup } from "./facts.ts";
+import { describeLvmMismatch, recordUuids, requireLvmUuid } from "./identity.ts";
+import { lvmSchema } from "./schema.ts";
+import { leastSize, lvmScript, volumeOperations } from "./volumes.ts";
+
+const uncheckedKind: StepKind<LvmFacts, readonly string[]> = {
+  role: "step",
+  name: "lvm",
+  type: "conn3x_lvm",
+  example: `step "volumes" {
+  lvm {
+    name    = "data"
+    devices = ["/dev/disk/by-id/virtio-data"]
+    volumes = { database = "20G", logs = "10%VG" }
+  }
+}`,
+  id: nameId,
+  imported: importName,
+  dataLoss: { location: "the logical volumes", onRemoval: ({ volumes }) => entriesOf(volumes).length > 0 },
+  plan(diff) {
+    if (diff.hasChange("devices")) diff.setNewComputed("device_uuids");
+    if (diff.hasChange("volumes")) diff.setNewComputed("volume_uuids");
+  },
+  facts: lvmFacts,
+  isOurs: ({ groups }, { name }) => groups.has(String(name)),
+  observe,
+  keepsUnlessAsked: true,
+  exclusive: () => "lvm",
+  ...converging({
+    noun: "volume group",
+    schema: lvmSchema,
+    obstacle: findObstacle,
+    warnings,
+    operate,
+    remove,
+  }),
+};
+
+export const lvmKind = withIdentityCheck(uncheckedKind, {
+  setting: "devices",
+  resolvedBy: ["name"],
+  mismatch: describeLvmMismatch,
+  isDetached,
+});
+
+/** A missing group only counts as deleted if all its configured devices are present and unused. */
+function isDetached(facts: LvmFacts, { name, devices }: PlainObject): boolean {
+  const paths = stringsOf(devices);
+  const isDeleted = paths.length > 0 && paths.every((path) => whyUnusable(path, facts) === undefined);
+  return !facts.groups.has(String(name)) && !isDeleted;
+}
+
+/** The configured devices that are not in the group. */
+const newDevices = ({ name, devices }: PlainObject, facts: LvmFacts): readonly string[] =>
+  stringsOf(devices).filter((path) => {
+    const device = facts.devices.get(path);
+    return device?.state !== "member" || device.group !== name;
+  });
+
+function observe(facts: LvmFacts, object: PlainObject): PlainObject {
+  const group = facts.groups.get(String(object.name));
+  if (group === undefined) return object;
+  const missing = new Set(newDevices(object, facts));
+  const volumes = entriesOf(object.volumes).flatMap(([name, size]) => {
+    const bytes = group.volumes.get(name)?.size;
+    return bytes === undefined ? [] : [[name, bytes < leastSize(size, group) ? formatSize(bytes) : size]];
+  });
+  return {
+    ...object,
+    ...recordUuids(object, group, facts),
+    ...(object.devices !== null && {
+      devices: stringsOf(object.devices).filter((path) => !missing.has(path)),
+    }),
+    ...(object.volumes !== null && { volumes: Object.fromEntries(volumes) }),
+  };
+}
+
+function findObstacle(want: PlainObject, facts: LvmFacts): Diagnostic | undefined {
+  if (!facts.installed) return missingProgram("name", "pvs", "lvm2");
+  const added = newDevices(want, facts);
+  const unusable = added.flatMap((path) => whyUnusable(path, facts) ?? []);
+  if (unusable.length > 0)
+    return obstacle("devices", "Device cannot join the volume group", unusable.join("\n"));
+  if (added.length > 0) return undefined;
+  const name = String(want.name);
+  const group = facts.groups.get(name);
+  if (group === undefined) {
+    const detail = `The host has no volume group ${name}.${didYouMean(name, facts.groups.keys())} Set devices to create it.`;
+    return obstacle("name", "No such volume group", detail);
+  }
+  const needed = entriesOf(want.volumes)
+    .map(([volume, size]) => Math.max(0, leastSize(size, group) - (group.volumes.get(volume)?.size ?? 0)))
+    .reduce((a, b) => a + b, 0);
+  if (needed <= group.free) return undefined;
+  const detail = `The volumes need ${formatSize(needed)} more, and ${name} has ${formatSize(group.free)} free. Add a device, or ask for less.`;
+  return obstacle("volumes", "Not enough space", detail);
+}
+
+function whyUnusable(path: string, { devices }: LvmFacts): string | undefined {
+  const device = devices.get(path) ?? { state: "missing" };
+  switch (device.state) {
+    case "blank":
+      return undefined;
+    case "member":
+      return device.group === "" ? undefined : `${path} belongs to the volume group ${device.group}.`;
+    case "missing":
+      return `The host has no ${path}. \`lsblk -p\` lists its devices.`;
+    case "unknown":
+      return `${path} ${device.why}.`;
+    case "used":
+      return `${path} holds ${device.type}. If its data may be destroyed, erase it with \`wipefs -a\`.`;
+  }
+}
+
+function warnings(want: PlainObject, { groups }: LvmFacts): readonly Diagnostic[] {
+  const group = groups.get(String(want.name));
+  if (group === undefined) return [];
+  return entriesOf(want.volumes).flatMap(([volume, size]) => {
+    const bytes = group.volumes.get(volume)?.size ?? 0;
+    if (size.includes("%") || bytes <= leastSize(size, group)) return [];
+    const detail = `${volume} has ${formatSize(bytes)}, more than ${size}, and stays so: shrinking can destroy data. Write its size, or use \`lvreduce --resizefs\` on the host.`;
+    return [warningAt("volumes", "Volume is not shrunk", detail)];
+  });
+}
+
+function operate(want: PlainObject, facts: LvmFacts): readonly Operation[] {
+  const name = String(want.name);
+  const group = facts.groups.get(name);
+  const added = newDevices(want, facts);
+  const verb = group === undefined ? "create" : "extend";
+  // Without --yes, LVM itself refuses a device that has got a signature since it was probed.
+  const joining = lvmScript(
+    `${verb} the volume group ${name}`,
+    script`${group === undefined ? [] : requireLvmUuid(name, group)}
+${`vg${verb}`} ${name} ${added} </dev/null`,
+  );
+  return [...(added.length > 0 ? [joining] : []), ...volumeOperations(want, group, added.length > 0)];
+}
+
+function remove(prior: PlainObject, facts: LvmFacts): readonly Operation[] {
+  const name = String(prior.name);
+  const group = facts.groups.get(name);
+  if (group === undefined) return [];
+  const volumes = entriesOf(prior.volumes).filter(([volume]) => group.volumes.has(volume));
+  const removals = volumes.flatMap(([volume]) => [
+    warnIfInFstab(`/dev/${name}/${volume}`),
+    removeVolume(name, volume, group),
+  ]);
+  const foreign = new Set(newDevices(prior, facts));
+  const devices = stringsOf(prior.devices).filter((path) => !foreign.has(path));
+  if (devices.length === 0) return removals;
+  if (volumes.length < group.volumes.size)
+    return [...removals, quickScript("keep the volume group", reportKept)];
+  return [
+    ...removals,
+    lvmScript(
+      `remove the volume group ${name}`,
+      script`${requireLvmUuid(name, group)}
+vgremove ${name} </dev/null && pvremove ${devices}`,
+    ),
+  ];
+}
+
+/** `lvremove --yes` would take the volume's snapshots and thin volumes along, which nobody named. */
+const removeVolume = (group: string, volume: string, { volumes }: VolumeGroup): Operation =>
+  lvmScript(
+    `remove the logical volume ${group}/${volume}`,
+    script`others=$(lvs --noheadings -o lv_name -S ${`origin="${volume}" || pool_lv="${volume}"`} ${group}) || exit
+[ -z "$others" ] || { echo 'remove the volumes that depend on it first:' $others >&2; exit 1; }
+${requireLvmUuid(`${group}/${volume}`, volumes.get(volume)!)}
+lvremove --yes ${`${group}/${volume}`}`,
+  );

@@ -1,0 +1,74 @@
+/**
+ * @module The sizes of logical volumes, and the operations that create and extend them: lvcreate(8), lvextend(8).
+ */
+
+import { type Script, script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import { slowScript } from "../../framework/system/converge.ts";
+import { parseSize } from "../shared/sizes.ts";
+import type { VolumeGroup } from "./facts.ts";
+import { requireLvmUuid } from "./identity.ts";
+
+/** Bytes that a volume must have. LVM rounds sizes up to whole extents, and shares down; `%FREE` asks for none. */
+export function leastSize(size: string, { extent, size: total }: VolumeGroup): number {
+  if (size.endsWith("%VG")) return Math.floor(((total / extent) * Number.parseInt(size, 10)) / 100) * extent;
+  return Math.ceil((parseSize(size) ?? 0) / extent) * extent;
+}
+
+export const lvmScript = (purpose: string, body: Script): Operation =>
+  slowScript(purpose, script`export LVM_SUPPRESS_FD_WARNINGS=1; ${body}`, { work: "lvm" });
+
+/**
+ * @param group undefined when it is created first
+ * @param groupGrows whether devices are added first, so that shares of the group grow too
+ */
+export function volumeOperations(
+  want: PlainObject,
+  group: VolumeGroup | undefined,
+  groupGrows: boolean,
+): readonly Operation[] {
+  const name = String(want.name);
+  const takesRest = (size: string) => Number(size.endsWith("%FREE"));
+  return entriesOf(want.volumes)
+    .toSorted(([, a], [, b]) => takesRest(a) - takesRest(b))
+    .flatMap(([volume, size]) => {
+      const present = group?.volumes.get(volume)?.size;
+      if (group === undefined || present === undefined) return [create(want, volume, size, group)];
+      const mayGrow = present < leastSize(size, group) || (groupGrows && size.endsWith("%VG"));
+      return mayGrow ? [extend(name, volume, size, group)] : [];
+    });
+}
+
+function create(
+  { name, lvcreate_options }: PlainObject,
+  volume: string,
+  size: string,
+  group: VolumeGroup | undefined,
+): Operation {
+  const amount = size.includes("%") ? ["-l", size] : ["-L", `${Math.ceil(parseSize(size)! / 1024)}k`];
+  return lvmScript(
+    `create the logical volume ${String(name)}/${volume}`,
+    script`${group === undefined ? [] : requireLvmUuid(String(name), group)}
+lvcreate --yes -n ${volume} ${amount} ${stringsOf(lvcreate_options)} ${String(name)}`,
+  );
+}
+
+function extend(name: string, volume: string, size: string, group: VolumeGroup): Operation {
+  const extents = size.endsWith("%VG")
+    ? script`$(($(vgs --noheadings -o vg_extent_count ${name}) * ${Number.parseInt(size, 10)} / 100))`
+    : leastSize(size, group) / group.extent;
+  const path = `${name}/${volume}`;
+  const present = group.volumes.get(volume)!;
+  return lvmScript(
+    `extend the logical volume ${path}`,
+    script`extents=${extents}
+[ "$extents" -gt ${present.size / group.extent} ] || exit 0
+${requireLvmUuid(path, present)}
+case $(blkid -p -s TYPE -o value ${`/dev/${path}`} 2>/dev/null) in
+  ext[234] | xfs) lvextend --resizefs -l "$extents" ${path} ;;
+  *) lvextend -l "$extents" ${path} ;;
+esac`,
+  );
+}

@@ -1,0 +1,150 @@
+/**
+ * @module Detects entries of fstab that cannot be mounted at the next boot.
+ *
+ * systemd starts emergency mode, without sshd, if a local file system fails to mount and its entry has neither `nofail` nor
+ * `noauto`: systemd.mount(5), systemd.special(7) "local-fs.target".
+ */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { script } from "../../../host/shell/script.ts";
+import { lasting, obstacle } from "../../framework/obstacles.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { slowScript } from "../../framework/system/converge.ts";
+import { wordsOf } from "../../framework/tool-output.ts";
+import type { MountFacts } from "./facts.ts";
+import type { FstabEntry } from "./fstab.ts";
+import type { LiveMount } from "./mountinfo.ts";
+import { isBind, overlayLayers } from "./options.ts";
+import { mountScript } from "./scripts.ts";
+
+/** Types that the kernel lists only once their module is loaded, or never. */
+export const commonTypes = wordsOf(
+  "auto none bind ext2 ext3 ext4 xfs zfs jfs efs btrfs f2fs vfat exfat ntfs ntfs3 nfs nfs4 cifs smb3 ceph udf",
+);
+
+/** systemd mounts these for `remote-fs.target`, whose failure does not stop the boot. */
+const networkType =
+  /^(?:fuse\.)?(?:nfs4?|cifs|smb3|smbfs|sshfs|ceph|glusterfs|davfs|lustre|gfs2?|ocfs2|afs)$/;
+
+/** Returns whether the boot fails if the entry cannot be mounted. */
+export function isRequiredAtBoot({ type, options }: FstabEntry): boolean {
+  const isOptional = options.some((one) => ["nofail", "_netdev", "x-systemd.automount"].includes(one));
+  const isManual = options.findLast((one) => one === "auto" || one === "noauto") === "noauto";
+  return !isOptional && !isManual && !networkType.test(type);
+}
+
+/** Each pattern matches the names that fstab, blkid and the kernel have for one format. */
+const typeAliases = [
+  /ntfs/,
+  /^(?:vfat|msdos)$/,
+  /^(?:nfs4?|efs)$/,
+  /^(?:cifs|smb3)$/,
+  /^(?:udf|iso9660)$/,
+  /^zfs/,
+];
+
+export const canMount = (type: string, actual: string): boolean =>
+  type === "auto" ||
+  type === actual ||
+  (type === "ext4" && /^ext[23]$/.test(actual)) ||
+  typeAliases.some((names) => names.test(type) && names.test(actual));
+
+/** Returns the type that the source has, if the entry's type cannot mount it. */
+function findConflictingType({ type, options }: FstabEntry, facts: MountFacts): string | undefined {
+  const { device, live } = facts;
+  const isFuse = live?.type.startsWith("fuse") === true;
+  const actual = device?.state === "used" ? device.type : isFuse ? undefined : live?.type;
+  if (actual === undefined || isBind(options)) return undefined;
+  // A helper such as mount.fuse2fs or mount.crypt decides by itself which formats it accepts.
+  if (facts.hasMountHelper && !commonTypes.includes(type)) return undefined;
+  return type.split(",").some((one) => one === live?.type || canMount(one, actual)) ? undefined : actual;
+}
+
+/** The facts describe the configured source and type, which differ from the entry's if those are externally managed. */
+const isDescribedBy = ({ source, type }: FstabEntry, facts: MountFacts): boolean =>
+  source === facts.source && type === facts.type;
+
+const namesDevice = (source: string): boolean => /^(?:\/dev\/|[A-Z]+=)/.test(source);
+
+/** Returns an error if the entry's source does not exist, or has another type of file system. */
+export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic | undefined {
+  if (!isDescribedBy(entry, facts)) return undefined;
+  const { source, type } = entry;
+  const { live } = facts;
+  const isRequired = isRequiredAtBoot(entry);
+  const consequence = isRequired ? " With this entry in /etc/fstab, the next boot would fail." : "";
+  // The source of a mounted file system without a device may be any name, but systemd waits for one that names a device.
+  if (facts.sourceMissing && (live === undefined || [source, live.source].some(namesDevice))) {
+    const advice = isRequired ? ' If it may be absent, set mounted = false and add the option "nofail".' : "";
+    const detail = `The host has no ${source}.${consequence} \`lsblk -fp\` lists its devices with their labels and UUIDs.${advice}`;
+    return obstacle("source", "No such source", detail);
+  }
+  const actual = findConflictingType(entry, facts);
+  if (actual === undefined) return undefined;
+  const detail = `${source} holds ${actual}, not ${type}.${consequence} Correct type or source: a mount step does not format its source.`;
+  const error = obstacle("type", "File system type does not match", detail);
+  // An earlier step cannot format a device that is mounted.
+  return live === undefined ? error : lasting(error);
+}
+
+/** Returns why an entry that is in fstab already cannot be mounted at the next boot; undefined if no reason is known. */
+export function findBootError(entry: FstabEntry, facts: MountFacts): string | undefined {
+  const isRequired = isRequiredAtBoot(entry);
+  if (!isDescribedBy(entry, facts) || (!isRequired && facts.live === undefined)) return undefined;
+  const error = findEntryError(entry, facts);
+  if (error !== undefined || facts.live !== undefined) return error?.summary;
+  if (facts.device?.state === "blank") return "Source has no file system";
+  return facts.mountPointMissing ? "Mount point does not exist" : undefined;
+}
+
+const advice =
+  '/etc/fstab was not changed. Correct source, type or options, or add the option "nofail" if the host may boot without this mount.';
+
+/**
+ * Returns an operation that mounts the entry in a private mount namespace, read-only if possible. The kernel then validates the
+ * source, type and options without changing the host's mounts. A missing mount point is created and stays.
+ *
+ * @param live the mount of the entry's device, if it stays mounted. A remount is no proof, because it ignores `subvol=` and others
+ */
+export function testMount(entry: FstabEntry, live?: LiveMount): Operation {
+  const tested = live === undefined ? entry : asSecondMount(entry, live);
+  const attempt = (options: readonly string[]) => {
+    // The namespace ends with its last process, and the daemon of a FUSE file system only exits when that is unmounted.
+    const { text } = script`( ${mountScript({ ...tested, options })} ) && { umount ${tested.path} || :; }`;
+    return script`unshare -m sh -c ${text}`;
+  };
+  return slowScript(
+    `verify that ${entry.path} can be mounted at boot`,
+    script`unshare -m true 2>/dev/null || { echo 'unshare -m failed. Run findmnt --verify before the next boot.' >&2; exit 0; }
+${attempt([...tested.options, "ro"])} >/dev/null 2>&1 && exit
+output=$(${attempt(tested.options)} 2>&1) || { printf '%s\n' "$output" >&2; exit 1; }`,
+    {
+      advice,
+      warns: "Entry in /etc/fstab was not verified",
+      work: `mount ${entry.path}`,
+    },
+  );
+}
+
+/**
+ * Returns an operation that checks the layers of an overlay that stays mounted. A remount ignores them, and a second mount of the same
+ * upper directory could corrupt it.
+ */
+export function testOverlay({ path, options }: FstabEntry): Operation {
+  return slowScript(
+    `verify that ${path} can be mounted at boot`,
+    script`for layer in ${overlayLayers(options)}; do [ -d "$layer" ] || { printf '%s is not a directory\n' "$layer" >&2; exit 1; }; done`,
+    { advice },
+  );
+}
+
+/**
+ * Returns the entry for a second mount of the same block device. Another loop device for the same data could corrupt it. The kernel
+ * refuses to mount a file system on top of itself, so the target is /sys, which exists everywhere and is never on a device.
+ */
+const asSecondMount = (entry: FstabEntry, { source, type }: LiveMount): FstabEntry => ({
+  ...entry,
+  source,
+  type,
+  path: "/sys",
+  options: entry.options.filter((one) => !/^(?:loop|offset|sizelimit)(?:=|$)/.test(one)),
+});

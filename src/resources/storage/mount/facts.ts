@@ -1,0 +1,205 @@
+/**
+ * @module What is mounted on a path, and what fstab says about it.
+ */
+
+import { lines, script } from "../../../host/shell/script.ts";
+import { type ResolvedDirectory, setting, simplePath } from "../../framework/paths/settings.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import { AnswerError } from "../../framework/reading.ts";
+import type { Sections } from "../../framework/sections.ts";
+import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
+import type { TextFile } from "../../framework/text/text-file.ts";
+import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
+import { parseDevice, probeFunction } from "../shared/block-devices.ts";
+import type { DeviceFacts } from "../shared/device-uuid.ts";
+import { escapeField, type FstabEntry, fstabEntries, fstabPath } from "./fstab.ts";
+import { type LiveMount, parseMountinfo } from "./mountinfo.ts";
+import { isBind } from "./options.ts";
+
+export interface MountFacts extends DeviceFacts, ResolvedDirectory {
+  readonly fstab: TextFile;
+  /** The source that was asked about. */
+  readonly source: string;
+  /** The configured type. */
+  readonly type: string;
+  /** Whether the host has a program `mount.TYPE`. */
+  readonly hasMountHelper: boolean;
+  readonly mountPointMissing: boolean;
+  /** Those for the path, or else those for another spelling of it. More than one is a mistake. */
+  readonly entries: readonly FstabEntry[];
+  /** The mount of the configured source on the path. */
+  readonly live: LiveMount | undefined;
+  /** Other mounts on the path, on top of it or instead of it. */
+  readonly foreign: readonly LiveMount[];
+  /** Other paths where the same device is mounted. */
+  readonly elsewhere: readonly string[];
+  readonly sourceMissing: boolean;
+  /** Whether the path is a directory with content that a mount would hide. */
+  readonly hasContent: boolean;
+  readonly mounts: readonly LiveMount[];
+  /** The types of file system that the kernel has loaded. */
+  readonly types: readonly string[];
+}
+
+export type MountSubject = readonly [
+  path: string,
+  source: string,
+  type: string,
+  bind: boolean,
+  hasOffset: boolean,
+];
+
+/**
+ * A path that is a mount point is not touched, except for a bind mount: a dead network share would block the read. Devices are
+ * compared by identity, since one has many names; `findfs` runs only where udev has made no link for a tag. The mount points in
+ * fstab are only resolved if a path has no entry under its own spelling.
+ */
+const functions = script`points=' ' devices=' '
+c3x_section mountinfo
+while IFS= read -r row; do
+  printf '%s\n' "$row"
+  point=\${row#* * * * } device=\${row#* - * }
+  points="$points\${point%% *} " device=\${device%% *}
+  case $devices in *" $device "*) continue ;; esac
+  case $device in /dev/*[!A-Za-z0-9/_.+:-]*) ;; /dev/*) devices="$devices$device " ;; esac
+done </proc/self/mountinfo
+listed=' ' resolved=
+[ ! -r ${fstabPath} ] || while read -r name point rest || [ -n "$name" ]; do
+  case $name in '#'*) continue ;; esac
+  case $point in /*) listed="$listed$point " ;; esac
+done <${fstabPath}
+c3x_resolve_listed() {
+  resolved=yes rest=\${listed# }
+  while [ -n "$rest" ]; do
+    point=\${rest%% *} rest=\${rest#* }
+    case $points in *" \${point%/} "*) continue ;; esac
+    if cd -P -- "$point" 2>/dev/null; then c3x_section "real \${point%/}" "$PWD"; cd /; fi
+  done
+}
+c3x_point() {
+  case $listed in *" $2 "* | *" $2/ "*) ;; *) [ -n "$resolved" ] || c3x_resolve_listed ;; esac
+  case $points in *" $2 "*) return ;; esac
+  [ -e "$1" ] || c3x_section "absent $1"
+  cd -P -- "$1" 2>/dev/null || return 0
+  c3x_section "real $1" "$PWD"
+  for name in * .[!.]*; do
+    if [ -e "$name" ]; then c3x_section "content $1"; break; fi
+  done
+  cd /
+}
+c3x_source() {
+  node=$2
+  if [ "$1" != "$2" ] && ! [ -e "$2" ]; then node=$(findfs "$1" 2>/dev/null); fi
+  [ -e "$node" ] || { c3x_section "missing $1"; return; }
+  c3x_section "resolved $1" "$node"
+  c3x_section "names $1"
+  for device in $devices; do
+    image=/sys/block/\${device#/dev/}/loop/backing_file
+    if [ -f "$image" ]; then IFS= read -r image <"$image"; fi
+    if [ "$device" -ef "$node" ] || [ "$image" -ef "$node" ]; then printf '%s\n' "$device"; fi
+  done
+}`;
+
+/** The path of a source that is on the host; undefined for shares and for names such as `tmpfs`. */
+function nodeOf(source: string): string | undefined {
+  const [, tag, value] = /^(UUID|LABEL|PARTUUID|PARTLABEL|ID)=(.*)/.exec(source) ?? [];
+  if (tag !== undefined) return `/dev/disk/by-${tag.toLowerCase()}/${value}`;
+  return /^\/(?!\/)/.test(source) ? source : undefined;
+}
+
+/** Adds the source to the positional parameters, so that one `blkid` probes all sources. */
+const collectSource = script`if [ -b "$node" ] || [ -f "$node" ]; then set -- "$@" "$node"; fi`;
+
+function askAbout([path, source, type, bind, hasOffset]: MountSubject) {
+  const node = type.startsWith("fuse.") ? undefined : nodeOf(source);
+  return lines([
+    script`c3x_point ${[path, escapeField(path)]}`,
+    ...(node === undefined ? [] : [script`c3x_source ${[source, node]}`]),
+    ...(node === undefined || bind || hasOffset ? [] : [collectSource]),
+    script`c3x_programs ${`mount.${type}`}`,
+    ...(node === source
+      ? [
+          script`if ! [ -b ${source} ] && [ ${source} -ef ${path} ]; then c3x_section ${`bound ${source} ${path}`}; fi`,
+        ]
+      : []),
+  ]);
+}
+
+const mountsIn = parsedOnce((sections: Sections) => parseMountinfo(sections.get("mountinfo") ?? ""));
+
+export const mountFacts = systemFacts<MountFacts, MountSubject>({
+  subject: (object) => [
+    simplePath(String(object.path)),
+    setting(object, "source") ?? "",
+    setting(object, "type") ?? "",
+    isBind(stringsOf(object.options)),
+    stringsOf(object.options).some((option) => option.startsWith("offset=")),
+  ],
+  files: () => [fstabPath],
+  ask: (subjects) =>
+    lines([
+      functions,
+      probeFunction,
+      script`c3x_show /proc/filesystems; set --`,
+      ...subjects.map(askAbout),
+      script`c3x_probe "$@"`,
+    ]),
+  isTidy: true,
+  facts([fstab], sections, subject) {
+    const [path, source, type] = subject;
+    if (!sections.get("mountinfo"))
+      throw new AnswerError("could not be read: the host has no /proc/self/mountinfo");
+    const mounts = mountsIn(sections);
+    const resolve = (point: string) => sections.get(`real ${point}`) ?? point;
+    const real = resolve(path);
+    const own = fstabEntries(fstab!).filter((entry) => entry.path === path);
+    const layers = mounts.filter((mount) => mount.path === real && mount.type !== "autofs");
+    const ours = layers.findLastIndex((mount) => isOfSource(mount, subject, sections));
+    const names = rowsOf(sections.get(`names ${source}`));
+    return {
+      fstab: fstab!,
+      source,
+      type,
+      device: findDevice(subject, sections),
+      hasMountHelper: sections.hasProgram(`mount.${type}`),
+      mountPointMissing: sections.has(`absent ${path}`),
+      realPath: real,
+      entries: own.length > 0 ? own : fstabEntries(fstab!).filter((entry) => resolve(entry.path) === real),
+      live: layers[ours],
+      foreign: layers.slice(ours + 1),
+      elsewhere: mounts
+        .filter((mount) => mount.path !== real && names.includes(mount.source))
+        .map((mount) => mount.path),
+      sourceMissing: sections.has(`missing ${source}`),
+      hasContent: sections.has(`content ${path}`),
+      mounts,
+      types: wordsOf(sections.get("/proc/filesystems")).filter((word) => word !== "nodev"),
+    };
+  },
+});
+
+/** Returns the probed source; undefined for a source that is neither a device nor an image file. */
+function findDevice([, source, , bind, hasOffset]: MountSubject, sections: Sections): MountFacts["device"] {
+  if (bind || hasOffset) return undefined;
+  if (sections.has(`missing ${source}`)) return { state: "missing" };
+  const node = sections.get(`resolved ${source}`);
+  return node !== undefined && sections.has(`node ${node}`) ? parseDevice(sections, node) : undefined;
+}
+
+function isOfSource(mount: LiveMount, subject: MountSubject, sections: Sections): boolean {
+  const [path, source, wantedType, bind] = subject;
+  const type = wantedType || mount.type;
+  // An import knows no source yet, and the kernel may call the root device /dev/root, which does not exist.
+  if (source === "" || (path === "/" && mount.source === "/dev/root")) return true;
+  if (sections.has(`bound ${source} ${path}`)) return true;
+  if (bind) return false;
+  // File systems without a device ignore their source, and those of FUSE and Ceph report one of their own making.
+  if (/^(?:tmpfs|ramfs|proc|sysfs|devtmpfs|devpts|hugetlbfs|mqueue|bpf|cgroup2|overlay|ceph)$/.test(type))
+    return mount.type === type;
+  if (/^(?:fuse|glusterfs)/.test(type) && type !== "fuseblk") return mount.type.startsWith("fuse");
+  if (type === "efs") return mount.type === "nfs4";
+  return (
+    simplePath(mount.source) === simplePath(source) ||
+    rowsOf(sections.get(`names ${source}`)).includes(mount.source)
+  );
+}

@@ -1,0 +1,90 @@
+/**
+ * @module Entries of `/etc/fstab`: fstab(5).
+ */
+import { script } from "../../../host/shell/script.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { simplePath } from "../../framework/paths/settings.ts";
+import { systemFile, withEntry } from "../../framework/system/config-files.ts";
+import { quickScript, slowScript } from "../../framework/system/converge.ts";
+import { parsedOnce } from "../../framework/system/facts.ts";
+import { type TextFile, textOf } from "../../framework/text/text-file.ts";
+import { writeText } from "../../framework/text/write.ts";
+import { wordsOf } from "../../framework/tool-output.ts";
+
+export const fstabPath = "/etc/fstab";
+
+export interface FstabEntry {
+  readonly source: string;
+  readonly path: string;
+  readonly type: string;
+  readonly options: readonly string[];
+  readonly dump: number;
+  readonly pass: number;
+}
+
+/** A field of fstab or of the kernel's tables: a space is `\040`. */
+export const escapeField = (text: string): string =>
+  text.replace(/[ \t\n\\]|^#/g, (one) => `\\${one.charCodeAt(0).toString(8).padStart(3, "0")}`);
+
+export const unescapeField = (field: string): string =>
+  field.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
+
+/** Commas in quotes, as in an SELinux context, separate nothing. */
+export const splitOptions = (text: string): readonly string[] => text.match(/(?:"[^"]*"|[^,])+/g) ?? [];
+
+function parseEntry(line: string): FstabEntry | undefined {
+  const [source, path, type, options = "", dump, pass] = wordsOf(line).map(unescapeField);
+  if (/^\s*#/.test(line) || source === undefined || path === undefined || type === undefined)
+    return undefined;
+  return {
+    source: source.replace(/^(\w+)="(.*)"$/, "$1=$2"),
+    path: simplePath(path),
+    type,
+    options: splitOptions(options),
+    dump: Number(dump) || 0,
+    pass: Number(pass) || 0,
+  };
+}
+
+export const parseFstab = (text: string): readonly FstabEntry[] =>
+  text.split("\n").flatMap((line) => parseEntry(line) ?? []);
+
+export const fstabEntries = parsedOnce((fstab: TextFile) => parseFstab(textOf(fstab)));
+
+const formatEntry = ({ source, path, type, options, dump, pass }: FstabEntry): string =>
+  [...[source, path, type, options.join(",") || "defaults"].map(escapeField), dump, pass].join(" ");
+
+/**
+ * Replaces the selected entries by one. A new entry goes before those below its mount point, which it would hide.
+ *
+ * @param entry undefined removes them
+ */
+export function writeFstab(
+  fstab: TextFile,
+  selects: (entry: FstabEntry) => boolean,
+  entry: FstabEntry | undefined,
+): readonly Operation[] {
+  if (entry === undefined && !fstabEntries(fstab).some(selects)) return [];
+  const lineIs = (test: typeof selects) => (line: string) => {
+    const parsed = parseEntry(line);
+    return parsed !== undefined && test(parsed);
+  };
+  const isBelow = lineIs(({ path }) => path.startsWith(`${entry?.path}/`));
+  const content = withEntry(fstab, lineIs(selects), entry && formatEntry(entry), isBelow);
+  return [...writeText(fstab, content, systemFile(fstabPath)), regenerateUnits];
+}
+
+/** Returns an operation that warns if fstab refers to a device that is about to be erased, by any of its names or tags. */
+export const warnIfInFstab = (device: string): Operation =>
+  quickScript(
+    `search ${fstabPath} for ${device}`,
+    script`targets=$(findmnt --fstab -n -o TARGET -S ${device} 2>/dev/null) || exit 0
+printf '%s is the source of %s. Remove the entry: without nofail or noauto, the next boot fails.\n' ${device} "$targets" >&2`,
+    { warns: "Erased device is still in /etc/fstab" },
+  );
+
+/** With units of the old fstab, systemd would mount and unmount by the old entries: systemd-fstab-generator(8). */
+const regenerateUnits = slowScript(
+  "make systemd read /etc/fstab",
+  script`if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi`,
+);

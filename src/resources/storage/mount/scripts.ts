@@ -1,0 +1,123 @@
+/**
+ * @module Mounts and unmounts. Where another user could swap a directory for a link meanwhile, mount(8) gets the open directory
+ * and not its name.
+ */
+import { posix } from "node:path";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import { goTo, walk } from "../../../host/shell/walk/go.ts";
+import { requireTrustedLocation } from "../../framework/paths/trusted.ts";
+import { requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
+import type { FstabEntry } from "./fstab.ts";
+import { effectiveOptions, flagIn, isBind, pathsInOptions } from "./options.ts";
+
+const refusing = (path: string): Script =>
+  script`c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }`;
+
+/** Sets the variable to a name of the path that nobody else can redirect, and `$exact` where mount(8) must take it as it is. */
+const pin = (path: string, variable: "source" | "target", descriptor: number): Script =>
+  path === "/"
+    ? raw(`${variable}=/`)
+    : script`${refusing(path)}
+${goTo(path, true)}
+${variable}=$c3x_reached/$c3x_name
+if [ -n "$c3x_shared" ]; then
+  [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory, and other users can replace it'
+  c3x_go "$c3x_reached/$c3x_name" || c3x_refuse "$c3x_why"
+  exec ${descriptor}<.
+  ${variable}=/proc/self/fd/${descriptor} exact=--no-canonicalize
+fi`;
+
+const hasLocalSource = ({ source, type, options }: FstabEntry): boolean =>
+  isBind(options) || (/^\/(?!\/|dev\/(?!shm\/))/.test(source) && !type.startsWith("fuse."));
+
+/** Returns the local paths in the source of a FUSE file system: one for bindfs, or mergerfs's branches, separated by colons. */
+const fuseSources = ({ source, type }: FstabEntry): readonly string[] =>
+  type.startsWith("fuse.") && source.startsWith("/")
+    ? source.split(":").filter((path) => path.startsWith("/"))
+    : [];
+
+/** Respells a source such as `//srv/a.img` or `/dev/../srv/a.img`, which would otherwise pass for a share or a device. */
+function withPlainSource(entry: FstabEntry): FstabEntry {
+  const { source, type } = entry;
+  const isDisguised = !hasLocalSource(entry) && source.startsWith("/") && !/^(?:cifs|smb)/.test(type);
+  return isDisguised ? { ...entry, source: posix.normalize(source) } : entry;
+}
+
+/** Fails if a user can replace a path of the entry by a link: at boot nothing pins them. */
+export function refuseReplaceablePaths(configured: FstabEntry): Script {
+  const entry = withPlainSource(configured);
+  const paths = [
+    entry.path,
+    ...(hasLocalSource(entry) ? [entry.source] : fuseSources(entry)),
+    ...pathsInOptions(entry.options),
+  ];
+  const reason =
+    "is in a directory that other users can change. If they replace it by a link, the next boot follows that, which can make them root.";
+  return lines([walk, ...paths.map((path) => requireTrustedLocation(path, reason)), refuseUsersImage(entry)]);
+}
+
+/** Fails if a user can modify an image file, and so add set-id programs or devices that the options do not disable. */
+function refuseUsersImage(entry: FstabEntry): Script {
+  const { source, options } = entry;
+  const isHarmless = ["nosuid", "nodev"].every((flag) => flagIn(options, flag));
+  if (isHarmless || isBind(options) || !hasLocalSource(entry)) return raw("");
+  return script`[ ! -f ${source} ] || ( ${requireTrustedTrees([source])} ) ||
+  { echo 'To mount an image of another user, add the options "nosuid" and "nodev".' >&2; exit 1; }`;
+}
+
+/** A mount point that was created for a mount that fails is removed again. */
+export function mountScript(entry: FstabEntry): Script {
+  const { source, path, type } = entry;
+  const options = effectiveOptions(entry.options);
+  const bind = options.filter((one) => isBind([one]));
+  const rest = options.filter((one) => !bind.includes(one));
+  // A bind mount gets its flags by a second call, and by then the open directory is the one that it hides.
+  const isSplit = bind.length > 0 && rest.length > 0;
+  const isTag = /^[A-Z]+=/.test(source);
+  return lines([
+    walk,
+    script`exact=`,
+    hasLocalSource(entry) ? pin(source, "source", 6) : script`source=${source}`,
+    refusing(path),
+    script`[ -f ${path} ] || c3x_make ${path} || c3x_refuse "$c3x_why"
+made=$c3x_made`,
+    pin(path, "target", 7),
+    ...(isTag ? [script`[ -z "$exact" ] || source=$(findfs "$source") || exit`] : []),
+    script`options=${options.join(",") || "defaults"}`,
+    ...(isSplit ? [script`[ -z "$exact" ] || options=${bind.join(",")}`] : []),
+    script`cd /
+mount $exact -t ${type} -o "$options" "$source" "$target" || {
+  status=$?
+  c3x_go ${path} && c3x_made=$made && c3x_unmake
+  exit "$status"
+}`,
+    ...(isSplit
+      ? [script`[ -n "$exact" ] || exit 0`, remountScript(entry, ["remount", "bind", ...rest])]
+      : []),
+  ]);
+}
+
+/** With both source and target, mount(8) does not merge the old options of fstab in. */
+export const remountScript = (
+  { path, source }: FstabEntry,
+  options: readonly string[],
+): Script => script`${walk}
+exact=
+${pin(path, "target", 7)}
+mount $exact -o ${options.join(",")} ${source} "$target"`;
+
+/**
+ * Never lazily and never by force: a busy file system is an error. An open directory would keep it busy, so it goes by its name
+ * in the directory above; a mount point cannot be renamed.
+ *
+ * @param recursive for `rbind`. The copies become slaves first, or their originals would be unmounted with them.
+ */
+export const unmountScript = (path: string, recursive: boolean): Script => script`${walk}
+${refusing(path)}
+${goTo(path, true)}
+if [ -n "$c3x_shared" ]; then
+  umount --no-canonicalize "/proc/self/cwd/$c3x_name"
+else
+  set -- "$c3x_reached/$c3x_name"
+  ${recursive ? script`mount --make-rslave "$1" && umount -R "$1"` : script`umount "$1"`}
+fi`;

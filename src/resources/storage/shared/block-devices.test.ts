@@ -1,0 +1,31 @@
+import { spawnSync } from "node:child_process";
+import { expect, test } from "vitest";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { parseSections } from "../../framework/sections.ts";
+import { parseDevice, requireBlank } from "./block-devices.ts";
+
+// After blkid(8), "EXIT STATUS" and "--output export".
+test.each([
+  ["STATUS=2\n", { state: "blank" }],
+  ["DEVNAME=/dev/a\nPART_ENTRY_SCHEME=gpt\nPART_ENTRY_TYPE=0fc6\n", { state: "blank" }],
+  ["DEVNAME=/dev/a\nPTTYPE=gpt\n", { state: "used", type: "gpt partition table" }],
+  ["DEVNAME=/dev/a\nLABEL=a\\ b\nTYPE=crypto_LUKS\n", { state: "used", type: "crypto_LUKS", label: "a b" }],
+  ["blkid: error: /dev/a: No medium found\nSTATUS=2\n", { state: "unknown" }],
+  ["blkid: /dev/a: ambivalent result\nSTATUS=8\n", { state: "unknown" }],
+  ['/dev/a: TYPE="ext4"\n', { state: "unknown" }],
+  ["", { state: "unknown" }],
+])("%j", (output, device) => {
+  const sections = parseSections(answerOf({ "node /dev/a": "block", "probed /dev/a": output }));
+  expect(parseDevice(sections, "/dev/a")).toMatchObject(device);
+});
+
+test.each([
+  ["nothing found", "/dev/zero", "return 2", true],
+  ["an empty partition", "/dev/zero", "echo PART_ENTRY_TYPE=0fc6", true],
+  ["a signature", "/dev/zero", "echo TYPE=xfs", false],
+  ["conflicting signatures", "/dev/zero", "return 8", false],
+  ["a read error", "/", "return 2", false],
+])("the last check before formatting: %s", (_, path, blkid, passes) => {
+  const { status } = spawnSync("sh", ["-c", `blkid() { ${blkid}; }\n${requireBlank(path).text}`]);
+  expect(status === 0).toBe(passes);
+});

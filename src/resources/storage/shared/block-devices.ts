@@ -1,0 +1,105 @@
+/**
+ * @module What a block device or an image file holds, by the signatures that blkid(8) finds on the device itself.
+ *
+ * A device counts as blank only on positive evidence. A missing blkid, BusyBox's (which cannot probe), a device that cannot be
+ * opened and conflicting signatures all count as unknown, and nothing is formatted then.
+ */
+
+import { type Script, script } from "../../../host/shell/script.ts";
+import { goTo, walk } from "../../../host/shell/walk/go.ts";
+import type { Sections } from "../../framework/sections.ts";
+import { propertiesOf } from "../../services/service/show.ts";
+
+export type Device =
+  | { readonly state: "missing" }
+  | {
+      readonly state: "unknown";
+      readonly why: string;
+      /** The UUID that BusyBox's blkid reports for a block device. It identifies the disk, but does not show all its contents. */
+      readonly uuid?: string | undefined;
+    }
+  | { readonly state: "blank"; readonly isFile: boolean }
+  | {
+      readonly state: "used";
+      readonly isFile: boolean;
+      /** `ext4`, `swap`, `LVM2_member`, `gpt partition table` */
+      readonly type: string;
+      readonly label: string;
+      /** The UUID of the contents or of the partition table; empty if there is none. */
+      readonly uuid: string;
+    };
+
+/**
+ * Defines `c3x_probe PATH…`, which prints the sections for {@link parseDevice}. One process when all devices are formatted:
+ * `blkid -p` stops at the first blank one, and then each is probed by itself.
+ */
+export const probeFunction: Script = script`c3x_probe() {
+  for c3x_device do
+    shift
+    c3x_section "node $c3x_device"
+    if ! [ -e "$c3x_device" ]; then printf missing
+    elif ! [ -r "$c3x_device" ]; then printf denied
+    elif [ -b "$c3x_device" ]; then printf block; set -- "$@" "$c3x_device"
+    elif [ -f "$c3x_device" ]; then printf file; set -- "$@" "$c3x_device"
+    fi
+  done
+  [ $# -gt 0 ] || return 0
+  c3x_section probed
+  blkid -p -o export "$@" 2>/dev/null && return
+  for c3x_device do
+    c3x_section "probed $c3x_device"
+    blkid -p -o export "$c3x_device" 2>&1 || echo "STATUS=$?"
+  done
+}`;
+
+export function parseDevice(sections: Sections, path: string): Device {
+  const node = sections.get(`node ${path}`);
+  if (node === "missing") return { state: "missing" };
+  if (node === "denied") return { state: "unknown", why: "may not be read by this user: set become = true" };
+  if (node !== "block" && node !== "file")
+    return { state: "unknown", why: "is neither a block device nor a file" };
+  const isFile = node === "file";
+  const output =
+    sections.get(`probed ${path}`) ??
+    (sections.get("probed") ?? "").split("\n\n").find((block) => block.startsWith(`DEVNAME=${path}\n`)) ??
+    "";
+  if (output === "STATUS=2\n") return { state: "blank", isFile };
+  const tags = propertiesOf(output.replace(/\\(.)/g, "$1"));
+  if (!tags.has("DEVNAME") || tags.has("STATUS")) {
+    const reason = output.split("\n")[0] || "that takes the blkid of util-linux";
+    const uuid = isFile ? undefined : findBusyBoxUuid(sections, path);
+    return { state: "unknown", why: `cannot be probed: ${reason}`, uuid };
+  }
+  const type = tags.get("TYPE") ?? (tags.has("PTTYPE") ? `${tags.get("PTTYPE")} partition table` : undefined);
+  // An empty partition has tags too: those of its entry in the disk's table.
+  if (type === undefined) return { state: "blank", isFile };
+  const uuid = tags.get("UUID") ?? tags.get("PTUUID") ?? "";
+  return { state: "used", isFile, type, label: tags.get("LABEL") ?? "", uuid };
+}
+
+/** BusyBox's blkid ignores options, and prints `PATH: LABEL="…" UUID="…" TYPE="…"` without escaping the label. */
+function findBusyBoxUuid(sections: Sections, path: string): string | undefined {
+  const row = sections.lines("probed").find((line) => line.startsWith(`${path}: `));
+  return / UUID="([\w-]+)"(?: TYPE="[^"]*")?$/.exec(row ?? "")?.[1];
+}
+
+/**
+ * Ends the script if another user could make the path lead elsewhere: tools that format open it by name.
+ *
+ * @param parents whether missing directories are created
+ */
+export const requireTrustedPath = (path: string, parents = false): Script => script`${walk}
+c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }
+${goTo(path, true, parents)}
+[ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that other users can change: keep it in one that only root can write to'`;
+
+/**
+ * Ends the script unless blkid finds no signature and no partition table: the last check before a device is formatted. Its status
+ * 2, "nothing found", is also what a read error gives, so the device has to prove readable first.
+ */
+export const requireBlank = (path: string): Script => script`head -c 1048576 ${path} >/dev/null || exit
+c3x_tags=$(blkid -p -o export ${path}) || [ $? = 2 ] || exit
+if printf '%s\n' "$c3x_tags" | grep -E '^(PT)?TYPE=' >&2; then
+  printf '%s\n' ${`${path} is no longer blank, and was left as it is`} >&2
+  exit 1
+fi`;

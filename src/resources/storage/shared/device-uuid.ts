@@ -1,0 +1,82 @@
+/**
+ * @module Identifies a device by the UUID of its contents. Names such as `/dev/sdb` depend on the order of detection at boot.
+ */
+import { raw, type Script, script } from "../../../host/shell/script.ts";
+import type { Plain } from "../../../values/plain.ts";
+import type { Closer } from "../../framework/reading.ts";
+import { rowsOf } from "../../framework/tool-output.ts";
+import type { Device } from "./block-devices.ts";
+
+export interface DeviceFacts {
+  /** Undefined if the object has no device. */
+  readonly device: Device | undefined;
+  /** The device that has the UUID in the state now, if that is not the configured device. */
+  readonly movedTo?: string | undefined;
+}
+
+const lacksUuid = (device: Device | undefined, uuid: Plain | undefined): uuid is string =>
+  typeof uuid === "string" &&
+  uuid !== "" &&
+  device !== undefined &&
+  (device.state !== "unknown" || device.uuid !== undefined) &&
+  readUuid(device) !== uuid;
+
+/** Returns the UUID on a device. It is empty for contents without one, and undefined if no contents were found. */
+const readUuid = (device: Device | undefined): string | undefined =>
+  device?.state === "used" || device?.state === "unknown" ? device.uuid : undefined;
+
+/** BusyBox's blkid cannot search: it succeeds without output. */
+const findDeviceWithTag = (tag: string): Script =>
+  script`found=$(blkid -c /dev/null -o device -t ${tag}) && { [ -n "$found" ] && echo "$found" || findfs ${tag} 2>/dev/null; } || :`;
+
+/** Returns a follow-up query that searches all devices for the object's `uuid`. It is sent only if the configured one lacks it. */
+export const searchForUuid = <F extends DeviceFacts>(): Closer<F> => ({
+  ask: ({ device }, { uuid }) =>
+    lacksUuid(device, uuid) ? { ask: "slow", script: findDeviceWithTag(`UUID=${uuid}`) } : undefined,
+  parse: ({ stdout }, facts) => ({ ...facts, movedTo: rowsOf(stdout.toString("utf8"))[0] }),
+});
+
+/**
+ * Describes how a device differs from the UUID in the state. A blank or missing device is a mismatch only if another device has
+ * the UUID. Otherwise the contents no longer exist, and may be created again.
+ *
+ * @returns undefined if the device matches, or if no UUID was recorded
+ */
+export function describeUuidMismatch(
+  path: Plain | undefined,
+  uuid: Plain | undefined,
+  { device, movedTo }: DeviceFacts,
+): string | undefined {
+  const found = readUuid(device);
+  if (!lacksUuid(device, uuid) || (found === undefined && movedTo === undefined)) return undefined;
+  const contents = device?.state === "used" ? device.type : "data";
+  const actual =
+    found === undefined ? `is ${device?.state}` : `holds ${contents} with UUID ${found || "unset"}`;
+  const location = movedTo === undefined ? "was not found on another device" : `is now on ${movedTo}`;
+  return `${String(path)} ${actual}. The state has UUID ${uuid}, which ${location}.`;
+}
+
+/**
+ * Returns the UUID to record for a swap area or the source of a mount. It is null for files and for names that do not depend on
+ * the order of detection. Some of those devices get a new UUID at every boot, such as zram and swap encrypted with a random key.
+ */
+export function uuidToRecord(path: Plain | undefined, device: Device | undefined): string | null {
+  const mayBeRenamed = /^\/dev\/(?!mapper\/|zram|disk\/by-(?!path))/.test(String(path));
+  const isFile = device?.state === "used" && device.isFile;
+  return mayBeRenamed && !isFile ? readUuid(device) || null : null;
+}
+
+/** Recognises one device or file under several paths, such as `/dev/sdb` and a link in `/dev/disk/by-id`. */
+export function uuidAlias(facts: unknown): string | undefined {
+  const { device } = facts as DeviceFacts;
+  return device?.state === "used" && device.uuid !== "" ? `UUID=${device.uuid}` : undefined;
+}
+
+/** Returns a script that exits unless the device still has the UUID that was probed. It precedes the command that changes it. */
+export const requireSameUuid = (path: string, device: Device): Script =>
+  device.state !== "used" || device.uuid === ""
+    ? raw("")
+    : script`case $(blkid -p -s UUID -s PTUUID -o value ${path}) in
+  *${device.uuid}*) ;;
+  *) printf '%s\n' ${`${path} no longer has UUID ${device.uuid}, and was not changed. Plan again.`} >&2; exit 1 ;;
+esac`;

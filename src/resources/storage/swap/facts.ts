@@ -1,0 +1,59 @@
+/**
+ * @module Swap areas: their signatures, `/proc/swaps` and fstab.
+ */
+import { script } from "../../../host/shell/script.ts";
+import { simplePath } from "../../framework/paths/settings.ts";
+import { systemFacts } from "../../framework/system/facts.ts";
+import type { TextFile } from "../../framework/text/text-file.ts";
+import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
+import { type FstabEntry, fstabEntries, fstabPath, unescapeField } from "../mount/fstab.ts";
+import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
+import type { DeviceFacts } from "../shared/device-uuid.ts";
+
+export interface SwapFacts extends DeviceFacts {
+  readonly fstab: TextFile;
+  /** Those that name it, by any of its paths, its UUID or its label. */
+  readonly entries: readonly FstabEntry[];
+  readonly device: Device;
+  /** Bytes of a file. */
+  readonly size: number | undefined;
+  /** -1 where the kernel chose it; undefined when the area is not in use. */
+  readonly livePriority: number | undefined;
+}
+
+export const swapFacts = systemFacts<SwapFacts, string>({
+  subject: ({ path }) => simplePath(String(path)),
+  files: () => [fstabPath],
+  ask: (paths) => script`${probeFunction}
+c3x_probe ${paths}
+c3x_show /proc/swaps
+set --
+for path in ${paths}; do
+  if [ -f "$path" ]; then set -- "$@" "$path"; fi
+  c3x_section "names $path"
+  for table in /proc/swaps ${fstabPath}; do
+    [ -r "$table" ] || continue
+    while read -r name rest || [ -n "$name" ]; do
+      case $table$rest in *swap*) if [ "$name" -ef "$path" ]; then printf '%s\n' "$name"; fi ;; esac
+    done <"$table"
+  done
+done
+c3x_section sizes
+[ $# = 0 ] || stat -L -c '%s %n' "$@"`,
+  facts([fstab], sections, path) {
+    const device = parseDevice(sections, path);
+    const tags = device.state === "used" ? [`UUID=${device.uuid}`, `LABEL=${device.label}`] : [];
+    const names = new Set([path, ...tags, ...rowsOf(sections.get(`names ${path}`))]);
+    const live = rowsOf(sections.get("/proc/swaps"))
+      .map(wordsOf)
+      .find(([name = ""]) => names.has(unescapeField(name)));
+    const size = rowsOf(sections.get("sizes")).find((row) => row.slice(row.indexOf(" ") + 1) === path);
+    return {
+      fstab: fstab!,
+      entries: fstabEntries(fstab!).filter(({ type, source }) => type === "swap" && names.has(source)),
+      device,
+      size: size === undefined ? undefined : Number.parseInt(size, 10),
+      livePriority: live && Math.max(-1, Number(live.at(-1))),
+    };
+  },
+});

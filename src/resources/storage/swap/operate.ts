@@ -1,0 +1,119 @@
+/**
+ * @module Creates, activates and removes swap areas: mkswap(8), swapon(8).
+ */
+
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import { sweep, sweepFunction, temporaryName } from "../../../host/shell/temporary-files.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { differingSettings, type View } from "../../framework/observed-settings.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { removeFileAt } from "../../framework/paths/remove-file.ts";
+import { setting, simplePath } from "../../framework/paths/settings.ts";
+import { quickScript, slowScript } from "../../framework/system/converge.ts";
+import { wantedOf } from "../../framework/system/observe.ts";
+import { type FstabEntry, writeFstab } from "../mount/fstab.ts";
+import { requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
+import { requireSameUuid } from "../shared/device-uuid.ts";
+import { mebibyte, parseSize } from "../shared/sizes.ts";
+import type { SwapFacts } from "./facts.ts";
+import { swapSchema } from "./schema.ts";
+
+export const viewOfSwapEntry = ({ options }: FstabEntry): View => ({
+  active: !options.includes("noauto"),
+  priority: Number(/(?:^|,)pri=(\d+)/.exec(options.join())?.[1] ?? -1),
+});
+
+export const isSwap = ({ device }: SwapFacts): boolean => device.state === "used" && device.type === "swap";
+
+export function operateSwap(want: PlainObject, facts: SwapFacts): readonly Operation[] {
+  const path = simplePath(String(want.path));
+  const size = parseSize(setting(want, "size") ?? "");
+  const isInUse = facts.livePriority !== undefined;
+  const stored = wantedOf(facts.entries.map(viewOfSwapEntry)[0] ?? {}, want);
+  const live = wantedOf({ active: isInUse, priority: facts.livePriority ?? stored.priority }, want);
+  const priority = Number(live.priority ?? -1);
+  const isNewFile = size !== undefined && size !== facts.size;
+  const staysInUse = live.active !== false && !isNewFile && facts.livePriority === priority;
+  const operations: Operation[] = [];
+  if (isNewFile) operations.push(onArea(path, "create", createFile(path, size, isInUse), true));
+  else if (!isSwap(facts))
+    operations.push(onArea(path, "format", script`${requireBlank(path)}; mkswap ${path}`));
+  else if (isInUse && !staysInUse) operations.push(deactivate(path, facts));
+  if (live.active !== false && !staysInUse)
+    operations.push(
+      onArea(path, "activate", lines([requireSameDevice(path, facts), activate(path, priority)])),
+    );
+  return [...operations, ...store(stored, path, facts, isNewFile)];
+}
+
+/**
+ * An existing entry keeps the name that it has for the area, and its other options.
+ *
+ * @param isNewFile whether the file is created again, so that its previous UUID and label no longer exist
+ */
+function store(want: PlainObject, path: string, facts: SwapFacts, isNewFile: boolean): readonly Operation[] {
+  const [old] = facts.entries;
+  const isStale = ({ source }: FstabEntry) => isNewFile && !source.startsWith("/");
+  const isCurrent = (entry: FstabEntry) =>
+    !isStale(entry) && differingSettings(swapSchema, want, viewOfSwapEntry(entry)).length === 0;
+  if (old !== undefined && facts.entries.every(isCurrent)) return [];
+  const options = [
+    ...(old?.options ?? ["sw"]).filter((one) => !/^(?:pri=|noauto$)/.test(one)),
+    ...(Number(want.priority ?? -1) < 0 ? [] : [`pri=${String(want.priority)}`]),
+    ...(want.active === false ? ["noauto"] : []),
+  ];
+  const source = old === undefined || isStale(old) ? path : old.source;
+  return writeEntry(facts, { path: "none", type: "swap", dump: 0, pass: 0, ...old, source, options });
+}
+
+const writeEntry = ({ fstab, entries }: SwapFacts, entry: FstabEntry | undefined): readonly Operation[] =>
+  writeFstab(
+    fstab,
+    ({ source, type }) => type === "swap" && entries.some((one) => one.source === source),
+    entry,
+  );
+
+/** The file must have no holes, and on Btrfs no copy-on-write (`chattr +C`, only possible while it is empty). */
+const createFile = (path: string, bytes: number, isInUse: boolean): Script => script`${sweepFunction}
+${sweep([path])}
+new=./${temporaryName(path)}
+trap 'rm -f -- "$new"' EXIT
+trap 'exit 1' HUP INT TERM PIPE
+(umask 077 && set -C && : >"$new") || exit
+chattr +C "$new" 2>/dev/null
+set -- $(stat -f -c '%f %S' .)
+[ $(($1 * $2)) -gt ${bytes} ] || c3x_refuse "does not fit: its file system has $(($1 * $2 / ${mebibyte})) MiB left"
+fallocate -l ${bytes} "$new" 2>/dev/null || dd if=/dev/zero of="$new" bs=${mebibyte} count=${bytes / mebibyte} || exit
+mkswap "$new" ${isInUse ? script`&& swapoff ${path}` : []} && mv -f -- "$new" "./$c3x_name"`;
+
+/** Whoever can read a swap file can read the memory of every process. */
+const activate = (
+  path: string,
+  priority: number,
+): Script => script`if [ -f ${path} ]; then chown 0:0 ${path} && chmod 600 ${path} || exit; fi
+swapon ${priority < 0 ? [] : ["-p", String(priority)]} ${path}`;
+
+/** A swap file is not checked, because it gets a new UUID with each new size. */
+const requireSameDevice = (path: string, { device, size }: SwapFacts): Script =>
+  size === undefined ? requireSameUuid(path, device) : raw("");
+
+const deactivate = (path: string, facts: SwapFacts): Operation =>
+  onArea(path, "deactivate", lines([requireSameDevice(path, facts), script`swapoff ${path}`]));
+
+const onArea = (path: string, verb: string, body: Script, parents = false): Operation =>
+  slowScript(
+    `${verb} the swap space ${path}`,
+    script`${requireTrustedPath(path, parents)}
+${body}`,
+    { work: `device ${path}` },
+  );
+
+export function removeSwap(prior: PlainObject, facts: SwapFacts, fileMade: boolean): readonly Operation[] {
+  const path = simplePath(String(prior.path));
+  const deletes = isSwap(facts) && facts.size !== undefined && (fileMade || prior.on_remove === "delete");
+  return [
+    ...(facts.livePriority === undefined ? [] : [deactivate(path, facts)]),
+    ...writeEntry(facts, undefined),
+    ...(deletes ? [quickScript(`remove the swap file ${path}`, removeFileAt(path, { follow: true }))] : []),
+  ];
+}

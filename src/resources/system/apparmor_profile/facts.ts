@@ -1,0 +1,55 @@
+/**
+ * @module A policy file of AppArmor, the links that choose its mode at boot, and its profiles in the kernel: apparmor(7).
+ */
+
+import { script } from "../../../host/shell/script.ts";
+import type { Sections } from "../../framework/sections.ts";
+import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
+import type { TextFile } from "../../framework/text/text-file.ts";
+import { rowsOf } from "../../framework/tool-output.ts";
+import { loadedProfiles } from "./profiles.ts";
+
+export const policyDirectory = "/etc/apparmor.d";
+export const securityfs = "/sys/kernel/security/apparmor";
+
+/** By mode: the directory in which a link to the file chooses it. */
+export const linkDirectories = { disabled: "disable", complain: "force-complain" } as const;
+
+export interface ApparmorFacts {
+  readonly file: TextFile;
+  /** The mode by the links. */
+  readonly linked: string;
+  /** Modes of all loaded profiles; undefined where the kernel has no AppArmor. */
+  readonly loaded: ReadonlyMap<string, string> | undefined;
+  readonly hasParser: boolean;
+  /** Names of all policy files, only where the configured one is missing. */
+  readonly names: readonly string[];
+}
+
+const loadedIn = parsedOnce((sections: Sections) =>
+  sections.has("loaded") ? loadedProfiles(sections.get("loaded")!) : undefined,
+);
+
+export const apparmorFacts = systemFacts<ApparmorFacts, string>({
+  subject: ({ name }) => String(name),
+  files: (name) => [`${policyDirectory}/${name}`],
+  ask: (names) => script`c3x_programs apparmor_parser
+if [ -e ${securityfs}/profiles ]; then c3x_section loaded; cat ${securityfs}/profiles || exit; fi
+if cd ${policyDirectory} 2>/dev/null; then
+  for name in ${names}; do
+    for directory in ${Object.values(linkDirectories)}; do
+      if [ -L "$directory/$name" ] || [ -e "$directory/$name" ]; then c3x_section "$directory/$name"; fi
+    done
+    [ -e "$name" ] || { c3x_section names; printf '%s\n' *; }
+  done
+fi`,
+  facts: ([file], sections, name) => ({
+    file: file!,
+    linked:
+      Object.entries(linkDirectories).find(([, directory]) => sections.has(`${directory}/${name}`))?.[0] ??
+      "enforce",
+    loaded: loadedIn(sections),
+    hasParser: sections.hasProgram("apparmor_parser"),
+    names: rowsOf(sections.get("names")),
+  }),
+});

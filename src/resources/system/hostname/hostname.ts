@@ -1,0 +1,107 @@
+/**
+ * @module `conn3x_hostname`: the host's name, in the kernel and in `/etc/hostname`. See hostname(5).
+ *
+ * Faults that it avoids:
+ * - It needs neither a list of known distributions nor D-Bus.
+ * - Only one of the two names is compared.
+ * - cloud-init puts its own name back at the next boot, without a word.
+ *
+ * Reported in ansible/ansible#25543, #85069.
+ */
+
+import { script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { type ResourceSchema, string } from "../../../values/schema/schema.ts";
+import { matching } from "../../framework/checks.ts";
+import type { StepKind } from "../../framework/kind.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { hostResource } from "../../framework/settings.ts";
+import { systemFile, wholeFile, withEntry } from "../../framework/system/config-files.ts";
+import { converging, quickScript } from "../../framework/system/converge.ts";
+import { systemFacts } from "../../framework/system/facts.ts";
+import { observeViews } from "../../framework/system/observe.ts";
+import { type TextFile, textOf } from "../../framework/text/text-file.ts";
+import { writeText } from "../../framework/text/write.ts";
+
+const path = "/etc/hostname";
+
+const schema: ResourceSchema = {
+  ...hostResource(
+    "The host's name, now and after a boot. Removing the step leaves the name. `/etc/hosts` is not changed: add the name there with `hosts_entry` first, or `sudo` may be slow to resolve it.",
+    {
+      name: string({
+        required: true,
+        observed: true,
+        describe: "A single label, or a fully qualified name.",
+        check: matching(
+          /^(?=.{1,64}$)(?!-)[a-z\d-]{1,63}(?<!-)(?:\.(?!-)[a-z\d-]+(?<!-))*$/i,
+          "up to 64 characters: labels of letters, digits and inner hyphens, separated by dots",
+        ),
+      }),
+    },
+  ),
+  paths: [{ pattern: path, occupies: wholeFile }],
+};
+
+export interface HostnameFacts {
+  readonly file: TextFile;
+  readonly stored: string;
+  readonly live: string | undefined;
+  readonly isSetByCloudInit: boolean;
+}
+
+const isName = (line: string): boolean => /^\s*[^#\s]/.test(line);
+
+const facts = systemFacts<HostnameFacts, string>({
+  subject: () => "",
+  files: () => [path],
+  ask: () => script`c3x_show /proc/sys/kernel/hostname
+if ! [ -e /etc/cloud/cloud-init.disabled ]; then
+  for file in /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg; do
+    [ -r "$file" ] || continue
+    while read -r key value || [ -n "$key" ]; do
+      if [ "$key" = preserve_hostname: ]; then c3x_section preserve "$value"; fi
+    done <"$file"
+  done
+fi`,
+  facts: ([file], sections) => ({
+    file: file!,
+    stored: textOf(file!).split("\n").find(isName)?.trim() ?? "",
+    live: sections.get("/proc/sys/kernel/hostname")?.trim(),
+    isSetByCloudInit: /^false/i.test(sections.get("preserve") ?? ""),
+  }),
+});
+
+export const hostnameKind: StepKind<HostnameFacts> = {
+  role: "step",
+  name: "hostname",
+  type: "conn3x_hostname",
+  example: `step "name" {
+  hostname {
+    name = "\${host.name}.example.com"
+  }
+}`,
+  id: { from: [], of: () => "hostname" },
+  title: () => "",
+  imported: () => ({}),
+  facts,
+  observe: ({ stored, live }, object) => observeViews(schema, object, { name: stored }, { name: live }),
+  exclusive: () => path,
+  ...converging({ noun: "host name", schema, effects, operate }),
+};
+
+function effects(_: PlainObject, { isSetByCloudInit }: HostnameFacts): readonly string[] {
+  return isSetByCloudInit
+    ? ["needs preserve_hostname: true for cloud-init, which may set another name at boot"]
+    : [];
+}
+
+function operate({ name }: PlainObject, { file, stored, live }: HostnameFacts): readonly Operation[] {
+  if (typeof name !== "string") return [];
+  // Minimal systems have no hostname(1), and in a container /proc/sys is read-only.
+  const setLive = script`if command -v hostname >/dev/null; then hostname ${name}; else printf '%s\n' ${name} >/proc/sys/kernel/hostname; fi`;
+  return [
+    ...(live === name ? [] : [quickScript("set the host name", setLive)]),
+    ...(stored === name ? [] : writeText(file, withEntry(file, isName, name), systemFile(path))),
+  ];
+}

@@ -1,0 +1,80 @@
+/**
+ * @module Modules of the running kernel, from `/sys/module` and the indexes of depmod(8).
+ */
+
+import { script } from "../../../host/shell/script.ts";
+import type { View } from "../../framework/observed-settings.ts";
+import type { Closer } from "../../framework/reading.ts";
+import type { Sections } from "../../framework/sections.ts";
+import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
+import { type TextFile, textOf } from "../../framework/text/text-file.ts";
+import { isRequiredAtBoot } from "../../storage/mount/boot-check.ts";
+import { type FstabEntry, fstabPath, parseFstab } from "../../storage/mount/fstab.ts";
+import { kernelName, loadFile, optionsFile, parseModuleFiles } from "./files.ts";
+
+export interface ModuleFacts {
+  readonly load: TextFile;
+  readonly options: TextFile;
+  /** The settings that both files stand for. */
+  readonly stored: View;
+  readonly loaded: boolean;
+  readonly builtIn: boolean;
+  readonly hasModprobe: boolean;
+  /** The first entry of fstab that needs the module, and without which the boot fails. */
+  readonly bootMount: FstabEntry | undefined;
+  /** The modules that this kernel can load; only read before one is loaded. */
+  readonly installed?: ReadonlySet<string>;
+}
+
+const enterIndexes = script`read -r release </proc/sys/kernel/osrelease; cd "/lib/modules/$release" 2>/dev/null`;
+
+const moduleNames = (paths: string): ReadonlySet<string> =>
+  new Set([...paths.matchAll(/([\w-]+)\.ko\b/g)].map(([, name]) => kernelName(name!)));
+
+const builtInModules = parsedOnce((sections: Sections) => moduleNames(sections.get("modules.builtin") ?? ""));
+
+const requiredMounts = parsedOnce((sections: Sections) =>
+  parseFstab(sections.get(fstabPath) ?? "").filter(isRequiredAtBoot),
+);
+
+/** The modules of file systems that need more than the module of their own name. */
+const filesystemModules = new Map([
+  ["vfat", ["vfat", "fat"]],
+  ["msdos", ["msdos", "fat"]],
+  ["iso9660", ["isofs"]],
+]);
+
+export const moduleFacts = systemFacts<ModuleFacts, string>({
+  subject: ({ name }) => String(name),
+  files: (name) => [loadFile(name), optionsFile(name)],
+  ask: (names) => script`c3x_programs modprobe
+c3x_show ${fstabPath}
+unseen=
+for name in ${names.map(kernelName)}; do
+  if [ -e "/sys/module/$name/initstate" ]; then c3x_section "loaded $name"
+  elif [ -d "/sys/module/$name" ]; then c3x_section "built in $name"
+  else unseen=y
+  fi
+done
+if [ -n "$unseen" ]; then ${enterIndexes} && c3x_show modules.builtin; fi`,
+  facts: ([load, options], sections, name) => ({
+    load: load!,
+    options: options!,
+    stored: parseModuleFiles(name, textOf(load!), textOf(options!)),
+    loaded: sections.has(`loaded ${kernelName(name)}`),
+    builtIn: sections.has(`built in ${kernelName(name)}`) || builtInModules(sections).has(kernelName(name)),
+    hasModprobe: sections.hasProgram("modprobe"),
+    bootMount: requiredMounts(sections).find(({ type }) =>
+      (filesystemModules.get(type) ?? [type]).includes(name),
+    ),
+  }),
+});
+
+export const installedModules: Closer<ModuleFacts> = {
+  ask({ loaded, builtIn }, { state, live }, look) {
+    const loads = (state ?? "loaded") === "loaded" && live !== false && !loaded && !builtIn;
+    if (!loads || look === "refresh" || look === "verify") return undefined;
+    return { ask: "script", script: script`${enterIndexes} && sed 's/:.*//; s|.*/||' modules.dep` };
+  },
+  parse: ({ stdout }, facts) => ({ ...facts, installed: moduleNames(stdout.toString("utf8")) }),
+};

@@ -1,0 +1,47 @@
+/**
+ * @module The two files of a module: modules-load.d(5) and modprobe.d(5).
+ */
+
+import type { PlainObject } from "../../../values/plain.ts";
+import type { View } from "../../framework/observed-settings.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
+
+export const loadFile = (name: string): string => `/etc/modules-load.d/conn3x-${name}.conf`;
+
+/** The last value of a parameter counts, and systemd sets some in `systemd.conf`. */
+export const optionsFile = (name: string): string => `/etc/modprobe.d/zz-conn3x-${name}.conf`;
+
+/** The kernel makes no difference between `-` and `_`. */
+export const kernelName = (name: string): string => name.replaceAll("-", "_");
+
+/**
+ * Quotes a parameter's value for both the kernel and a shell. If an `install` command of the module contains `$CMDLINE_OPTS`,
+ * modprobe pastes the options into that command (modprobe.d(5)). The schema refuses the characters that are special in quotes.
+ */
+const quoteOption = (value: string): string => (/^[\w,.:/=+@%-]+$/.test(value) ? value : `"${value}"`);
+
+/** `blacklist` alone only ignores the module's aliases: by its name, or as a dependency, it would still load. */
+const blocking = (name: string) => [`blacklist ${name}`, `install ${name} /bin/false`];
+
+export function formatOptionsFile({ name, state, options }: PlainObject): string {
+  const words = entriesOf(options).map(([key, value]) => `${key}=${quoteOption(value)}`);
+  return [
+    "# Managed by Conn3x.",
+    ...(state === "blocked" ? blocking(String(name)) : []),
+    ...(words.length === 0 ? [] : [`options ${String(name)} ${words.join(" ")}`]),
+    "",
+  ].join("\n");
+}
+
+/** The settings that the texts of both files stand for. */
+export function parseModuleFiles(name: string, load: string, options: string): View {
+  const lines = options.split("\n").map((line) => line.trim());
+  const assignments = lines
+    .filter((line) => line.startsWith(`options ${name} `))
+    .flatMap((line) => [...line.matchAll(/([\w.-]+)=(?:"([^"]*)"|(\S*))/g)]);
+  const unblocked = load.split("\n").includes(name) ? "loaded" : "on_demand";
+  return {
+    state: blocking(name).every((line) => lines.includes(line)) ? "blocked" : unblocked,
+    options: Object.fromEntries(assignments.map(([, key, quoted, bare]) => [key, quoted ?? bare])),
+  };
+}

@@ -1,0 +1,55 @@
+/**
+ * @module The locales that a host has, can generate, and uses by default.
+ */
+import { script } from "../../../host/shell/script.ts";
+import { variableIn } from "../../framework/system/config-files.ts";
+import { systemFacts } from "../../framework/system/facts.ts";
+import { type TextFile, textOf } from "../../framework/text/text-file.ts";
+import { rowsOf } from "../../framework/tool-output.ts";
+import { definitionOf, generates, isBuiltIn, normalLocale } from "./names.ts";
+
+export const listPath = "/etc/locale.gen";
+
+export interface LocaleFacts {
+  /** Whether programs can use it now. */
+  readonly available: boolean;
+  /** `locale.gen`, from which Debian and Arch generate all locales anew when the C library is upgraded. */
+  readonly list: TextFile;
+  /** Whether such an upgrade would drop it. */
+  readonly unlisted: boolean;
+  readonly hasDefinition: boolean;
+  /** Lines of name and character map. */
+  readonly supported: readonly string[];
+  readonly settings: { readonly path: string; readonly file: TextFile };
+  readonly isDefault: boolean;
+}
+
+const [debianSettings, systemdSettings] = ["/etc/default/locale", "/etc/locale.conf"];
+const supportedPath = "/usr/share/i18n/SUPPORTED";
+
+export const localeFacts = systemFacts<LocaleFacts, string>({
+  subject: ({ name }) => String(name),
+  files: () => [listPath, debianSettings, systemdSettings],
+  ask: (names) => script`c3x_section available; locale -a 2>/dev/null
+c3x_show ${supportedPath}
+if [ -e /etc/debian_version ]; then c3x_section debian; fi
+for name in ${names.map(definitionOf)}; do
+  if [ -f "/usr/share/i18n/locales/$name" ]; then c3x_section "definition $name"; fi
+done`,
+  facts([list, debian, systemd], sections, name) {
+    const isIt = (other: string) => normalLocale(other) === normalLocale(name);
+    const settings = sections.has("debian")
+      ? { path: debianSettings, file: debian! }
+      : { path: systemdSettings, file: systemd! };
+    const isListed = rowsOf(textOf(list!)).some((line) => generates(line, name));
+    return {
+      available: isBuiltIn(name) || rowsOf(sections.get("available")).some(isIt),
+      list: list!,
+      unlisted: list!.content !== undefined && !isBuiltIn(name) && !isListed,
+      hasDefinition: sections.has(`definition ${definitionOf(name)}`),
+      supported: rowsOf(sections.get(supportedPath)),
+      settings,
+      isDefault: isIt(variableIn(settings.file, "LANG") ?? ""),
+    };
+  },
+});

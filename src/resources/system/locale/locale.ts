@@ -1,0 +1,137 @@
+/**
+ * @module `conn3x_locale`: a generated locale, and the host's default one.
+ *
+ * Faults that it avoids:
+ * - `en_US.UTF-8` and `en_US.utf8` count as two locales; `C.UTF-8`, which needs no generating, is refused.
+ * - `locale-gen` generates all locales anew, and drops those that are not in its list.
+ * - A locale that is missing from `/etc/locale.gen` vanishes with the next upgrade of the C library.
+ *
+ * Reported in ansible-collections/community.general#5142, #8090.
+ */
+
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { didYouMean } from "../../../diagnostics/nearest.ts";
+import { script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import { bool, string } from "../../../values/schema/schema.ts";
+import { matching } from "../../framework/checks.ts";
+import type { StepKind } from "../../framework/kind.ts";
+import { importName, nameId } from "../../framework/name-id.ts";
+import { obstacle } from "../../framework/obstacles.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { hostResource, onRemove } from "../../framework/settings.ts";
+import { systemFile, withEntry, withVariable } from "../../framework/system/config-files.ts";
+import { converging, slowScript } from "../../framework/system/converge.ts";
+import { writeText } from "../../framework/text/write.ts";
+import { wordsOf } from "../../framework/tool-output.ts";
+import { type LocaleFacts, listPath, localeFacts } from "./facts.ts";
+import { definitionOf, generates, isBuiltIn, normalLocale } from "./names.ts";
+
+const schema = hostResource(
+  "A locale that programs can use. It is generated if it is missing, and listed in `/etc/locale.gen` where the host has that.",
+  {
+    name: string({
+      required: true,
+      identity: true,
+      describe: "Name of the locale: `de_DE.UTF-8`.",
+      check: matching(/^[A-Za-z]\w*(?:\.[\w-]+)?(?:@\w+)?$/, 'the name of a locale such as "en_US.UTF-8"'),
+      equivalent: (a, b) => normalLocale(a) === normalLocale(b),
+    }),
+    default: bool({
+      optional: true,
+      observed: true,
+      describe: "Whether it is the host's `LANG`, from the next login on. Unset: left as it is.",
+    }),
+    on_remove: onRemove,
+  },
+);
+
+export const localeKind: StepKind<LocaleFacts> = {
+  role: "step",
+  name: "locale",
+  type: "conn3x_locale",
+  example: `step "english" {
+  locale {
+    name    = "en_US.UTF-8"
+    default = true
+  }
+}`,
+  id: nameId,
+  imported: importName,
+  facts: localeFacts,
+  isOurs: ({ available, unlisted }) => available && !unlisted,
+  observe: ({ isDefault }, object) => (object.default === null ? object : { ...object, default: isDefault }),
+  exclusive: () => listPath,
+  makesHolder: (found) => found.state === "present" && !found.facts.available,
+  ...converging({ noun: "locale", schema, obstacle: findObstacle, operate, remove }),
+};
+
+/** The name and the character map that generate it; undefined if neither the host's list nor the name has a character map. */
+function recipe(name: string, { supported }: LocaleFacts): readonly string[] | undefined {
+  const line = supported.find((one) => generates(one, name));
+  if (line !== undefined) return wordsOf(line);
+  const codeset = /\.([^@]+)/.exec(name)?.[1];
+  return codeset === undefined ? undefined : [name, codeset.toUpperCase().replace(/^UTF8$/, "UTF-8")];
+}
+
+function findObstacle(want: PlainObject, facts: LocaleFacts): Diagnostic | undefined {
+  const name = String(want.name);
+  if ((facts.available && !facts.unlisted) || (facts.hasDefinition && recipe(name, facts))) return undefined;
+  const advice =
+    facts.supported.length === 0
+      ? " Install locales (Debian) or its glibc-langpack (Fedora) in an earlier step."
+      : didYouMean(
+          name,
+          facts.supported.flatMap((line) => wordsOf(line).slice(0, 1)),
+        ) || " /usr/share/i18n/SUPPORTED lists them.";
+  return obstacle("name", "No such locale", `The host cannot generate ${name}.${advice}`);
+}
+
+function operate(want: PlainObject, facts: LocaleFacts): readonly Operation[] {
+  const name = String(want.name);
+  const [listed = name, charmap = ""] = recipe(name, facts) ?? [];
+  const operations: Operation[] = [];
+  if (!facts.available) {
+    // Status 1 of localedef(1): there were warnings, and the locale was written.
+    const generate = script`localedef -c -i ${definitionOf(name)} -f ${charmap} ${listed} || [ $? = 1 ]`;
+    const check = script`locale -m | grep -qxF ${charmap} || { echo ${`the host has no character map ${charmap}`} >&2; exit 1; }`;
+    operations.push(
+      slowScript(`generate the locale ${name}`, script`${check}; ${generate}`, { work: "locales" }),
+    );
+  }
+  if (facts.unlisted) operations.push(...writeList(name, `${listed} ${charmap}`, facts));
+  if (want.default === !facts.isDefault)
+    operations.push(...writeDefault(want.default ? name : undefined, facts));
+  return operations;
+}
+
+/** The line takes the place of the comment that distributions ship for each locale. */
+const writeList = (name: string, line: string, { list }: LocaleFacts): readonly Operation[] =>
+  writeText(
+    list,
+    withEntry(list, (one) => generates(one.replace(/^# ?(?=\S)/, ""), name), line),
+    systemFile(listPath),
+  );
+
+const writeDefault = (
+  name: string | undefined,
+  { settings: { path, file } }: LocaleFacts,
+): readonly Operation[] => writeText(file, withVariable(file, "LANG", name), systemFile(path));
+
+function remove(prior: PlainObject, facts: LocaleFacts, generatedByUs: boolean): readonly Operation[] {
+  const name = String(prior.name);
+  const [listed = name, charmap = ""] = recipe(name, facts) ?? [];
+  const deletes = generatedByUs || prior.on_remove === "delete";
+  const operations = facts.isDefault && deletes ? [...writeDefault(undefined, facts)] : [];
+  if (isBuiltIn(name)) return operations;
+  if (facts.list.content !== undefined && !facts.unlisted)
+    operations.push(...writeList(name, `# ${listed} ${charmap}`, facts));
+  const names = [...new Set([name, listed].map(normalLocale))];
+  if (facts.available && deletes)
+    operations.push(
+      slowScript(`delete the locale ${name}`, script`localedef --delete-from-archive ${names}`, {
+        work: "locales",
+      }),
+    );
+  return operations;
+}

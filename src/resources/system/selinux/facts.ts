@@ -1,0 +1,88 @@
+/**
+ * @module SELinux as the kernel has it (selinuxfs), and the local changes to its policy. These are read from the files that
+ * libsemanage keeps them in: semanage(8) takes about a second to list them.
+ */
+import { script } from "../../../host/shell/script.ts";
+import { setting } from "../../framework/paths/settings.ts";
+import { AnswerError } from "../../framework/reading.ts";
+import { variableIn } from "../../framework/system/config-files.ts";
+import { systemFacts } from "../../framework/system/facts.ts";
+import type { TextFile } from "../../framework/text/text-file.ts";
+import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
+
+export const configPath = "/etc/selinux/config";
+
+export interface SelinuxFacts {
+  readonly config: TextFile;
+  readonly storedMode: string;
+  readonly liveMode: "enforcing" | "permissive" | "disabled";
+  /** Undefined where the policy's default applies. */
+  readonly storedBoolean: boolean | undefined;
+  /** Undefined where the kernel has no such boolean. */
+  readonly liveBoolean: boolean | undefined;
+  /** All that the kernel has, only where the configured one is not among them. */
+  readonly booleans: readonly string[];
+  /** The type in the local rule for the files or the port. */
+  readonly type: string | undefined;
+  readonly hasSemanage: boolean;
+}
+
+/** Empty texts for what is not set. */
+export type SelinuxSubject = readonly [boolean: string, rule: string];
+
+const kernel = "/sys/fs/selinux";
+
+export const selinuxFacts = systemFacts<SelinuxFacts, SelinuxSubject>({
+  subject: (object) => [
+    setting(object, "boolean") ?? "",
+    setting(object, "files") ?? setting(object, "port") ?? "",
+  ],
+  files: () => [configPath],
+  ask: (subjects) => script`c3x_programs semanage
+c3x_show ${kernel}/enforce /var/lib/selinux/*/active/*.local /etc/selinux/*/active/*.local
+for store in /var/lib/selinux/* /var/lib/selinux/*/active /etc/selinux/*/active; do
+  if [ -d "$store" ] && ! [ -r "$store" ]; then c3x_section denied; fi
+done
+for name in ${subjects.flatMap(([name]) => name || [])}; do
+  if [ -f ${kernel}/booleans/"$name" ]; then c3x_show ${kernel}/booleans/"$name"
+  elif cd ${kernel}/booleans 2>/dev/null; then c3x_section booleans; printf '%s\n' *
+  fi
+done`,
+  facts([config], sections, [boolean, rule]) {
+    if (sections.has("denied") && (boolean || rule))
+      throw new AnswerError("is in a policy store that only root can read: set become = true");
+    const policy = variableIn(config!, "SELINUXTYPE") ?? "targeted";
+    const local = (name: string) =>
+      rowsOf(
+        sections.get(`/var/lib/selinux/${policy}/active/${name}.local`) ??
+          sections.get(`/etc/selinux/${policy}/active/${name}.local`),
+      );
+    const enforces = sections.get(`${kernel}/enforce`)?.startsWith("1");
+    const liveMode = enforces ? "enforcing" : "permissive";
+    return {
+      config: config!,
+      storedMode: variableIn(config!, "SELINUX")?.toLowerCase() ?? "disabled",
+      liveMode: enforces === undefined ? "disabled" : liveMode,
+      storedBoolean: local("booleans")
+        .find((row) => row.startsWith(`${boolean}=`))
+        ?.endsWith("=1"),
+      liveBoolean: sections.get(`${kernel}/booleans/${boolean}`)?.startsWith("1"),
+      booleans: rowsOf(sections.get("booleans")),
+      type: typeIn(local(rule.startsWith("/") ? "file_contexts" : "ports"), rule),
+      hasSemanage: sections.hasProgram("semanage"),
+    };
+  },
+});
+
+/** @param rows `PATTERN CONTEXT`, or `portcon tcp 6000 - 6010 CONTEXT`; a context is `user:role:type:level` */
+function typeIn(rows: readonly string[], rule: string): string | undefined {
+  const keyOf = ([first, protocol, ...ports]: readonly string[]) => {
+    if (first === "portcon") return `${ports.join("")}/${protocol}`;
+    return protocol === undefined ? first : undefined;
+  };
+  const context = rows
+    .map(wordsOf)
+    .find((words) => keyOf(words.slice(0, -1)) === rule)
+    ?.at(-1);
+  return context?.split(":")[2] ?? context;
+}

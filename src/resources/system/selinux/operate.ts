@@ -1,0 +1,87 @@
+/**
+ * @module Changes SELinux: setenforce(8), setsebool(8), semanage-fcontext(8), semanage-port(8), restorecon(8).
+ */
+import { type Script, script } from "../../../host/shell/script.ts";
+import type { PlainObject } from "../../../values/plain.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { systemFile, withVariable } from "../../framework/system/config-files.ts";
+import { quickScript, slowScript } from "../../framework/system/converge.ts";
+import { writeText } from "../../framework/text/write.ts";
+import { configPath, type SelinuxFacts } from "./facts.ts";
+
+/** The nearest to a mode that the kernel can get without a reboot. */
+export function reachableMode(mode: string, { liveMode }: SelinuxFacts): string {
+  if (liveMode === "disabled") return liveMode;
+  return mode === "disabled" ? "permissive" : mode;
+}
+
+export function operateSelinux(want: PlainObject, facts: SelinuxFacts): readonly Operation[] {
+  const { mode, boolean, enabled, type } = want;
+  if (typeof mode === "string") return setMode(mode, facts);
+  if (typeof boolean === "string" && typeof enabled === "boolean") {
+    if (facts.storedBoolean === enabled && facts.liveBoolean === enabled) return [];
+    // -P rebuilds the policy, which takes seconds.
+    const persist = facts.storedBoolean === enabled ? [] : ["-P"];
+    return [
+      onPolicy(
+        `set the SELinux boolean ${boolean}`,
+        script`setsebool ${persist} ${boolean} ${enabled ? "on" : "off"}`,
+      ),
+    ];
+  }
+  if (typeof type !== "string" || type === facts.type) return [];
+  const modify = semanage(want, ["-m", "-t", type]);
+  // What the policy itself defines cannot be added, only modified.
+  const change =
+    facts.type === undefined ? script`${semanage(want, ["-a", "-t", type])} || ${modify}` : modify;
+  return [onPolicy("set the SELinux type", change), ...relabel(want)];
+}
+
+export function removeSelinux(prior: PlainObject, { type }: SelinuxFacts): readonly Operation[] {
+  return type === undefined
+    ? []
+    : [onPolicy("remove the SELinux rule", semanage(prior, ["-d"])), ...relabel(prior)];
+}
+
+function setMode(mode: string, facts: SelinuxFacts): readonly Operation[] {
+  const live = reachableMode(mode, facts);
+  const operations: Operation[] = [];
+  if (live !== facts.liveMode)
+    operations.push(quickScript(`make SELinux ${live}`, script`setenforce ${live === "enforcing" ? 1 : 0}`));
+  if (facts.storedMode === mode) return operations;
+  // Files that were written while it was disabled have no labels: selinux(8).
+  if (live === "disabled" && mode !== "disabled")
+    operations.push(
+      quickScript("have files labelled at the next boot", script`printf '%s\n' -F >/.autorelabel`),
+    );
+  return [
+    ...operations,
+    ...writeText(facts.config, withVariable(facts.config, "SELINUX", mode), systemFile(configPath)),
+  ];
+}
+
+function semanage({ files, port }: PlainObject, action: readonly string[]): Script {
+  if (typeof files === "string") return script`semanage fcontext ${action} ${files}`;
+  const [range = "", protocol = ""] = String(port).split("/");
+  return script`semanage port ${action} -p ${protocol} ${range}`;
+}
+
+/** The deepest path that holds all that a pattern matches; empty for the root directory. */
+function rootOf(pattern: string): string {
+  const [, literal = "", rest = ""] = /^((?:[^\\.*+?()[\]{}|^$]|\\\W)*)(.*)/.exec(pattern)!;
+  const path = literal.replace(/\\(.)/g, "$1");
+  return rest === "" || rest.startsWith("(/") ? path : path.slice(0, path.lastIndexOf("/"));
+}
+
+function relabel({ files }: PlainObject): readonly Operation[] {
+  if (typeof files !== "string") return [];
+  const root = rootOf(files);
+  const body =
+    root === ""
+      ? script`echo 'The pattern names no directory. Run restorecon on the files that it is meant for.' >&2`
+      : script`if [ -e ${root} ]; then restorecon -R ${root}; fi`;
+  return [slowScript(`label the files of ${files}`, body, { warns: "Files keep their labels" })];
+}
+
+const onPolicy = (purpose: string, body: Script): Operation =>
+  slowScript(purpose, body, { work: "selinux policy" });

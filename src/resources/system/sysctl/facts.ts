@@ -1,0 +1,98 @@
+/**
+ * @module Kernel parameters as `/proc/sys` has them, and as the next boot sets them.
+ */
+
+import { posix } from "node:path";
+import { nearest } from "../../../diagnostics/nearest.ts";
+import { script } from "../../../host/shell/script.ts";
+import { groupBy } from "../../../values/group-by.ts";
+import type { Sections } from "../../framework/sections.ts";
+import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
+import type { TextFile } from "../../framework/text/text-file.ts";
+import { rowsOf } from "../../framework/tool-output.ts";
+import { fileOf } from "./schema.ts";
+import { dottedName, normalValue, parseAssignments, procPath } from "./syntax.ts";
+
+export interface SysctlFacts {
+  readonly file: TextFile;
+  /** The value in that file. */
+  readonly stored: string | undefined;
+  /** Whether the kernel has the parameter. */
+  readonly exists: boolean;
+  /** Undefined also for a parameter that can only be written. */
+  readonly live: string | undefined;
+  /** Whether other parameters are set after `live` was read: `net.ipv4.ip_forward`, for one, resets several. */
+  readonly isStale?: boolean;
+  /** For a parameter that does not exist: the name with its first wrong part corrected. */
+  readonly similar: string | undefined;
+  /** The last assignment in files that are read after this one. */
+  readonly override: { readonly path: string; readonly value: string } | undefined;
+}
+
+export type SysctlSubject = readonly [name: string, file: string];
+
+/** By rising precedence among files of one name. */
+const directories = ["/usr/lib/sysctl.d", "/usr/local/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d"];
+
+export const sysctlFacts = systemFacts<SysctlFacts, SysctlSubject>({
+  subject: (object) => [dottedName(String(object.name)), fileOf(object)],
+  files: ([, file]) => [file],
+  // Not the shell's `read`: it reads single bytes, and a numeric parameter ends after the first read.
+  ask: (subjects) => script`for d in ${directories}; do c3x_show "$d"/*.conf; done
+c3x_show /etc/sysctl.conf
+set -- ${subjects.map(([name]) => procPath(name))}
+for p do
+  [ ! -f "$p" ] || continue
+  c3x_section "missing $p"
+  while p=\${p%/*}; ! [ -d "$p/" ]; do :; done
+  printf '%s\n' "$p"/*
+done
+c3x_section live
+grep -s '' /dev/null "$@"`,
+  isTidy: true,
+  facts([file], sections, [name, path]) {
+    const siblings = sections.get(`missing ${procPath(name)}`);
+    const files = bootFiles(sections);
+    const last = files.findLast((one) => one.values.has(name) && rank(one.path) > rank(path));
+    return {
+      file: file!,
+      stored: files.find((one) => one.path === path)?.values.get(name),
+      exists: siblings === undefined,
+      live: liveValues(sections).get(procPath(name)),
+      similar: corrected(procPath(name), rowsOf(siblings)),
+      override: last && { path: last.path, value: last.values.get(name)! },
+    };
+  },
+});
+
+/** Files are read in the order of their names, and by sysctl(8) `/etc/sysctl.conf` after all of them. */
+const rank = (path: string): string => (path === "/etc/sysctl.conf" ? "~" : posix.basename(path));
+
+const bootFiles = parsedOnce((sections: Sections) => {
+  const paths = sections.names.filter((name) => name.startsWith("/"));
+  return [...new Map(paths.map((path) => [rank(path), path]))]
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, path]) => ({ path, values: parseAssignments(sections.get(path)!) }));
+});
+
+const liveValues = parsedOnce((sections: Sections) => {
+  const byPath = groupBy(rowsOf(sections.get("live")), (row) => row.slice(0, row.indexOf(":")));
+  return new Map(
+    [...byPath].map(([path, rows]) => [
+      path,
+      normalValue(rows.map((row) => row.slice(path.length + 1)).join(" ")),
+    ]),
+  );
+});
+
+/** @param siblings the entries of the deepest directory of the path that exists */
+function corrected(path: string, siblings: readonly string[]): string | undefined {
+  if (siblings.length === 0) return undefined;
+  const parts = path.split("/");
+  const wrong = siblings[0]!.split("/").length - 1;
+  const near = nearest(
+    parts[wrong]!,
+    siblings.map((one) => posix.basename(one)),
+  );
+  return near && dottedName(parts.with(wrong, near).join("/").slice("/proc/sys/".length));
+}
