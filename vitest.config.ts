@@ -3,9 +3,9 @@ import { defineConfig } from "vitest/config";
 /** Drive OpenTofu, Terraform or Chromium, which takes its time. */
 const engineTests = [
   "provider/{engine,host}.test.ts",
-  "test/contract/engines.test.ts",
+  "test/engines/contract.test.ts",
   "test/{engines,browser}/**/*.test.ts",
-  "test/cli/{engines,engines-json}.test.ts",
+  "test/integration/cli/{engines,engines-json}.test.ts",
   "test/differential/{compiled-circuits,compiled-plans,expressions,generated-circuits,type-constraints}.test.ts",
 ];
 
@@ -41,7 +41,7 @@ const expect = { poll: { timeout: 10_000 } };
 const withoutHosts = {
   tags,
   expect,
-  setupFiles: ["test/unit/setup.ts"],
+  setupFiles: ["test/support/setup.ts"],
   testTimeout: 40_000,
   // The first to ask for the program bundles it.
   hookTimeout: 60_000,
@@ -60,7 +60,7 @@ const together = { tags, expect, maxWorkers: 3, sequence: { groupOrder: 1 } };
 
 export default defineConfig({
   test: {
-    globalSetup: ["test/bundles.ts"],
+    globalSetup: ["test/support/bundles.ts"],
     projects: [
       {
         test: {
@@ -78,10 +78,10 @@ export default defineConfig({
           include: [
             "{src,provider}/**/*.test.ts",
             "test/{unit,contract,differential,cli}/**/*.test.ts",
-            "test/attacks/servers/**/*.test.ts",
+            "test/integration/hostile-servers/**/*.test.ts",
           ],
           exclude: [...engineTests, ...pureTests.include],
-          globalSetup: ["test/unit/left-out.ts"],
+          globalSetup: ["test/support/left-out.ts"],
           ...withoutHosts,
         },
       },
@@ -91,7 +91,7 @@ export default defineConfig({
           include: engineTests,
           // Else the styles of the page are imported as empty texts.
           css: true,
-          setupFiles: ["test/unit/setup.ts"],
+          setupFiles: ["test/support/setup.ts"],
           testTimeout: 60_000,
           hookTimeout: 60_000,
           retry,
@@ -101,9 +101,13 @@ export default defineConfig({
       {
         test: {
           name: "lab",
-          include: ["test/e2e/**/*.test.ts", "test/lab/**/*.test.ts", "test/attacks/**/*.test.ts"],
-          exclude: ["test/attacks/servers/**"],
-          globalSetup: ["test/lab/global-setup.ts"],
+          include: [
+            "test/e2e/**/*.test.ts",
+            "test/support/lab/**/*.test.ts",
+            "test/e2e/attacks/**/*.test.ts",
+          ],
+          exclude: ["test/integration/hostile-servers/**"],
+          globalSetup: ["test/support/lab/global-setup.ts"],
           testTimeout: 120_000,
           hookTimeout: 180_000,
           retry,

@@ -55,9 +55,9 @@ await Promise.all([
     alias: { vitest: "./src/sdk/conformance/runner.ts" },
   }),
   // The product builds without its tests.
-  ...["lab", "bench"]
-    .filter((name) => existsSync(`test/${name}`))
-    .map((name) => buildProgram(`test/${name}/main.ts`, resolve(`dist/${name}.cjs`), version)),
+  ...Object.entries({ lab: "test/support/lab/main.ts", bench: "test/bench/main.ts" })
+    .filter(([, entry]) => existsSync(entry))
+    .map(([name, entry]) => buildProgram(entry, resolve(`dist/${name}.cjs`), version)),
   programsOnly || buildLibraries(),
 ]);
 

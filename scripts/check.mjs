@@ -9,8 +9,8 @@ const checks = {
     "run",
     "--project",
     "unit",
-    "test/unit/import-graph.test.ts",
-    "test/unit/exports.test.ts",
+    "test/repo/import-graph.test.ts",
+    "test/repo/exports.test.ts",
   ],
 };
 

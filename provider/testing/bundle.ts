@@ -5,7 +5,7 @@ import { copyFileSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildProvider } from "../../scripts/bundle.mjs";
-import { sharedBundle } from "../../test/bundles.ts";
+import { sharedBundle } from "../../test/support/bundles.ts";
 
 /**
  * @param entry path of the program's source, from the repository's root

@@ -1,7 +1,7 @@
 /**
  * @module Timing whole processes against each other: interleaved, so that a machine whose speed drifts drifts for all.
  */
-import { must } from "../lab/run.ts";
+import { must } from "../support/lab/run.ts";
 
 export type Command = readonly [program: string, ...args: string[]];
 

@@ -12,8 +12,8 @@ import type { Login } from "../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../src/host/ssh/login/resolve-login.ts";
 import type { Session } from "../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
-import type { LabHost } from "../lab/host.ts";
-import { openLab } from "../lab/lab.ts";
+import type { LabHost } from "../support/lab/host.ts";
+import { openLab } from "../support/lab/lab.ts";
 
 /** Milliseconds of the round trip by which round trips are counted. */
 const farAway = 100;

@@ -15,7 +15,7 @@ import { fromPlain, isPlainObject, type Plain, type PlainObject, toPlain } from 
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import { Unknown } from "../../src/values/value.ts";
 import { getPath } from "../../src/values/walk.ts";
-import { bundleProgram, type Program } from "../cli/program.ts";
+import { bundleProgram, type Program } from "../support/program.ts";
 import { contracts } from "./kinds.ts";
 
 /** Asking any host fails the test. */

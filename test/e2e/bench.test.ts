@@ -5,7 +5,7 @@ import { conn3x } from "../bench/peers/conn3x.ts";
 import { runContest, type Setup } from "../bench/peers/contest.ts";
 import { floors } from "../bench/peers/floor.ts";
 import type { Tool } from "../bench/peers/tool.ts";
-import { describeLab, labHosts } from "../lab/for-tests.ts";
+import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";
 
 const program = bundledProgram();

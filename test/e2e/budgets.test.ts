@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
-import { describeLab, labHosts } from "../lab/for-tests.ts";
+import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";
 import { commonKinds, stepsOf } from "./common-kinds.ts";
 import { fleetBlocks } from "./faults/interrupted-circuit.ts";

@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import { beforeAll } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
-import { bundleProgram } from "../cli/program.ts";
+import { bundleProgram } from "../support/program.ts";
 import type { Outcome } from "./scenario.ts";
 
 export interface Bundled {

@@ -6,7 +6,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import type { labHosts } from "../lab/for-tests.ts";
+import type { labHosts } from "../support/lab/for-tests.ts";
 import { fleetBlocks } from "./faults/interrupted-circuit.ts";
 
 const program = join(import.meta.dirname, "../../dist/conn3x.cjs");

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { layOutMirror } from "../../scripts/mirror.mjs";
 import { findEngines } from "../engines/engine.ts";
 import { openWorkspace } from "../engines/workspace.ts";
-import { describeLab, labHosts } from "../lab/for-tests.ts";
+import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { conn3x } from "./conn3x.ts";
 
 const root = join(import.meta.dirname, "../..");

@@ -6,7 +6,7 @@ import { describe } from "vitest";
 import { lifecycleSuite } from "../../src/sdk/testing/lifecycle.ts";
 import { labCases } from "../contract/kinds.ts";
 import { openWireProvider } from "../contract/wire-provider.ts";
-import { describeLab, labHosts } from "../lab/for-tests.ts";
+import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { labContractSuite } from "./lab-contract.ts";
 
 const program = join(import.meta.dirname, "../../dist/provider/terraform-provider-conn3x");

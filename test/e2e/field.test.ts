@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { beforeAll, describe, expect, test } from "vitest";
-import { describeLab } from "../lab/for-tests.ts";
+import { describeLab } from "../support/lab/for-tests.ts";
 import { kindStage } from "./kind-stage.ts";
 
 describeLab("in the field", () => {

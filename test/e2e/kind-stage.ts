@@ -9,7 +9,7 @@ import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { type Applied, createDriver, type Stored } from "../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
-import { labHosts } from "../lab/for-tests.ts";
+import { labHosts } from "../support/lab/for-tests.ts";
 
 /** Call it once, at the top of a test file's `describeLab`. */
 export function kindStage() {

@@ -8,7 +8,7 @@ import { contracts, labCases, lifeCases, ownedCases } from "../contract/kinds.ts
 import { ownershipSuite } from "../contract/ownership-suite.ts";
 import { adoptionSuite } from "../contract/suites/adoption-suite.ts";
 import { fullSuite } from "../contract/suites/full-suite.ts";
-import type { labHosts } from "../lab/for-tests.ts";
+import type { labHosts } from "../support/lab/for-tests.ts";
 
 /**
  * Runs the rows of the kinds whose contracts name the calling file as their `labTest`, on the first of its hosts. A kind with

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { providerAddress } from "../../provider/reattach.ts";
 import { findEngines } from "../engines/engine.ts";
 import { openWorkspace } from "../engines/workspace.ts";
-import { describeLab, labHosts } from "../lab/for-tests.ts";
+import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";
 import { basicCases } from "./removal/cases.ts";
 import { removalSuite } from "./removal/removal-suite.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
-import { describeLab, labHosts } from "../lab/for-tests.ts";
+import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 
 const name = `conn3x-${manifest.version}-linux-${process.arch}`;
 const circuit = `circuit "self" {

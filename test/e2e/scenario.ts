@@ -7,8 +7,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { LabHost } from "../lab/host.ts";
-import type { Lab } from "../lab/lab.ts";
+import type { LabHost } from "../support/lab/host.ts";
+import type { Lab } from "../support/lab/lab.ts";
 
 /** Drives one engine in a configuration directory. */
 export interface EngineDriver {

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { findEngines } from "../engines/engine.ts";
-import { describeLab, labHosts } from "../lab/for-tests.ts";
-import { step } from "../unit/plan/step-text.ts";
+import { step } from "../integration/plan/step-text.ts";
+import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { conn3x } from "./conn3x.ts";
 
 vi.setConfig({ testTimeout: 400_000 });

@@ -12,8 +12,8 @@ import { pgBackend } from "../../src/engine/state/backend/pg-server.ts";
 import { pgSettings } from "../../src/engine/state/backend/pg-settings.ts";
 import { startHttpStateServer } from "../../src/engine/testing/http-state-server.ts";
 import { findPostgres, startPostgres } from "../../src/engine/testing/postgres.ts";
-import { bundleProgram, type Program } from "../cli/program.ts";
-import { openSite, type Site } from "../cli/site.ts";
+import { openSite, type Site } from "../integration/cli/site.ts";
+import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, titled } from "./engine.ts";
 
 /** Something that keeps a state, running. */

@@ -5,8 +5,8 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../cli/program.ts";
-import { step } from "../unit/plan/step-text.ts";
+import { step } from "../integration/plan/step-text.ts";
+import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, titled } from "./engine.ts";
 
 let program: Program;

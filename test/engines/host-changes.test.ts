@@ -17,7 +17,7 @@ import {
   filesOf,
   type Secret,
   type Stage,
-} from "../unit/host-changes.ts";
+} from "../integration/engine/host-changes.ts";
 import { compileDirectory } from "./compile-directory.ts";
 import { findEngines, titled } from "./engine.ts";
 import { openWorkspace } from "./workspace.ts";

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { compileFiles } from "../../src/compiler/testing/compile-files.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
-import { bundleProgram, type Program } from "../cli/program.ts";
-import { openSite } from "../cli/site.ts";
+import { openSite } from "../integration/cli/site.ts";
+import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, titled } from "./engine.ts";
 
 let program: Program;

@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { bundleProgram, type Program } from "../cli/program.ts";
-import { openSite, type Site } from "../cli/site.ts";
+import { openSite, type Site } from "../integration/cli/site.ts";
+import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, titled } from "./engine.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });

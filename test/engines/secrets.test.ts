@@ -5,9 +5,16 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { all, circuit, environment, expectNothingOf, found, logins } from "../cli/planted-secrets.ts";
-import { bundleProgram, type Program } from "../cli/program.ts";
-import { openSite, type Site } from "../cli/site.ts";
+import {
+  all,
+  circuit,
+  environment,
+  expectNothingOf,
+  found,
+  logins,
+} from "../integration/cli/planted-secrets.ts";
+import { openSite, type Site } from "../integration/cli/site.ts";
+import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, titled } from "./engine.ts";
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 120_000 });

@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { bundleProgram, type Outcome, type Program } from "../cli/program.ts";
+import { bundleProgram, type Outcome, type Program } from "../support/program.ts";
 import { findEngines, titled } from "./engine.ts";
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 60_000 });

@@ -7,8 +7,8 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
-import { bundleProgram, type Program } from "../cli/program.ts";
-import { openSite, type Site } from "../cli/site.ts";
+import { openSite, type Site } from "../integration/cli/site.ts";
+import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, titled } from "./engine.ts";
 import { openWorkspace, type Workspace } from "./workspace.ts";
 

@@ -4,10 +4,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { LabHost } from "../../lab/host.ts";
-import type { Lab } from "../../lab/lab.ts";
-import { delayingRelay } from "../../lab/relay.ts";
-import { sleep } from "../../lab/run.ts";
+import type { LabHost } from "../../support/lab/host.ts";
+import type { Lab } from "../../support/lab/lab.ts";
+import { delayingRelay } from "../../support/lab/relay.ts";
+import { sleep } from "../../support/lab/run.ts";
 import { type Cost, costOf } from "./cost.ts";
 import type { Floors } from "./floor.ts";
 import { type Scenario, type ScenarioName, scenarios } from "./scenarios.ts";

@@ -3,10 +3,10 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { allMembers, groupDirectories, makeGroup } from "../../lab/cgroup.ts";
-import type { Lab } from "../../lab/lab.ts";
-import { signal } from "../../lab/processes.ts";
-import { run } from "../../lab/run.ts";
+import { allMembers, groupDirectories, makeGroup } from "../../support/lab/cgroup.ts";
+import type { Lab } from "../../support/lab/lab.ts";
+import { signal } from "../../support/lab/processes.ts";
+import { run } from "../../support/lab/run.ts";
 import type { Command } from "../measure.ts";
 
 /** Times are milliseconds. */

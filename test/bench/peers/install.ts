@@ -4,7 +4,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { must } from "../../lab/run.ts";
+import { must } from "../../support/lab/run.ts";
 import { ansible } from "./ansible.ts";
 import { pyinfra } from "./pyinfra.ts";
 import type { Tool } from "./tool.ts";

@@ -1,7 +1,7 @@
 /**
  * @module The situations that are measured. Each starts from what the one before has left.
  */
-import type { LabHost } from "../../lab/host.ts";
+import type { LabHost } from "../../support/lab/host.ts";
 import { notifyingFile, reset } from "./workload.ts";
 
 export interface Scenario {

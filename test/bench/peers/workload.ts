@@ -1,7 +1,7 @@
 /**
  * @module What every tool is to make of a host: 20 steps and a handler. It is checked by a script that no tool takes part in.
  */
-import type { LabHost } from "../../lab/host.ts";
+import type { LabHost } from "../../support/lab/host.ts";
 
 const upTo = (count: number) => [...Array(count).keys()];
 

@@ -5,8 +5,8 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { followPage } from "../../cli/follow-page.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { followPage } from "../../integration/cli/follow-page.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 
 describeLab("a fleet with modules", { timeout: 600_000 }, () => {

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { findEngines, titled } from "../../engines/engine.ts";
-import type { HostsOfFile } from "../../lab/for-tests.ts";
+import type { HostsOfFile } from "../../support/lab/for-tests.ts";
 import { upgradePackages } from "./package-upgrade.ts";
 import { repository, type Workplace, workplace } from "./workplace.ts";
 

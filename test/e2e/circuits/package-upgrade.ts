@@ -5,8 +5,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { cacheDirectory } from "../../lab/base.ts";
-import type { LabHost } from "../../lab/host.ts";
+import { cacheDirectory } from "../../support/lab/base.ts";
+import type { LabHost } from "../../support/lab/host.ts";
 
 async function installedFrom(host: LabHost, sources: readonly string[]) {
   const listing = await host.must(

@@ -1,7 +1,7 @@
 /** The ready-made circuits that set up the host itself. */
 import type { Socket } from "node:dgram";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { applyAndRepair, exhaustive, type Story, storyStage, upgradeAndRemove } from "./life-cycle.ts";
 import { startTimeServer } from "./time-server.ts";
 import { labScript } from "./workplace.ts";

@@ -4,14 +4,15 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect } from "vitest";
-import { followPage } from "../../cli/follow-page.ts";
-import type { Lab } from "../../lab/lab.ts";
+import { followPage } from "../../integration/cli/follow-page.ts";
+import type { Lab } from "../../support/lab/lab.ts";
 import { conn3x } from "../conn3x.ts";
 
 export const repository = join(import.meta.dirname, "../../..");
 
-/** A script of `test/lab` that prepares a host. */
-export const labScript = (name: string): string => readFileSync(join(repository, "test/lab", name), "utf8");
+/** A script of `test/support/lab` that prepares a host. */
+export const labScript = (name: string): string =>
+  readFileSync(join(repository, "test/support/lab", name), "utf8");
 
 export type Workplace = ReturnType<typeof workplace>;
 

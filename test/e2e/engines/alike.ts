@@ -4,7 +4,7 @@
  */
 import { beforeAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { type ChapterRecord, chapters, live, type Telling } from "./story.ts";
 
 /**

@@ -5,9 +5,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { bundleProgram, type Program } from "../../cli/program.ts";
 import { findEngines, titled } from "../../engines/engine.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { bundleProgram, type Program } from "../../support/program.ts";
 
 const lab = labHosts(1);
 let program: Program;

@@ -11,8 +11,8 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { findEngines, titled } from "../../engines/engine.ts";
 import { actionOf } from "../../engines/json.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
-import { until } from "../../lab/run.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { until } from "../../support/lab/run.ts";
 import { conn3x } from "../conn3x.ts";
 
 const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };

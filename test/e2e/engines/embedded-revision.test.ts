@@ -6,8 +6,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
-import type { LabHost } from "../../lab/host.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import type { LabHost } from "../../support/lab/host.ts";
 import { bundledProgram } from "../bundled.ts";
 import { fleetBlocks } from "../faults/interrupted-circuit.ts";
 

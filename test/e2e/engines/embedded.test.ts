@@ -1,7 +1,7 @@
 /**
  * The main job on two real hosts with the embedded engine, through the built command.
  */
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 import { type EngineDriver, mainJob } from "../scenario.ts";
 

@@ -16,8 +16,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { findEngines, titled } from "../../engines/engine.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
-import { until } from "../../lab/run.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { until } from "../../support/lab/run.ts";
 import { conn3x } from "../conn3x.ts";
 
 const program = join(import.meta.dirname, "../../../dist/conn3x.cjs");

@@ -7,9 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
-import type { LabHost } from "../../lab/host.ts";
-import type { Lab } from "../../lab/lab.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import type { LabHost } from "../../support/lab/host.ts";
+import type { Lab } from "../../support/lab/lab.ts";
 import { conn3x } from "../conn3x.ts";
 import { planIn } from "./story.ts";
 

@@ -3,7 +3,7 @@
  * attached.
  */
 import { findEngines } from "../../engines/engine.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 import { mainJob } from "../scenario.ts";
 

@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { expect, test } from "vitest";
 import { type Engine, findEngines } from "../../engines/engine.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
-import { run } from "../../lab/run.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { run } from "../../support/lab/run.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const page = readFileSync(join(root, "docs/opentofu.md"), "utf8");

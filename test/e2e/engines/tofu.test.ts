@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace, type RunResult, type Workspace } from "../../engines/workspace.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 import { mainJob, type Outcome } from "../scenario.ts";
 

@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach } from "vitest";
-import type { LabHost } from "../../lab/host.ts";
-import type { Lab } from "../../lab/lab.ts";
+import type { LabHost } from "../../support/lab/host.ts";
+import type { Lab } from "../../support/lab/lab.ts";
 import { conn3x } from "../conn3x.ts";
 
 /** Called in a `describe`. @param lab whose hosts are there when a test runs */

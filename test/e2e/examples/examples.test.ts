@@ -6,7 +6,7 @@ import { setTimeout } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { findEngines, titled } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { labScript, repository, type Workplace, workplace } from "../circuits/workplace.ts";
 
 describeLab("examples", { timeout: 600_000 }, () => {

@@ -9,8 +9,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { whyNoLab } from "../../lab/available.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { whyNoLab } from "../../support/lab/available.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 
 const program = bundledProgram();

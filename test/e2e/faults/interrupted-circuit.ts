@@ -1,8 +1,8 @@
 /**
  * @module The circuit that interruption tests apply, and an independent look at what became of it.
  */
-import type { LabHost } from "../../lab/host.ts";
-import type { Lab } from "../../lab/lab.ts";
+import type { LabHost } from "../../support/lab/host.ts";
+import type { Lab } from "../../support/lab/lab.ts";
 
 const notes = ["one", "two", "three", "four"];
 

@@ -22,9 +22,9 @@ import { readState } from "../../../src/engine/state/read-state.ts";
 import { journalPath } from "../../../src/engine/state/store.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
-import type { LabHost } from "../../lab/host.ts";
-import type { Lab } from "../../lab/lab.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import type { LabHost } from "../../support/lab/host.ts";
+import type { Lab } from "../../support/lab/lab.ts";
 import { bundledProgram } from "../bundled.ts";
 import { interruptedCircuit, leftovers, managedPaths, type Seen, see } from "./interrupted-circuit.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { kinds } from "../../../src/resources/index.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";
 import { kindStage } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
@@ -18,7 +18,7 @@ describeLab("containers", () => {
     expect(await planProblems(kind, settings)).toMatchObject([{ detail: expect.stringContaining(text) }]);
 
   beforeAll(async () => {
-    await must(readFileSync(join(import.meta.dirname, "../../lab/container-engines.sh"), "utf8"));
+    await must(readFileSync(join(import.meta.dirname, "../../support/lab/container-engines.sh"), "utf8"));
   }, 500_000);
 
   labContractSuite(lab, import.meta.filename);

@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect } from "vitest";
 import { lifecycleSuite } from "../../../src/sdk/testing/lifecycle.ts";
 import { lifeCases } from "../../contract/kinds.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
 describeLab("files with busybox", () => {

@@ -1,7 +1,7 @@
 /** `acl` and `capabilities` with the real tools. */
 import { beforeAll, describe, expect, test } from "vitest";
 import type { Stored } from "../../../src/sdk/testing/harness.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
 

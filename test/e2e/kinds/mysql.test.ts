@@ -4,7 +4,7 @@ import { quote } from "../../../src/host/shell/script.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { mysql } from "../../contract/database-rows.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { circuitStage } from "../circuit-stage.ts";
 import { kindStage } from "../kind-stage.ts";

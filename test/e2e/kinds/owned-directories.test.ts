@@ -1,6 +1,6 @@
-/** Edits of files in directories that belong to a user or a service. What must be refused there is in test/attacks. */
+/** Edits of files in directories that belong to a user or a service. What must be refused there is in test/e2e/attacks. */
 import { expect, test } from "vitest";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
 
 describeLab("a line in a directory of somebody else", () => {

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { setPermissions } from "../../../src/resources/files/permissions/operate.ts";
 import { parseModeChange } from "../../../src/values/file-mode.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";
 import { kindStage } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";

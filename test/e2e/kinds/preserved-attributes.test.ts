@@ -1,7 +1,7 @@
 /** Edits keep a file's mode, owner, ACL and extended attributes with GNU coreutils, uutils and BusyBox. */
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { accountFiles } from "../../../src/resources/access/shared/accounts/account-files.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { busyboxFirst, softwareStage, unpack, uutilsFirst } from "../software/stage.ts";
 
 /** Copies of the tools that inspect files, which stay available when a test hides them from Conn3x. */

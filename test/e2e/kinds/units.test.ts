@@ -3,7 +3,7 @@
  * done to one by another of its names is done to it.
  */
 import { beforeAll, describe, expect, test } from "vitest";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
 
 const sleeps = "ExecStart=/bin/sleep 1000";

@@ -1,7 +1,7 @@
 /** A plan tells of a path that will be refused, also where other steps change the host. */
 import { beforeAll, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
 
 describeLab("plans with unsafe paths", () => {

@@ -5,7 +5,7 @@ import { accountFiles } from "../../../src/resources/access/shared/accounts/acco
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { publicKey } from "../../contract/public-keys.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
 
 const [one, two] = [publicKey(1), publicKey(2)];

@@ -9,8 +9,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, beforeEach, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
-import type { LabHost } from "../../lab/host.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import type { LabHost } from "../../support/lab/host.ts";
 import { conn3x } from "../conn3x.ts";
 
 const engines: readonly (readonly [string, readonly string[]])[] = [

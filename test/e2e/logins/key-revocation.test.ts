@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { fleetBlocks } from "../faults/interrupted-circuit.ts";
 import { softwareStage } from "../software/stage.ts";

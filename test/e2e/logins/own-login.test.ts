@@ -6,7 +6,7 @@ import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
 import { beginTrial, confirmTrial } from "../../../src/host/shell/trial.ts";
 import { publicKey } from "../../contract/public-keys.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
 
 const lockout = { severity: "warning", summary: "Takes away what this run is logged in by" };

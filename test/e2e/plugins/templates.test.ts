@@ -18,7 +18,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { findEngines, titled } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
 const lab = labHosts(1);
 const root = join(import.meta.dirname, "../../..");

@@ -6,7 +6,7 @@ import { dirname } from "node:path";
 import { describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
-import type { labHosts } from "../../lab/for-tests.ts";
+import type { labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { alternatives, oneLine, type RemovalCase, removalStage, respell, step } from "./removal-stage.ts";
 

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import type { labHosts } from "../../lab/for-tests.ts";
+import type { labHosts } from "../../support/lab/for-tests.ts";
 import type { Bundled } from "../bundled.ts";
 import { fleetBlocks } from "../faults/interrupted-circuit.ts";
 

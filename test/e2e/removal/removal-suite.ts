@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
-import type { labHosts } from "../../lab/for-tests.ts";
+import type { labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { alternatives, type RemovalCase, removalStage, respell, step } from "./removal-stage.ts";
 

@@ -1,6 +1,6 @@
 /** `certificate`, judged by `openssl verify`. */
 import { beforeAll, expect, test } from "vitest";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { install, softwareStage } from "./stage.ts";
 

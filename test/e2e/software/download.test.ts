@@ -1,6 +1,6 @@
 /** `download` with curl, GNU wget and BusyBox, from a server on the host itself. */
 import { beforeAll, describe, expect, test } from "vitest";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { busyboxFirst, install, serve, server, softwareStage } from "./stage.ts";
 

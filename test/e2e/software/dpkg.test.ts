@@ -1,6 +1,6 @@
 /** `debconf`, `alternatives` and `divert`, with a package that asks questions and ships a file. */
 import { beforeAll, expect, test } from "vitest";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { softwareStage } from "./stage.ts";
 

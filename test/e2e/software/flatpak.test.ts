@@ -1,7 +1,7 @@
 /** `flatpak` with runtimes that the test builds. */
 import { beforeAll, expect, test } from "vitest";
 import { built } from "../../contract/kinds/flatpak.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { softwareStage, unpack } from "./stage.ts";
 

@@ -1,7 +1,7 @@
 /** `git` with other users on the host, and with local data that it must keep. */
 import { beforeAll, describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { busyboxFirst, softwareStage, unpack } from "./stage.ts";
 
 describeLab("git safety", () => {

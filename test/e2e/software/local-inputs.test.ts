@@ -4,7 +4,7 @@ import { script } from "../../../src/host/shell/script.ts";
 import { checkOwnedPath } from "../../../src/resources/framework/paths/owned-inputs.ts";
 import { requireTrustedTrees } from "../../../src/resources/framework/paths/trusted-tree.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { softwareStage, unpack } from "./stage.ts";
 
 describeLab("local inputs", () => {

@@ -6,7 +6,7 @@
  * @module-tag exhaustive
  */
 import { beforeAll, describe, expect, test } from "vitest";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { install, makePgpKey, softwareStage } from "./stage.ts";
 
 const rpmRepository = String.raw`mkdir -p /etc/rpm /etc/dnf/vars /srv/rpm; cd /srv/rpm

@@ -1,6 +1,6 @@
 /** `repository` with apt and a signed repository. Other managers: managers.test.ts. */
 import { beforeAll, expect, test } from "vitest";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { makePackages } from "../kinds/x-packages.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { install, makePgpKey, serve, server, softwareStage } from "./stage.ts";

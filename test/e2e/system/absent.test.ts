@@ -1,6 +1,6 @@
 /** `absent` on a real host. */
 import { expect, test } from "vitest";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";
 import { softwareStage } from "../software/stage.ts";
 

@@ -1,7 +1,7 @@
 /** Entries of fstab that would stop the next boot. `findmnt --verify` and `mount -a` judge the entries that are written. */
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";
 import { attachDevice } from "./loop-devices.ts";
 import { systemStage } from "./stage.ts";

@@ -9,7 +9,7 @@ import type { Stored } from "../../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { circuitStage } from "../circuit-stage.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";

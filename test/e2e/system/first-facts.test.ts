@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findEngines, titled } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
 const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
 

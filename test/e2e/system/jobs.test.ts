@@ -3,7 +3,7 @@
  */
 
 import { describe, expect, test } from "vitest";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { systemStage } from "./stage.ts";
 

@@ -3,7 +3,7 @@
  */
 
 import { beforeAll, describe, expect, test } from "vitest";
-import { describeLab } from "../../lab/for-tests.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { systemStage } from "./stage.ts";
 import { apparmorStandIn, moduleStandIn, selinuxStandIn } from "./stand-ins.ts";

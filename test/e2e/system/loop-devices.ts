@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import type { LabHost } from "../../lab/host.ts";
+import type { LabHost } from "../../support/lab/host.ts";
 
 /**
  * Gives the host a blank, sparse device as `/dev/lab/NAME`. The kernel frees it once it is released and unmounted, also when this

@@ -1,6 +1,6 @@
 /** What happens to a host in the middle of an apply: the steps before it are recorded, and the next apply does the rest. */
 import { expect, test } from "vitest";
-import { describeLab, labHosts } from "../../lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";
 
 const step = (name: string, kind: string, ...settings: string[]): string =>

@@ -1,0 +1,193 @@
+/** `conn3x circuits`, and `source = "conn3x//NAME"`. What the circuits do on hosts is in test/e2e/circuits. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { bundleProgram, type Program } from "../../support/program.ts";
+
+const circuits = join(import.meta.dirname, "../../../circuits");
+const names = readdirSync(circuits).filter((name) => name !== "README.md");
+let program: Program;
+let cwd: string;
+
+beforeAll(async () => {
+  program = await bundleProgram();
+});
+beforeEach(() => {
+  cwd = mkdtempSync(join(tmpdir(), "conn3x-ready-made-"));
+});
+afterEach(() => rmSync(cwd, { recursive: true }));
+
+const conn3x = (...args: string[]) => program.run(args, { cwd });
+
+/** @param calls arguments by circuit */
+const configure = (calls: Readonly<Record<string, string>>) => configureAll(Object.entries(calls));
+
+function configureAll(calls: readonly (readonly [name: string, given: string])[]): void {
+  const blocks = calls.map(
+    ([name, given], i) => `module "m${i}" {\nsource = "conn3x//${name}"\n${given}\n}\n`,
+  );
+  writeFileSync(
+    join(cwd, "main.circuit.hcl"),
+    `circuit "web" {\nhosts = { web1 = "127.0.0.1" }\n${blocks.join("")}}\n`,
+  );
+}
+
+test("list and the index page have all of them", async () => {
+  expect((await conn3x("circuits", "list")).stdout.match(/^\w+(?= {2,}[A-Z])/gm)).toEqual(names);
+  expect(readFileSync(join(circuits, "README.md"), "utf8").match(/\w+(?=\/README)/g)).toEqual(names);
+});
+
+test("they are formatted, and have no file that compiling would leave behind", async () => {
+  expect(await conn3x("fmt", "-check", "-recursive", circuits)).toMatchObject({ status: 0, stdout: "" });
+  const files = names.flatMap((name) => readdirSync(join(circuits, name)));
+  expect(files.filter((file) => file !== "README.md" && !file.endsWith(".circuit.hcl"))).toEqual([]);
+});
+
+test.each(names)("%s has a transcript, an output, and variables with types and descriptions", (name) => {
+  const read = (file: string) => readFileSync(join(circuits, name, file), "utf8");
+  expect(read("README.md")).toMatch(/^```console\n.*^\$ conn3x apply .*\*\*Removing\*\*/ms);
+  expect(read("main.circuit.hcl")).toMatch(/^output "/m);
+  const variables = read("variables.circuit.hcl").split(/^(?=variable )/m);
+  expect(variables.filter((text) => !/^ {2}description +=.*^ {2}type +=/ms.test(text))).toEqual([]);
+});
+
+test("show has the page, variables and outputs, but not the generated ones", async () => {
+  const { stdout } = await conn3x("circuits", "show", "nginx");
+  expect(stdout).toMatch(
+    /"conn3x\/\/nginx".*sites \(required\).*ipv6 \(bool, default true\).*ports \(output\)/s,
+  );
+  expect(stdout).not.toContain("conn3x_");
+});
+
+test("copy overwrites nothing", async () => {
+  expect((await conn3x("circuits", "copy", "redis", "a/b")).stdout).toContain('source = "./a/b"');
+  writeFileSync(join(cwd, "a/b/main.circuit.hcl"), "mine");
+  expect(await conn3x("circuits", "copy", "redis", "a/b")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("a/b exists already"),
+  });
+  expect(readFileSync(join(cwd, "a/b/main.circuit.hcl"), "utf8")).toBe("mine");
+});
+
+test("a name is one of the list, never a path", async () => {
+  configure({ ngnix: "", "../examples/fleet/modules/base": "" });
+  const { stderr } = await conn3x("validate");
+  expect(stderr.match(/Unknown ready-made circuit/g)).toHaveLength(2);
+  expect(stderr).toContain('"nginx"?');
+  expect((await conn3x("circuits", "copy", "../docs", "x")).stderr).toContain("Unknown ready-made circuit");
+});
+
+test("only compiling writes, beside the caller, and what is no longer called is removed", async () => {
+  configure({
+    sshd: "",
+    chrony: "",
+    firewall: "",
+    kernel: "",
+    redis: "",
+    container_host: "",
+    unattended_upgrades: "",
+  });
+  expect(await conn3x("validate")).toMatchObject({ status: 0, stderr: "" });
+  expect(readdirSync(cwd)).toEqual(["main.circuit.hcl"]);
+  expect((await conn3x("compile")).stdout).toContain("Wrote conn3x_circuits/sshd/main.circuit.tf");
+  expect(readFileSync(join(cwd, "main.circuit.tf"), "utf8")).toContain('"./conn3x_circuits/sshd"');
+  configure({ chrony: "" });
+  expect((await conn3x("compile")).stdout).toContain("Removed conn3x_circuits/sshd/main.circuit.tf");
+});
+
+test("a misspelt optional attribute does not get its default", async () => {
+  configure({
+    firewall: 'allow = { db = { ports = [5432], form = ["10.0.0.0/8"] } }',
+    nginx:
+      'sites = { for name in ["a"] : name => { root = "/a", tls = { certificate = "c", key = "k", prot = 1 } } }',
+    unattended_upgrades: 'reboot_windows = [{ start = "04:00", hosts = ["canary"] }]',
+  });
+  const { status, stderr } = await conn3x("validate");
+  expect(status).toBe(1);
+  expect(stderr.match(/(?<=Unknown attribute ")\w+/g)).toEqual(["form", "prot", "hosts"]);
+  expect(stderr).toContain('"from"?');
+});
+
+const backup = (url: string) =>
+  ["backup", `repository = "${url}"\npaths = ["/"]\npassword = "long enough to pass"`] as const;
+const redis = (setting: string) => ["redis", `settings = { ${setting} }`] as const;
+const standby = (login: string) =>
+  ["postgresql", `major_version = 15\nsettings = { primary_conninfo = "${login}" }`] as const;
+
+test.each([
+  backup("rest:https://al:a/b@store"),
+  backup("s3:https://al:b@store"),
+  redis('MasterAuth = "a"'),
+  redis('user = "al on >a"'),
+  standby("user=al password=a"),
+])("%s refuses the password in %j", async (name, given) => {
+  configure({ [name]: given });
+  expect((await conn3x("validate")).stderr).toContain("would be stored in the state");
+});
+
+test("the name of a user is not taken for a password", async () => {
+  configureAll([
+    backup("sftp://al@store:22/a"),
+    backup("sftp:al@store:/a"),
+    redis('masteruser = "al"'),
+    standby("user=al passfile=/a"),
+  ]);
+  expect(await conn3x("validate")).toMatchObject({ status: 0, stderr: "" });
+});
+
+test("each refuses a wrong value without a host", async () => {
+  const wrong = [
+    ["accounts", "people = { al = { keys = [] } }", "Everybody needs a key"],
+    ["backup", 'repository = "/b"\npaths = ["/"]\npassword = "HUSH"', "needs 12 characters"],
+    ["certificates", 'authority_host = "web1"\ncertificates = { ca = {} }', "ca is the authority's"],
+    ["chrony", 'allow = ["all"]', "allow has networks"],
+    ["container_host", 'containers = { a = { image = "nginx" } }', "needs its registry"],
+    ["firewall", "ssh_from = []", "ssh_from needs"],
+    ["haproxy", 'services = { a = { port = 80, servers = { b = "b" } } }', "ADDRESS:PORT"],
+    ["kernel", 'arguments = ["$(reboot)"]', "NAME=VALUE"],
+    ["nginx", "sites = { a = {} }", "exactly one of root"],
+    ["node_exporter", "port = 80", "does not run as root"],
+    ["postgresql", 'major_version = 15\npasswords = { a = "HUSH" }', "not in roles"],
+    ["redis", 'password = "HUSH"', "needs 16 characters"],
+    ["sshd", 'root_login = "yes"', "root_login is no"],
+    ["unattended_upgrades", 'origins = ["backports"]', "An origin is a pattern"],
+    ["users_baseline", "umask = 027", "three octal digits"],
+    ["accounts", 'people = {}\npassword_hashes = { al = "HUSH" }', "not in people"],
+    [
+      "nginx",
+      'sites = { for name in ["a", "A"] : name => { names = [name], root = "/a" } }',
+      "the same name",
+    ],
+    [
+      "nginx",
+      'sites = { a = { names = ["a"], root = "/a", port = 443 }, b = { root = "/b", tls = { certificate = "c", key = "k" } } }',
+      "TLS for all sites",
+    ],
+    ["nginx", 'sites = { a = { root = "/a" }, b = { root = "/b" } }', "or none, on the same port"],
+    ["nginx", 'sites = { a = { root = "srv" } }', "root is an absolute path"],
+    ["nginx", 'sites = { a = { proxy = "127.0.0.1:3000" } }', "proxy is a URL"],
+    [
+      "nginx",
+      'sites = { a = { root = "/a", tls = { certificate = "c", key = "k", port = 70000 } } }',
+      "tls.port are from 1",
+    ],
+    ["haproxy", 'services = { a = { port = 70000, servers = { b = "b:80" } } }', "service's port is from 1"],
+    ["haproxy", 'services = { a = { port = 80, servers = { "b/c" = "b:80" } } }', "Names of services"],
+    ["postgresql", "major_version = 15\nport = 543", "PostgreSQL does not run as root"],
+    ["postgresql", `major_version = 15\nlisten = ["a'"]`, "listen has addresses"],
+    ["redis", 'listen = ["127.0.0.1", "{address}"]', "Without a password Redis refuses"],
+    ["redis", "port = 637", "Redis does not run as root"],
+    ["node_exporter", `collectors = { "';id;'" = true }`, "Names of collectors"],
+    ["node_exporter", 'labels = { host = "a" }', "not named host"],
+    ["redis", 'settings = { AppendOnly = "yes" }', "Use the variables listen"],
+    ["sshd", 'allow_users = [""]', "would allow everybody"],
+    ["unattended_upgrades", 'exclude = ["*-dev"]', "exclude has regular expressions"],
+  ] as const;
+  configureAll(wrong.map(([name, given]) => [name, given]));
+  const output = (await conn3x("validate")).stderr.replace(/[\s│]+/g, " ");
+  for (const [, , message] of wrong) expect(output).toContain(message);
+  expect(output.match(/has an invalid value/g)).toHaveLength(wrong.length);
+  expect(new Set(wrong.map(([name]) => name))).toEqual(new Set(names));
+  expect(output).not.toContain("HUSH");
+});

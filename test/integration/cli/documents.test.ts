@@ -1,0 +1,57 @@
+/**
+ * Where Markdown and HTML go, and what else is shown meanwhile. The page itself is tested in test/engines/browser.
+ */
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { bundleProgram, type Program } from "../../support/program.ts";
+import { openSite, type Site } from "./site.ts";
+
+vi.setConfig({ testTimeout: 120_000 });
+
+let program: Program;
+let site: Site;
+beforeAll(async () => {
+  [program, site] = await Promise.all([bundleProgram(), openSite()]);
+});
+afterAll(async () => {
+  await site?.remove();
+});
+
+const conn3x = (...args: string[]) => program.run(args, { cwd: site.directory, input: "yes\n" });
+const page = () => readFileSync(join(site.directory, "page.html"), "utf8");
+
+test.each([
+  [["-format=html", "-out=missing/page.html"], "Page cannot be written"],
+  [["-out=saved"], "-out needs -format=html"],
+])("apply %j is refused before anything is done", async (options, error) => {
+  expect(await conn3x("apply", ...options)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining(error),
+  });
+  expect(existsSync(site.path("srv/site"))).toBe(false);
+});
+
+test("-out gets the page and not the saved plan; after an error, not the page of the run before", async () => {
+  const { status, stdout } = await conn3x("plan", "-format=html", "-out", "page.html", "-detailed-exitcode");
+  expect([status, stdout]).toEqual([2, expect.stringContaining("Plan: 1 of 1 host changes.")]);
+  expect(page()).toContain("<title>Conn3x plan: 1 of 1 host changes. 3 new; 1 handler runs.</title>");
+  // A limit that fits no host is an error, too (ansible/ansible#14693).
+  expect(await conn3x("plan", "-format=html", "-out=page.html", "-limit=wbe1")).toMatchObject({ status: 1 });
+  expect(page()).toContain("<summary>Error: There is no host");
+});
+
+test("standard output has the result of an apply alone: its plan and question are on standard error", async () => {
+  const { stdout, stderr } = await conn3x("apply", "-format=markdown");
+  expect(stdout).toMatch(/^### Conn3x apply\n\n\*\*Apply complete.*3 new; 1 handler ran/);
+  expect(stderr).toMatch(/Plan: 1 of 1 host changes.*Enter a value:/s);
+});
+
+test("drift keeps its exit status", async () => {
+  writeFileSync(site.path("srv/site/page"), "by hand\n");
+  const { status, stdout } = await conn3x("drift", "-format=markdown");
+  expect([status, stdout]).toEqual([
+    2,
+    expect.stringMatching(/^### Conn3x drift\n.*\n- +hello\n\+ +by hand\n/s),
+  ]);
+});

@@ -1,0 +1,53 @@
+/**
+ * Holds the tutorial to what really happens: its files are written, its commands run in their order on a host inside
+ * this process, and what it shows of their output must be in it.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { bundleProgram, type Program } from "../../support/program.ts";
+import { followPage } from "./follow-page.ts";
+
+let program: Program;
+let host: DemoHost;
+let directory: string;
+
+beforeAll(async () => {
+  program = await bundleProgram();
+  host = await startDemoHost({ units: ["nginx.service"] });
+  directory = mkdtempSync(join(tmpdir(), "conn3x-tutorial-"));
+  writeFileSync(join(directory, "key"), host.privateKey, { mode: 0o600 });
+});
+
+afterAll(async () => {
+  await host?.close();
+  if (directory !== undefined) rmSync(directory, { recursive: true, force: true });
+});
+
+/** The reader's host is ours here, and paths are below its directory. */
+const ours = (text: string): string =>
+  text
+    .replace(
+      'web1 = "10.0.1.5"',
+      `web1 = { address = "${host.address}", port = ${host.port}, host_key = "${host.hostKey}" }`,
+    )
+    .replace(
+      /ssh \{[^}]*\}/,
+      `ssh {\n    user             = "${host.user}"\n    private_key_file = "key"\n    agent            = false\n  }`,
+    )
+    .replaceAll("/srv/site", join(host.root, "srv/site"));
+
+test("the tutorial", async () => {
+  const commands = await followPage("tutorial.md", {
+    directory,
+    ours,
+    async run(args) {
+      const { stdout, stderr } = await program.run(args, { cwd: directory, input: "yes\n" });
+      expect(stderr, args.join(" ")).toBe("");
+      return stdout;
+    },
+  });
+  expect(commands).toBeGreaterThan(10);
+}, 120_000);

@@ -1,0 +1,253 @@
+/**
+ * Equal definitions in HCL and TypeScript compile to equal resources. The circuits of the repository are turned into calls of the
+ * constructs mechanically, so a new example is covered as it is.
+ */
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { literalString } from "../../../src/compiler/hosts/literal.ts";
+import { emitJson, literalKey, loadConfiguration } from "../../../src/compiler/index.ts";
+import { SourceFile } from "../../../src/diagnostics/source.ts";
+import { parseFile } from "../../../src/lang/hcl/parse/parse.ts";
+import { printExpression } from "../../../src/lang/hcl/print/print.ts";
+import type { Block, Body, Expression } from "../../../src/lang/hcl/tree.ts";
+import { kinds as builtIn, documentedKinds } from "../../../src/resources/index.ts";
+import * as ts from "../../../src/sdk/constructs/index.ts";
+import { string } from "../../../src/values/schema/schema.ts";
+
+const root = join(import.meta.dirname, "../../..");
+const folders = ["examples", "circuits"];
+const isOurs = (path: string) => !/(^|\/)node_modules(\/|$)/.test(path);
+const circuitFiles = folders
+  .flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)),
+  )
+  .filter((path) => path.endsWith(".circuit.hcl") && isOurs(path))
+  .filter((path) => /^circuit "/m.test(readFileSync(join(root, path), "utf8")));
+
+/** With what the compiler needs of the kind of `examples/plugin`. */
+const link = builtIn.get("conn3x_link")!;
+const text = string({ optional: true, describe: "" });
+const kinds = new Map(builtIn).set("conn3x_profile_variable", {
+  ...link,
+  name: "profile_variable",
+  type: "conn3x_profile_variable",
+  schema: { ...link.schema, attributes: { name: text, value: text } },
+});
+
+function temporary(): string {
+  const directory = mkdtempSync(join(tmpdir(), "conn3x-equal-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+/** The compiled files, without the comments that name lines of the source. */
+async function compiled(directory: string): Promise<Record<string, unknown>> {
+  const configuration = await loadConfiguration(directory, { kinds });
+  const errors = configuration.diagnostics.filter(({ severity }) => severity === "error");
+  expect(errors.map(({ summary, detail }) => `${summary}: ${detail}`)).toEqual([]);
+  return Object.fromEntries(
+    [...emitJson(configuration)].map(([name, json]) => [
+      name,
+      JSON.parse(json, (key, value) => (key === "//" ? undefined : value)),
+    ]),
+  );
+}
+
+const blocksOf = ({ items }: Body) => items.filter((item) => item.kind === "block");
+const asExpr = (expression: Expression) =>
+  ts.expr({ raw: [printExpression(expression).replace(/[`$]/g, "\\$&")] });
+
+function toValue(expression: Expression): unknown {
+  if (expression.kind === "keyword") return expression.value;
+  if (expression.kind === "tuple") return expression.items.map(toValue);
+  if (expression.kind === "object" && expression.items.every(({ key }) => literalKey(key) !== undefined))
+    return Object.fromEntries(expression.items.map(({ key, value }) => [literalKey(key), toValue(value)]));
+  return literalString(expression) ?? asExpr(expression);
+}
+
+function toProps(items: Body["items"]): Record<string, unknown> {
+  const props: Record<string, unknown> = {};
+  for (const item of items) {
+    if (item.kind === "attribute") props[item.name] = toValue(item.expression);
+    else {
+      const content = item.labels.reduceRight(
+        (inner, { value }) => ({ [value]: inner }),
+        toProps(item.body.items),
+      );
+      props[item.type] = item.type in props ? [props[item.type], content].flat() : content;
+    }
+  }
+  return props;
+}
+
+function defineCircuit(app: ts.App, { labels, body }: Block): void {
+  const members = blocksOf(body).filter(({ type }) => ["step", "handler", "module"].includes(type));
+  const circuit = new ts.Circuit(
+    app,
+    labels[0]!.value,
+    toProps(body.items.filter((item) => !members.includes(item as Block))),
+  );
+  // As in a program, handlers exist before the steps that name them.
+  for (const member of members) if (member.type === "handler") defineMember(app, circuit, member);
+  for (const member of members) if (member.type !== "handler") defineMember(app, circuit, member);
+}
+
+function defineMember(app: ts.App, circuit: ts.Circuit, { type, labels, body }: Block): unknown {
+  const name = labels[0]!.value;
+  const id = `${type}.${name}`;
+  const list = body.items
+    .filter((item) => item.kind === "attribute")
+    .find((item) => item.name === "notify")?.expression;
+  const handler = (item: Expression) =>
+    circuit.node.findChild(printExpression(item).replace(/^"(.*)"$/, "handler.$1")) as ts.Handler;
+  const common = { name, ...(list?.kind === "tuple" && { notify: list.items.map(handler) }) };
+  if (type === "module") {
+    const { source, ...variables } = toProps(body.items) as { source: string };
+    return circuit.module(id, {
+      ...common,
+      variables,
+      source: source.startsWith(".") ? resolve(app.outdir, source) : source,
+    });
+  }
+  const kind = blocksOf(body).find(
+    (block) => !["ssh", "drift", "retries", "lifecycle"].includes(block.type),
+  )!;
+  const options = { ...toProps(body.items.filter((item) => item !== kind)), ...common };
+  const definition = { kind: kind.type, settings: toProps(kind.body.items) };
+  if (type === "step") return circuit.step(id, { role: "step", ...definition }, options);
+  return circuit.handler(id, { role: "handler", ...definition }, options);
+}
+
+/** Replaces the circuits of a file by what `define` synthesizes; everything else in it stays HCL. */
+async function expectEqual(
+  path: string,
+  define = (app: ts.App, circuits: Block[]): void => {
+    for (const one of circuits) defineCircuit(app, one);
+  },
+): Promise<void> {
+  const source = readFileSync(path, "utf8");
+  const blocks = blocksOf(parseFile(new SourceFile(path, source)).body);
+  const circuits = blocks.filter(({ type }) => type === "circuit");
+  const textOf = (some: Block[]) => some.map(({ start, end }) => `${source.slice(start, end)}\n`).join("");
+  writeFileSync(`${path}.rest.circuit.hcl`, textOf(blocks.filter((block) => !circuits.includes(block))));
+  writeFileSync(path, textOf(circuits));
+  const expected = await compiled(dirname(path));
+
+  const app = new ts.App({ outdir: dirname(path) });
+  define(app, circuits);
+  rmSync(path);
+  writeFileSync(`${path}.json`, JSON.stringify(ts.synthesize(app)["main.circuit.hcl.json"]));
+  expect(await compiled(dirname(path))).toEqual(expected);
+}
+
+function fileWith(source: string): string {
+  const path = join(temporary(), "main.circuit.hcl");
+  writeFileSync(path, source);
+  return path;
+}
+
+test.each(circuitFiles)("%s", async (path) => {
+  const copy = temporary();
+  // An example calls its own modules and the ready-made circuits.
+  for (const folder of [path.split("/", 2).join("/"), "circuits"])
+    cpSync(join(root, folder), join(copy, folder), { recursive: true, filter: isOurs });
+  await expectEqual(join(copy, path));
+});
+
+test.each(documentedKinds().map(({ name, role, example = "" }) => [role, name, example]))(
+  "the reference's example of %s %s",
+  async (_role, _name, example) => {
+    const variables = [...new Set(example.match(/(?<=\bvar\.)\w+/g))].map(
+      (name) => `variable "${name}" {}\n`,
+    );
+    await expectEqual(
+      fileWith(`${variables.join("")}circuit "web" {\nhosts = { a = "10.0.0.1" }\n${example}\n}\n`),
+    );
+  },
+);
+
+test("a data source has its ssh block, and an analyzer is where no other engine reads it", async () => {
+  const app = new ts.App({ outdir: temporary() });
+  new ts.Block(app, "security", { type: "analyzer", body: {} });
+  const body = { path: "/a", ssh: { address: "a" } };
+  const data = new ts.Block(app, "a", { type: "data", labels: ["conn3x_file", "a"], body });
+  new ts.Output(app, "content", { value: data.value.content });
+  const files = ts.synthesize(app);
+  for (const [name, json] of Object.entries(files))
+    writeFileSync(join(app.outdir, name), JSON.stringify(json));
+  expect(files["main.circuit.hcl.json"]).toEqual({ analyzer: { security: {} } });
+  expect((await loadConfiguration(app.outdir, { kinds })).diagnostics).toEqual([]);
+});
+
+test("references by object, written by hand", async () => {
+  const path = fileWith(`variable "password" {}
+circuit "web" {
+  hosts = { a = "10.0.0.1", b = { address = "10.0.0.2", groups = ["canary"] } }
+  ssh {
+    password = var.password
+    bastion { address = "gate" }
+  }
+  moved {
+    from = step.old
+    to   = step.sites
+  }
+  step "sites" {
+    for_each  = toset(["blog", "shop"])
+    when      = contains(host.groups, "canary")
+    notify    = [handler.reload]
+    on_remove = "keep"
+    directory { path = "/srv/\${each.key}" }
+    drift { ignore = ["mode"] }
+  }
+  step "check" {
+    depends_on = [handler.reload]
+    run_on     = { address = "10.0.0.9" }
+    command {
+      run      = "ls $\${HOME} \${step.sites["blog"].path}"
+      triggers = { sites = jsonencode({ for key, one in step.sites : key => one.revision }) }
+    }
+  }
+  step "note" {
+    command { run = step.check.stdout }
+    lifecycle { replace_triggered_by = [step.check, step.check.revision] }
+  }
+  handler "reload" {
+    command { run = "true" }
+  }
+}
+circuit "after" {
+  hosts      = { c = "10.0.0.3" }
+  depends_on = [circuit.web]
+  step "copy" {
+    depends_on = [conn3x_command_action.web__reload]
+    command { run = conn3x_command.web__check["a"].stdout }
+  }
+}`);
+  await expectEqual(path, (app) => {
+    const web = new ts.Circuit(app, "web", {
+      hosts: { a: "10.0.0.1", b: { address: "10.0.0.2", groups: ["canary"] } },
+      ssh: { password: new ts.Variable<string>(app, "password").value, bastion: [{ address: "gate" }] },
+      moved: [{ from: "step.old", to: "step.sites" }],
+    });
+    const reload = web.handler("reload", ts.commandAction({ run: "true" }));
+    const sites = web.step("sites", ts.directory({ path: `/srv/${ts.each.key}` }), {
+      for_each: ["blog", "shop"],
+      when: ts.expr`contains(${ts.host.groups}, ${"canary"})`,
+      notify: [reload],
+      on_remove: "keep",
+      drift: { ignore: ["mode"] },
+    });
+    const check = web.step(
+      "check",
+      ts.command({ run: `ls \${HOME} ${sites.at("blog").path}`, triggers: { sites: sites.revision } }),
+      { depends_on: [reload], run_on: { address: "10.0.0.9" } },
+    );
+    web.step("note", ts.command({ run: check.attributes.stdout }), {
+      lifecycle: { replace_triggered_by: [check, check.revision] },
+    });
+    const after = new ts.Circuit(app, "after", { hosts: { c: "10.0.0.3" }, depends_on: [web] });
+    after.step("copy", ts.command({ run: check.instances.a!.stdout }), { depends_on: [reload] });
+  });
+});

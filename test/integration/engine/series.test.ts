@@ -1,0 +1,313 @@
+/** Steps that go to their host together, against the same steps applied one by one: on this machine's own shell and files. */
+import { execFileSync } from "node:child_process";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { loadConfiguration } from "../../../src/compiler/source/load.ts";
+import { createProvider } from "../../../src/core/create-provider.ts";
+import type { Provider } from "../../../src/core/provider.ts";
+import type { Event } from "../../../src/engine/event.ts";
+import { startRun } from "../../../src/engine/run.ts";
+import { journalPath } from "../../../src/engine/state/store.ts";
+import { HostError, type Login, type Session } from "../../../src/host/ssh/index.ts";
+import { linkKind } from "../../../src/resources/files/link/link.ts";
+import type { Kind } from "../../../src/resources/framework/kind.ts";
+import { kinds } from "../../../src/resources/index.ts";
+import { localSessions } from "../../engines/local-sessions.ts";
+
+let directory: string;
+beforeEach(() => {
+  directory = realpathSync(mkdtempSync(join(tmpdir(), "conn3x-series-")));
+});
+afterEach(() => rmSync(directory, { recursive: true }));
+
+const statePath = () => join(directory, "terraform.tfstate");
+const onHost = (command: string, host = "a") =>
+  execFileSync("sh", ["-ec", command], { cwd: join(directory, host), encoding: "utf8" });
+
+const at = (kind: string, path: string, more = "") => `${kind} {\npath = "ROOT/${path}"\n${more}\n}\n`;
+const file = (path: string, more = "") => at("file", path, `content = "x\\n"\n${more}`);
+const line = (path: string, text: string, more = "") =>
+  at("line", path, `line = "${text}"\ncreate = true\n${more}`);
+const link = (path: string, target: string) => at("link", path, `target = "${target}"`);
+const replace = (path: string, from: string, to: string) =>
+  at("replace", path, `regexp = "${from}"\nreplacement = "${to}"`);
+const failing = (path: string) => file(path, 'owner = "no-such-user"');
+const times = (count: number, step: (i: number) => string) =>
+  Array.from({ length: count }, (_, i) => step(i));
+
+interface Options {
+  readonly hosts?: readonly string[];
+  readonly settings?: string;
+  readonly before?: string;
+  readonly kinds?: ReadonlyMap<string, Kind>;
+  readonly oneByOne?: boolean;
+  readonly onEvent?: (event: Event) => void;
+  readonly signal?: AbortSignal;
+}
+
+/** Steps are named `s0`, `s1`, …; each host has a directory of its name. */
+function configure(steps: readonly string[], { hosts = ["a"], settings = "", before = "" }: Options): void {
+  for (const host of hosts) mkdirSync(join(directory, host), { recursive: true });
+  onHost(before);
+  const blocks = steps.map((body, i) => `step "s${i}" {\n${body}\n}\n`).join("");
+  const text = `circuit "c" {\nhosts = { ${hosts.map((host) => `${host} = "${host}.test"`)} }\n${settings}\n${blocks}}\n`;
+  writeFileSync(join(directory, "main.circuit.hcl"), text.replaceAll("ROOT", `${directory}/\${host.name}`));
+}
+
+async function apply(steps: readonly string[], options: Options = {}) {
+  configure(steps, options);
+  const sessions = localSessions();
+  /** Names of the files of each request that writes some. */
+  const writes: string[] = [];
+  const note = (files: readonly { readonly path: string }[]) =>
+    void writes.push(files.map(({ path }) => basename(path)).join(" "));
+  const noting = new Map<Session, Session>();
+  const session = (login: Login): Session => {
+    const own = sessions.session(login);
+    if (!noting.has(own))
+      noting.set(own, {
+        ...own,
+        put: (request, onQueued) => note([request]) ?? own.put(request, onQueued),
+        putNew: (files, link) => note(files) ?? own.putNew(files, link),
+      });
+    return noting.get(own)!;
+  };
+  const { series, ...plain } = createProvider({
+    sessions: { ...sessions, session },
+    kinds: options.kinds ?? kinds,
+  });
+  /** Numbers of the instances that went together. */
+  const together: number[] = [];
+  const counting: Provider["series"] = {
+    ...series!,
+    apply: (requests, { begin, ended }) =>
+      series!.apply(requests, {
+        ended,
+        begin(count) {
+          together.push(count);
+          return begin(count);
+        },
+      }),
+  };
+  const events: string[] = [];
+  const run = await startRun({
+    configuration: await loadConfiguration(directory, { kinds }),
+    provider: options.oneByOne ? plain : { ...plain, series: counting },
+    variables: [],
+    statePath: statePath(),
+    mode: "normal",
+    refresh: true,
+    lockTimeout: 0,
+    parallelism: 64,
+    ...(options.signal && { signal: options.signal }),
+    events(event) {
+      if (event.kind.startsWith("apply_") && "subject" in event)
+        events.push(`${event.kind} ${event.subject.member}`);
+      options.onEvent?.(event);
+    },
+  });
+  expect(run.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+  const outcome = await run.apply();
+  await run.close();
+  await sessions.close();
+  return { ...outcome, events, together, writes };
+}
+
+/** All that an apply leaves behind, without what is random. */
+async function traces(steps: readonly string[], options: Options) {
+  const { together, events, failed, notDone } = await apply(steps, options);
+  const state = JSON.parse(readFileSync(statePath(), "utf8"), (key, value) =>
+    key === "revision" ? "" : value,
+  );
+  const files = onHost("find . -printf '%p %y %m %l\\n' | sort; grep -r '' . | sort -s -t: -k1,1").replace(
+    /\.[\w-]{35}~/g,
+    "~",
+  );
+  expect(existsSync(journalPath(statePath()))).toBe(false);
+  for (const path of [statePath(), join(directory, "a")]) rmSync(path, { recursive: true });
+  return { together, left: { events, failed, notDone, files, resources: state.resources } };
+}
+
+test.each<[string, readonly string[], readonly number[], string?]>([
+  [
+    "a new directory and its contents",
+    [at("directory", "d"), at("directory", "d/e"), file("d/e/f"), link("d/l", "e")],
+    [4],
+  ],
+  [
+    "edits of one file",
+    [line("f", "1"), line("g", "1"), line("f", "2"), line("f", "3", 'insert_before = "^2"')],
+    [4],
+  ],
+  [
+    "edits that follow each other",
+    [line("f", "1"), line("f", "0"), line("f", "2"), file("g")],
+    [4],
+    "echo 0 >f; chmod 640 f",
+  ],
+  ["an edit with a backup of the one before", [line("f", "1"), line("f", "2", "backup = true")], [2]],
+  ["new files that follow each other", [file("f", 'mode = "0600"'), file("g"), file("d/h"), file("i")], [4]],
+  ["a line that an earlier step writes", [file("f"), line("f", "x", "backup = true")], [2]],
+  ["one file under two names", [line("d/f", "1"), line("l/f", "2")], [2], "mkdir d; ln -s d l"],
+  [
+    "a directory that a file has made",
+    [file("d/f"), at("directory", "d", 'mode = "0700"'), file("g")],
+    [1, 2],
+  ],
+  ["a path through a new link", [link("l", "d"), line("l/f", "2")], [1], "mkdir d; echo 1 >d/f"],
+  [
+    "a link in the middle of a chain",
+    [link("m", "e"), line("l/f", "2")],
+    [1],
+    "mkdir d e; echo 1 >e/f; ln -s d m; ln -s m l",
+  ],
+  [
+    "a link that changes after a write through it",
+    [file("l/f"), link("l", "e")],
+    [1],
+    "mkdir d e; ln -s d l",
+  ],
+  [
+    "an edit that undoes an earlier one",
+    [line("f", "a"), replace("f", "a", "b"), line("f", "c")],
+    [3],
+    ": >f",
+  ],
+  ["a failure", [file("f"), failing("g"), file("same"), line("h", "1")], [4], "echo x >same"],
+  ["a failed edit that later ones build on", [file("f"), line("d/g", "1"), line("d/g", "2")], [3]],
+  ["a refusal", [file("f"), file("g"), at("line", "none", 'line = "1"'), file("h")], [2]],
+  [
+    "a large file",
+    [file("f"), at("file", "g", 'content = format("%40000s", "x")'), file("h"), file("i")],
+    [1, 2],
+  ],
+  ["a skipped step", [file("f"), file("g"), `when = false\n${file("h")}`, file("i"), file("j")], [2, 2]],
+])("host, state and events are as one by one: %s", async (_, steps, sizes, before = "") => {
+  const expected = await traces(steps, { before, oneByOne: true });
+  const { left, together } = await traces(steps, { before });
+  expect(left).toEqual(expected.left);
+  expect(together).toEqual(sizes);
+});
+
+test.each([
+  ["edits of one file", [line("f", "1"), line("f", "2"), line("f", "3")], ["f"]],
+  ["edits with another file between them", [line("f", "1"), line("g", "1"), line("f", "2")], ["f", "g", "f"]],
+  ["new files", [file("f"), file("g"), link("l", "f"), file("h")], ["f g", "h"]],
+])("requests that write: %s", async (_, steps, expected) => {
+  expect((await apply(steps)).writes).toEqual(expected);
+});
+
+test("a failure does not stop the other instances of its step", async () => {
+  const each = `for_each = toset(["1", "2", "3"])\n${file(`f\${each.key}`, 'owner = each.key == "2" ? "no-such-user" : null')}`;
+  const { failed, notDone } = await apply([file("e"), each, file("g")]);
+  expect(failed.map(({ address }) => address)).toEqual(['conn3x_file.c__s1["a/2"]']);
+  expect(notDone).toEqual(['conn3x_file.c__s2["a"]']);
+  expect(onHost("echo *")).toBe("e f1 f3\n");
+});
+
+test("all steps of a transaction are recorded when the host is lost before it is read again", async () => {
+  const merging: typeof linkKind = {
+    ...linkKind,
+    series: { ...linkKind.series!, merge: (steps) => steps.flatMap(({ operations }) => operations) },
+    facts: {
+      ...linkKind.facts,
+      ask(links, acts) {
+        if (existsSync(join(directory, "a/m"))) throw new HostError("lost", "a", "the connection was lost");
+        return linkKind.facts.ask(links, acts);
+      },
+    },
+  };
+  const { failed, notDone } = await apply([link("l", "."), link("m", ".")], {
+    kinds: new Map(kinds).set(merging.type, merging as unknown as Kind),
+  });
+  expect(onHost("echo *")).toBe("l m\n");
+  expect([failed.length, notDone]).toEqual([2, []]);
+  expect(JSON.parse(readFileSync(statePath(), "utf8")).resources).toMatchObject([
+    { name: "c__s0", instances: [{ status: "tainted" }] },
+    { name: "c__s1", instances: [{ status: "tainted" }] },
+  ]);
+});
+
+test.each([
+  ["new files", [file("f"), file("g"), file("h")], "g", "$PPID $(ps -o ppid= $PPID)", "f g\n"],
+  ["edits of one file", [line("f", "1"), line("f", "2")], "f", "$PPID", "f\n"],
+])("%s are recorded when their writer is killed after a rename", async (_, steps, last, killed, left) => {
+  const mv = `#!/bin/sh\nPATH=\${PATH#*:} mv "$@"\ncase $* in */${last}) kill -9 ${killed} ;; esac\n`;
+  writeFileSync(join(directory, "mv"), mv, { mode: 0o755 });
+  vi.stubEnv("PATH", `${directory}:${process.env.PATH}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { failed } = await apply(steps);
+  expect([failed.length, onHost("echo *")]).toEqual([steps.length, left]);
+  expect(JSON.parse(readFileSync(statePath(), "utf8")).resources).toMatchObject([
+    { name: "c__s0", instances: [{ status: "tainted" }] },
+    { name: "c__s1", instances: [{ status: "tainted" }] },
+  ]);
+});
+
+test("all are in the journal before the first is written", async () => {
+  const seen: unknown[] = [];
+  await apply(
+    times(3, (i) => file(`f${i}`)),
+    {
+      onEvent({ kind }) {
+        if (kind === "apply_start" && seen.length === 0)
+          seen.push(
+            readFileSync(journalPath(statePath()), "utf8").trim().split("\n").length,
+            onHost("ls -A"),
+          );
+      },
+    },
+  );
+  // With its header.
+  expect(seen).toEqual([4, ""]);
+});
+
+test("^C: what was sent is finished and stored, and no more is sent", async () => {
+  const stop = new AbortController();
+  const { created, notDone } = await apply(
+    times(35, (i) => link(`l${i}`, "x")),
+    {
+      signal: stop.signal,
+      onEvent: ({ kind }) => kind === "apply_start" && stop.abort(),
+    },
+  );
+  expect([created, notDone.length, Number(onHost("ls | wc -l"))]).toEqual([32, 3, 32]);
+  expect(existsSync(journalPath(statePath()))).toBe(false);
+});
+
+describe("on two hosts", () => {
+  const hosts = ["a", "b"];
+  const postcondition =
+    'lifecycle {\npostcondition {\ncondition = self.path != ""\nerror_message = "No."\n}\n}\n';
+
+  test.each<[string, string, readonly number[], string?]>([
+    ["a known value of the own host", link("l", `\${step.s0.path}`), [3, 3]],
+    ["a value of another host", link("l", `\${conn3x_link.c__s0["a"].path}`), [2, 2]],
+    ["an earlier step's result", link("l", `\${step.s0.revision}`), []],
+    ["a command", 'command {\nrun = "true"\n}', []],
+    ["a validation", file("l", 'validate = "true %s"'), []],
+    ["run_once", `run_once = true\n${link("l", "x")}`, []],
+    ["ignore_errors", `ignore_errors = true\n${link("l", "x")}`, []],
+    ["a postcondition", `${postcondition}${link("l", "x")}`, []],
+    ["on_failure = stop", link("l", "x"), [], 'on_failure = "stop"'],
+    ["order = host", link("l", "x"), [3, 3], 'order = "host"'],
+  ])("where a series ends: %s", async (_, middle, sizes, settings = "") => {
+    const { together, failed } = await apply([link("f", "x"), middle, link("g", "x")], { hosts, settings });
+    expect({ together, failed }).toEqual({ together: sizes, failed: [] });
+  });
+
+  test("a failure in a series stops a rollout", async () => {
+    await apply([file("f"), failing("g")], { hosts, settings: "rollout {\nbatch = 1\n}" });
+    expect(hosts.map((host) => onHost("ls", host))).toEqual(["f\n", ""]);
+  });
+});

@@ -1,0 +1,17 @@
+/** What a state takes for each instance: a new setting of logins is stored with every step on every host. */
+import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { restoreFlags } from "../../../src/platform/v8/flags.ts";
+import { runEngine, simulatedCircuit, stateBudget } from "../../bench/engine.ts";
+
+test("the state of 40 files on 5 hosts is within its budget, and plans no change", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "conn3x-state-size-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  onTestFinished(restoreFlags);
+  writeFileSync(join(directory, "main.circuit.hcl"), simulatedCircuit(5, 40));
+  await runEngine(directory, "first");
+  expect(statSync(join(directory, "terraform.tfstate")).size / 200).toBeLessThanOrEqual(stateBudget);
+  expect((await runEngine(directory, "plan")).instances).toBe(200);
+});
