@@ -1,14 +1,5 @@
 import { defineConfig } from "vitest/config";
 
-/** Drive OpenTofu, Terraform or Chromium, which takes its time. */
-const engineTests = [
-  "provider/{engine,host}.test.ts",
-  "test/engines/contract.test.ts",
-  "test/{engines,browser}/**/*.test.ts",
-  "test/integration/cli/{engines,engines-json}.test.ts",
-  "test/differential/{compiled-circuits,compiled-plans,expressions,generated-circuits,type-constraints}.test.ts",
-];
-
 /**
  * Leave their process as they found it, so that files share one and its modules: importing the sources for each file took longer
  * than its tests. A file that mocks a module or needs a fresh process is named among the exceptions.
@@ -75,20 +66,23 @@ export default defineConfig({
       {
         test: {
           name: "unit",
-          include: [
-            "{src,provider}/**/*.test.ts",
-            "test/{unit,contract,differential,cli}/**/*.test.ts",
-            "test/integration/hostile-servers/**/*.test.ts",
-          ],
-          exclude: [...engineTests, ...pureTests.include],
+          include: ["{src,provider,test/repo}/**/*.test.ts"],
+          exclude: pureTests.include,
           globalSetup: ["test/support/left-out.ts"],
           ...withoutHosts,
         },
       },
       {
         test: {
+          name: "integration",
+          include: ["test/{integration,contract,differential}/**/*.test.ts"],
+          ...withoutHosts,
+        },
+      },
+      {
+        test: {
           name: "engines",
-          include: engineTests,
+          include: ["test/engines/**/*.test.ts"],
           // Else the styles of the page are imported as empty texts.
           css: true,
           setupFiles: ["test/support/setup.ts"],

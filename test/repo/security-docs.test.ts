@@ -32,5 +32,5 @@ test("no script of a package is run", () => {
   };
   // npm runs neither of these then: what needs the build starts it itself.
   for (const name of Object.keys(scripts)) expect(name).not.toMatch(/^(?:pre|post)(?!pare$)/);
-  for (const name of ["demo", "test"]) expect(scripts[name]).toMatch(/^node scripts\/build\.mjs && /);
+  for (const name of ["demo", "test:lab"]) expect(scripts[name]).toMatch(/^node scripts\/build\.mjs && /);
 });

@@ -6,9 +6,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { bundleProgram } from "../../support/program.ts";
 
 const root = join(import.meta.dirname, "../../..");
-const program = join(root, "dist/conn3x.cjs");
+const { file: program } = await bundleProgram();
 const readme = readFileSync(join(root, "README.md"), "utf8");
 
 /** The text of the README's only code block in a language. */
