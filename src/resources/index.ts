@@ -76,6 +76,10 @@ import { aclKind } from "./access/acl/acl.ts";
 import { permissionsKind } from "./files/permissions/permissions.ts";
 import { capabilitiesKind } from "./access/capabilities/capabilities.ts";
 import { waitForKind } from "./control/wait_for/wait-for.ts";
+import { commandData } from "./scripts/command/command-data.ts";
+import type { DataSource } from "./framework/data-source.ts";
+import { factsData } from "./data/sources/facts.ts";
+import { fileData } from "./data/sources/file.ts";
 
 /** What a kind's facts say is known to the kind alone: others pass it from one of its functions to the next. */
 const opaque = <F, S extends Plain>(kind: StepKind<F, S>): Kind =>
@@ -206,3 +210,10 @@ export function removeKind(type: string): void {
   registered.delete(type);
   generation++;
 }
+
+export { factsData };
+
+/** The data sources by type: `conn3x_file`. */
+export const dataSources: ReadonlyMap<string, DataSource> = new Map(
+  [fileData, commandData, factsData].map((source) => [source.type, source]),
+);

@@ -1,7 +1,7 @@
 /**
  * @module The page of the data sources.
  */
-import { dataSources } from "../../resources/data/sources/sources.ts";
+import { dataSources } from "../../resources/index.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import { code, fenced, page } from "./markdown.ts";
 import { attributesTable, settingsTable } from "./settings.ts";

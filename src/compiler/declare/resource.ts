@@ -7,7 +7,7 @@ import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block, Expression, Label } from "../../lang/hcl/tree.ts";
-import { dataSources } from "../../resources/data/sources/sources.ts";
+import { dataSources } from "../../resources/index.ts";
 import { typeAddress } from "../../values/address.ts";
 import { isIdentifier } from "../../values/identifier.ts";
 import { checkSettings } from "../check/settings.ts";

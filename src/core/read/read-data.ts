@@ -3,8 +3,8 @@
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
-import type { DataSource } from "../../resources/data/sources/data-source.ts";
-import { factsData } from "../../resources/data/sources/facts.ts";
+import type { DataSource } from "../../resources/framework/data-source.ts";
+import { factsData } from "../../resources/index.ts";
 import { nullValue } from "../../values/value.ts";
 import { sshOf } from "../apply/applied.ts";
 import { perform } from "../apply/perform.ts";

@@ -61,3 +61,30 @@ export const entries =
   (map, show) =>
     each(key)(Object.keys(map), show)?.replace("an element", "a key") ??
     each(value)(Object.values(map), show);
+
+/**
+ * Rejects a URL that contains credentials, because URLs appear in plans, states and error messages. An HTTP user name is
+ * rejected too, since it may be a token.
+ *
+ * @param instead advice on where the credentials belong
+ */
+export function withoutPassword(url: string, instead: string): string | undefined {
+  if (/^[a-z][a-z\d+.-]*:\/\/[^/@]*:[^/]*@/i.test(url)) return `must not contain a password: ${instead}`;
+  return /^(?:[a-z]+\+)*https?:\/\/[^/?#]*@/i.test(url)
+    ? `must not contain a token or user name before "@": ${instead}`
+    : undefined;
+}
+
+/**
+ * Checks an HTTP or HTTPS URL. It rejects credentials, and unescaped characters that are special in curl's configuration.
+ *
+ * @param instead advice on where the credentials belong
+ */
+export function checkHttpUrl(url: string, show: Show, instead: string): string | undefined {
+  const login = withoutPassword(url, instead);
+  if (login !== undefined) return login;
+  if (!/^https?:\/\/[^/]/.test(url)) return `must start with http:// or https://${show(`, not "${url}"`)}`;
+  return /[\s"\\\p{Cc}]/u.test(url)
+    ? "must have white space, quotes and backslashes as %20, %22 and %5C"
+    : undefined;
+}

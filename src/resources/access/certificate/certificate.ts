@@ -13,6 +13,7 @@ import type { Script } from "../../../host/shell/script.ts";
 import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
+import { changesAny, driftDetails } from "../../framework/drift-list.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import { guarded, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
@@ -21,7 +22,6 @@ import { importPath, metadataChange, namedOwners, pathId, setting } from "../../
 import { refuseSquatted } from "../../framework/paths/squatted.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
-import { changesAny, driftDetails } from "../../software/shared/settings.ts";
 import { type CertificateFacts, type CertificateSubject, certificateFacts, publicKey } from "./facts.ts";
 import { generateKey, issue, keyFileOf, rewriteKey } from "./issue.ts";
 import { validDaysOf } from "./profile.ts";

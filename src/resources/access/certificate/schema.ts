@@ -5,12 +5,12 @@
 import { isIP } from "node:net";
 import { bool, number, oneOf, string, stringList, stringMap } from "../../../values/schema/schema.ts";
 import { each, entries, matching, wholeNumber } from "../../framework/checks.ts";
+import { driftList } from "../../framework/drift-list.ts";
 import { hostPath } from "../../framework/paths/checks.ts";
 import { absolutePath, ambiguousModeProblem } from "../../framework/paths/settings.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
 import { stepTriggers } from "../../framework/triggers.ts";
-import { driftList } from "../../software/shared/settings.ts";
 import { keyAlgorithms, subjectFields, usageIds } from "./profile.ts";
 
 /** The settings that decide what a certificate says. */

@@ -12,7 +12,7 @@ import { checkUserLinks } from "../../framework/paths/owned-inputs.ts";
 import { simplePath } from "../../framework/paths/settings.ts";
 import { requireTrustedLocation } from "../../framework/paths/trusted.ts";
 import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
-import { pathsInOptions } from "../../storage/mount/options.ts";
+import { pathsInOptions } from "../../framework/system/fstab.ts";
 import { engineOperation } from "./engine.ts";
 
 export const allowReplaceablePaths = bool({

@@ -5,8 +5,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { PlainObject } from "../../../values/plain.ts";
 import { observedSettings } from "../../framework/observed-settings.ts";
 import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import { sameSet } from "../../framework/string-sets.ts";
 import { textOf } from "../../framework/text/text-file.ts";
-import { sameNames } from "../../software/package/names.ts";
 import type { Container, ContainerFacts, Image, Mount } from "./facts.ts";
 import { type CreationRecord, recordOf } from "./record.ts";
 import { containerSchema, isNetworkMode } from "./schema.ts";
@@ -105,7 +105,7 @@ function networksOf(
   if (isNetworkMode(HostConfig.NetworkMode)) return record.networks;
   const connected = Object.keys(NetworkSettings.Networks ?? {});
   const spelled = (names: readonly string[]) => names.map((name) => (name === "podman" ? "bridge" : name));
-  if (sameNames(spelled(connected), wanted.length === 0 ? ["bridge"] : spelled(wanted))) return wanted;
+  if (sameSet(spelled(connected), wanted.length === 0 ? ["bridge"] : spelled(wanted))) return wanted;
   return connected.length === 0 ? ["none"] : connected;
 }
 

@@ -9,9 +9,9 @@ import { allOf } from "../../framework/checks.ts";
 import { obstacle } from "../../framework/obstacles.ts";
 import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
+import { sameSet } from "../../framework/string-sets.ts";
 import { renderedText } from "../../framework/text/rendered.ts";
 import { stepTriggers } from "../../framework/triggers.ts";
-import { sameNames } from "../../software/package/names.ts";
 import { allowReplaceablePaths } from "./bind-sources.ts";
 import { badKeys, engineSettings, sameEntries } from "./engine.ts";
 import { badImage, badPort, badVolume, plainVolume, singlePorts } from "./spellings.ts";
@@ -75,21 +75,21 @@ export const containerSchema = hostResource(
       ...list,
       describe:
         "Published ports: `8080:80`, `127.0.0.1:53:53/udp`. Without an address they are open to the network, past ufw's rules.",
-      equivalent: (a, b) => sameNames(a.flatMap(singlePorts), b.flatMap(singlePorts)),
+      equivalent: (a, b) => sameSet(a.flatMap(singlePorts), b.flatMap(singlePorts)),
       check: (ports, show) => ports.map((port) => badPort(port, show)).find(Boolean),
     }),
     volumes: stringList({
       ...list,
       describe:
         "Mounts: `VOLUME:/path` or `/host/path:/path`, with options such as `:ro`. A path on the host must exist.",
-      equivalent: (a, b) => sameNames(a.map(plainVolume), b.map(plainVolume)),
+      equivalent: (a, b) => sameSet(a.map(plainVolume), b.map(plainVolume)),
       check: (volumes, show) => volumes.map((volume) => badVolume(volume, show)).find(Boolean),
     }),
     networks: stringList({
       ...list,
       describe:
         "Its networks; or one of `host`, `none` and `container:NAME`. Default: the engine's own network.",
-      equivalent: sameNames,
+      equivalent: sameSet,
       check: (names) =>
         names.every((name) => /^(?:container:)?[A-Za-z0-9][\w.-]*$/.test(name))
           ? undefined

@@ -14,7 +14,7 @@ import type { StepKind } from "../../framework/kind.ts";
 import { obstacle } from "../../framework/obstacles.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
-import { sameNames } from "../../software/package/names.ts";
+import { sameSet } from "../../framework/string-sets.ts";
 import { type EngineSubject, engineSettings } from "../container/engine.ts";
 import { driverSettings, type RecreatedFacts, recreatedKind } from "../container/recreated.ts";
 
@@ -22,7 +22,7 @@ const spelled = (text: string): string =>
   text.replace(/^[^/]+/, (address) => (isIPv6(address) ? canonicalIPv6(address) : address));
 
 const equivalent = (a: readonly string[], b: readonly string[]): boolean =>
-  sameNames(a.map(spelled), b.map(spelled));
+  sameSet(a.map(spelled), b.map(spelled));
 
 function isSubnet(text: string): boolean {
   const [, address = "", bits] = /^(.*)\/(\d+)$/.exec(text) ?? [];

@@ -13,7 +13,7 @@ import type { CommandAnswer, Operation } from "../../framework/operation.ts";
 import { numberOr } from "../../framework/plain-settings.ts";
 import { AnswerError, type Closer, type Found } from "../../framework/reading.ts";
 import { runsWhenChanged } from "../../framework/run-condition.ts";
-import { rebootRequired } from "./required.ts";
+import { rebootRequired } from "../../framework/system/detection.ts";
 import { rebootSchema, standardTimeout } from "./schema.ts";
 
 /** Undefined until it is to be acted. */

@@ -2,13 +2,13 @@
  * @module Settings of `conn3x_wait_for`.
  */
 
-import { number, numberList, oneOf, type Show, string } from "../../../values/schema/schema.ts";
+import { number, numberList, oneOf, string } from "../../../values/schema/schema.ts";
+import { checkHttpUrl } from "../../framework/checks.ts";
 import { anyPath } from "../../framework/paths/checks.ts";
 import { simplePath } from "../../framework/paths/settings.ts";
 import { hostResource } from "../../framework/settings.ts";
+import { sameSet } from "../../framework/string-sets.ts";
 import { stepTriggers } from "../../framework/triggers.ts";
-import { sameNames } from "../../software/package/names.ts";
-import { withoutPassword } from "../../software/shared/settings.ts";
 import { standardStatuses } from "./http.ts";
 
 const seconds = (standard: number, describe: string) =>
@@ -21,19 +21,6 @@ const seconds = (standard: number, describe: string) =>
 
 /** Seconds. */
 export const standard = { timeout: 300, interval: 1 };
-
-/**
- * Refuses a login, and characters that no URL has as they are and that curl's configuration has a meaning for.
- * @param instead what to do without a login in the URL
- */
-export function badUrl(url: string, show: Show, instead: string): string | undefined {
-  const login = withoutPassword(url, instead);
-  if (login !== undefined) return login;
-  if (!/^https?:\/\/[^/]/.test(url)) return `must start with http:// or https://${show(`, not "${url}"`)}`;
-  return /[\s"\\\p{Cc}]/u.test(url)
-    ? "must have white space, quotes and backslashes as %20, %22 and %5C"
-    : undefined;
-}
 
 /** By the rules for URLs: the case of the host, the port that is the default anyway, dots in the path. */
 const sameUrl = (a: string, b: string): boolean =>
@@ -71,11 +58,12 @@ export const waitForSchema = hostResource(
       equivalent: sameUrl,
       describe:
         "A URL that answers with one of `http_status`: `http://localhost:8080/health`. The content does not matter; redirections are not followed, certificates are checked. On a host that only has busybox's wget, the URL is visible in the process list during the request.",
-      check: (url, show) => badUrl(url, show, "wait for http_status = [401], or for a command that logs in"),
+      check: (url, show) =>
+        checkHttpUrl(url, show, "wait for http_status = [401], or for a command that logs in"),
     }),
     http_status: numberList({
       standard: standardStatuses,
-      equivalent: (a, b) => sameNames(a.map(String), b.map(String)),
+      equivalent: (a, b) => sameSet(a.map(String), b.map(String)),
       optional: true,
       describe: `Statuses that count as an answer. Default \`[${standardStatuses.join(", ")}]\`.`,
       check: (statuses) =>

@@ -3,9 +3,7 @@
  * are read by the shell itself, and a missing file or tool leaves its lines out.
  */
 import { type Script, script } from "../../../host/shell/script.ts";
-import { rebootRequired } from "../../control/reboot/required.ts";
-import { detect as detectInit } from "../../services/service/init-systems.ts";
-import { detect as detectManager } from "../../software/package/managers.ts";
+import { detectInitSystem, detectPackageManager, rebootRequired } from "../../framework/system/detection.ts";
 
 /** `c3x_tag WORD` puts the word before each line of its input; `c3x_values FILE…` prints a first line and a `|` for each file. */
 const functions = script`c3x_tag() { while read -r c3x_line || [ "$c3x_line" ]; do printf '%s %s\n' "$1" "$c3x_line"; done; }
@@ -48,8 +46,8 @@ else for a in $(hostname -I); do echo "address $a"; done; fi
 c3x_file resolver /etc/resolv.conf
 c3x_file upstream /run/systemd/resolve/resolv.conf`;
 
-export const askFacts: Script = script`${detectManager}
-${detectInit}
+export const askFacts: Script = script`${detectPackageManager}
+${detectInitSystem}
 ${functions}
 {
 ${system}

@@ -2,8 +2,8 @@
  * @module `data "conn3x_facts"`: facts about a host, outside of circuits.
  */
 import { isConfigurable } from "../../../values/schema/schema.ts";
+import { dataSchema, dataSource } from "../../framework/data-source.ts";
 import { factsKind } from "../facts/facts.ts";
-import { dataSchema, dataSource } from "./data-source.ts";
 
 const attributes = Object.entries(factsKind.schema.attributes).filter(
   ([, one]) => one.observed && !isConfigurable(one),

@@ -4,10 +4,10 @@
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import { bool, number, string } from "../../../values/schema/schema.ts";
+import { dataSchema, dataSource } from "../../framework/data-source.ts";
 import { absolutePath, observeMetadata } from "../../framework/paths/settings.ts";
 import { findSquatted } from "../../framework/paths/squatted.ts";
 import { textFileFacts } from "../../framework/text/read.ts";
-import { dataSchema, dataSource } from "./data-source.ts";
 
 const computed = (describe: string) => string({ computed: true, describe });
 

@@ -13,7 +13,7 @@ import { observedSettings } from "../../framework/observed-settings.ts";
 import { guarded, obstacle, unknownNames } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
-import { sameNames } from "../../software/package/names.ts";
+import { sameSet } from "../../framework/string-sets.ts";
 import { execute } from "../shared/client.ts";
 import {
   account,
@@ -101,7 +101,7 @@ export const mysqlGrantKind: StepKind<GrantFacts, PlainObject | null> = {
   observe: (facts, grant) =>
     observedSettings(schema, grant, {
       grant_option: facts.hasGrantOption,
-      ...(!sameNames(facts.held, wantedPrivileges(grant, facts)) && { privileges: facts.held }),
+      ...(!sameSet(facts.held, wantedPrivileges(grant, facts)) && { privileges: facts.held }),
     }),
   isThere: ({ held }) => held.length > 0,
   asFound: ["privileges", "grant_option"],

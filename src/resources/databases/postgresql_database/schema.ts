@@ -3,7 +3,7 @@
  */
 import { number, string, stringList } from "../../../values/schema/schema.ts";
 import { hostResource, onRemoveUnused, presence } from "../../framework/settings.ts";
-import { sameNames } from "../../software/package/names.ts";
+import { sameSet } from "../../framework/string-sets.ts";
 import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";
 import { badCount, keptUnlessSet } from "../shared/settings.ts";
 
@@ -56,7 +56,7 @@ export const postgresqlDatabaseSchema = hostResource(
       optional: true,
       observed: true,
       describe: "Extensions that it must have, with those that they need. None is ever dropped.",
-      equivalent: sameNames,
+      equivalent: sameSet,
       check: (names) => names.map(badIdentifier).find(Boolean),
     }),
     state: presence(

@@ -13,7 +13,7 @@ import type { StepKind } from "../../framework/kind.ts";
 import { guarded, obstacle, unknownNames } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
-import { sameNames } from "../../software/package/names.ts";
+import { sameSet } from "../../framework/string-sets.ts";
 import { execute } from "../shared/client.ts";
 import { expandPrivileges, unknownPrivileges, without } from "../shared/privileges.ts";
 import {
@@ -129,7 +129,7 @@ function observe(facts: GrantFacts, grant: PlainObject): PlainObject {
   const wanted = wantedPrivileges(grant, facts);
   return {
     ...grant,
-    privileges: facts.holdings?.find(({ held }) => !sameNames(held, wanted))?.held ?? grant.privileges!,
+    privileges: facts.holdings?.find(({ held }) => !sameSet(held, wanted))?.held ?? grant.privileges!,
     grant_option: optionDiffers(grant, facts) ? grant.grant_option !== true : grant.grant_option!,
   };
 }

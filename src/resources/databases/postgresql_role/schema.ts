@@ -4,7 +4,7 @@
 import { bool, number, string, stringList, stringMap } from "../../../values/schema/schema.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
 import { hostResource, onRemoveUnused, presence } from "../../framework/settings.ts";
-import { sameNames } from "../../software/package/names.ts";
+import { sameSet as sameNames } from "../../framework/string-sets.ts";
 import { passwordSettings } from "../shared/password.ts";
 import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";
 import { badCount, keptUnlessSet } from "../shared/settings.ts";

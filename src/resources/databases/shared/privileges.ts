@@ -7,7 +7,7 @@ import type { Plain } from "../../../values/plain.ts";
 import { bool, stringList } from "../../../values/schema/schema.ts";
 import { obstacle } from "../../framework/obstacles.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
-import { sameNames } from "../../software/package/names.ts";
+import { sameSet } from "../../framework/string-sets.ts";
 
 const spelled = (privilege: string): string => privilege.toUpperCase().replace(/^ALL PRIVILEGES$/, "ALL");
 
@@ -17,7 +17,7 @@ export const privilegeSettings = {
     observed: true,
     describe:
       'Exactly what is held there, such as `["SELECT", "INSERT"]` or `["ALL"]`: others are revoked, and `[]` revokes all.',
-    equivalent: (a, b) => sameNames(a.map(spelled), b.map(spelled)),
+    equivalent: (a, b) => sameSet(a.map(spelled), b.map(spelled)),
     // They stand in SQL without quotes.
     check: (privileges) =>
       privileges.every((privilege) => /^\w+(?: \w+)*$/.test(privilege))

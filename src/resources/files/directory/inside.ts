@@ -11,6 +11,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { allBelow } from "../../../values/schema/derived-path.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { mounts } from "../../framework/directories/mounts.ts";
+import { temporaryNamePattern } from "../../framework/directories/one-by-one.ts";
 import { slices } from "../../framework/paths/at-once.ts";
 import { follows } from "../../framework/paths/subject.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
@@ -36,7 +37,7 @@ IFS='
 d=$PWD
 case $d in / | //) echo 'it is the root directory' >&2; exit 1 ;; esac
 ${mounts}
-set -- ! -name ${beingWritten} ! -path ${`*/${beingWritten}/*`} ! -name ${backup} ${kept.flatMap((name) => ["!", "-path", `./${name}`])}
+set -- ! -name ${temporaryNamePattern} ! -path ${`*/${temporaryNamePattern}/*`} ! -name ${backup} ${kept.flatMap((name) => ["!", "-path", `./${name}`])}
 ${spareMounts}
 ${sparePaths(ours, filled, sparing)}
 ${lines(slices(ours.map(plainPath)).map(spareFiles))}
@@ -46,9 +47,6 @@ ${body}
 
 /** What `backup` of a file keeps. */
 const backup = "*.[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z*~";
-/** Our own temporary files have those who look after them. */
-export const beingWritten = ".conn3x-????????????-????????-????????-*";
-
 const spareMounts = raw(String.raw`if [ -d /proc/1 ]; then
   [ -r /proc/self/mountinfo ] || { echo 'what is mounted there is not known: /proc/self/mountinfo cannot be read' >&2; exit 1; }
   for m in $(c3x_mounts "$d"); do

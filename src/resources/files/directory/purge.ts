@@ -9,8 +9,8 @@ import { raw, type Script, script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { toEach } from "../../framework/directories/one-by-one.ts";
+import { noneMovedBelow, notMovedHere } from "../../framework/directories/remove-tree.ts";
 import { inside } from "./inside.ts";
-import { noneMovedBelow, notMovedHere } from "./not-moved.ts";
 
 /** Prints what would go, each name after `./` and before a NUL: all but directories, and directories that are empty. */
 export const findExtra = (want: PlainObject): Script =>

@@ -5,9 +5,9 @@
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { sweepFunction, temporaryFamily } from "../../../host/shell/temporary-files.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import { toEach, toEachHeld } from "../../framework/directories/one-by-one.ts";
+import { temporaryNamePattern, toEach, toEachHeld } from "../../framework/directories/one-by-one.ts";
 import { deedOf, formatMode, parseMode, setting } from "../../framework/paths/settings.ts";
-import { beingWritten, inside } from "./inside.ts";
+import { inside } from "./inside.ts";
 
 /** The settings that a recursion is about. */
 export const recursive = ["owner", "group", "mode"] as const;
@@ -100,7 +100,7 @@ export const findOthers = (want: PlainObject): Script => {
 
 /** Takes away what a recursion left behind that was killed, anywhere in the tree. */
 const sweepAll = (path: string): Script =>
-  script`find . -xdev -type d -name ${beingWritten} -prune -print0 | ${toEach(script`${sweepFunction}
+  script`find . -xdev -type d -name ${temporaryNamePattern} -prune -print0 | ${toEach(script`${sweepFunction}
 c3x_act() { c3x_chain "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}`;
 
 /** Sets what differs: what is in a directory before that itself, so that nobody has a directory whose content is not theirs yet. */

@@ -6,7 +6,7 @@ import { bool, type Show, stringList } from "../../../values/schema/schema.ts";
 import { absolutePath, fileMode, group, owner } from "../../framework/paths/settings.ts";
 import { follow } from "../../framework/paths/writing.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
-import { sameNames } from "../../software/package/names.ts";
+import { sameSet } from "../../framework/string-sets.ts";
 
 const badNames = (names: readonly string[], show: Show): string | undefined => {
   const bad = names.find((name) => name === "" || name.includes("\0") || /(^|\/)\.\.?(\/|$)/.test(name));
@@ -42,7 +42,7 @@ export const directorySchema = hostResource(
     }),
     keep: stringList({
       optional: true,
-      equivalent: sameNames,
+      equivalent: sameSet,
       describe:
         "What else `purge` and `recurse` spare: paths, relative to the directory or absolute, with everything below them. `*`, `?` and `[…]` are patterns as in find(1)'s `-path`: `*` also matches slashes.",
       check: badNames,

@@ -1,14 +1,14 @@
 /**
  * @module The wanted content of a file, from its settings: bytes and their hash.
  */
-import { createHash } from "node:crypto";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import { at } from "../../../values/path.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { LocalFiles } from "../../framework/kind.ts";
 import type { LocalContent } from "../../framework/operation.ts";
+import { hashOf } from "../../framework/paths/whole-file.ts";
 import { bodies } from "./bodies.ts";
 
 export function checkBody(config: PlainObject): readonly Diagnostic[] {
@@ -68,10 +68,6 @@ export function contentOf(
   return content === undefined ? undefined : { content, sha256: hashOf(content) };
 }
 
-/** What the file is to hash to, as far as that is known: null where it is not. */
-export const hashWanted = ({ sha256, secret_content: secret }: PlainObject): Plain =>
-  typeof secret === "string" ? hashOf(Buffer.from(secret, "utf8")) : (sha256 ?? null);
-
 /** Undefined when no form is set. */
 function bytesOf(object: PlainObject): Buffer | undefined {
   if (typeof object.content === "string") return Buffer.from(object.content, "utf8");
@@ -79,6 +75,3 @@ function bytesOf(object: PlainObject): Buffer | undefined {
   if (typeof object.secret_content === "string") return Buffer.from(object.secret_content, "utf8");
   return undefined;
 }
-
-/** Lower-case hexadecimal SHA-256. */
-export const hashOf = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");

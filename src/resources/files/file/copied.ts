@@ -6,9 +6,10 @@ import type { Contents } from "../../../revision/decision.ts";
 import { otherContent, standInFor } from "../../../revision/other-content.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { LocalFiles } from "../../framework/kind.ts";
+import type { FileFacts } from "../../framework/paths/whole-file.ts";
 import { isPrivate } from "../../framework/shown.ts";
 import { contentOf } from "./content.ts";
-import { differs, type FileFacts } from "./facts.ts";
+import { differs } from "./facts.ts";
 
 /** Both texts, or else both sizes. */
 export function copiedContents(

@@ -5,41 +5,17 @@
 import { isUtf8 } from "node:buffer";
 import { isBinary } from "../../../diagnostics/visible.ts";
 import { lines, raw } from "../../../host/shell/script.ts";
-import { sweepBeside } from "../../../host/shell/temporary-files.ts";
 import { otherContent } from "../../../revision/other-content.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { printHeld } from "../../framework/paths/held.ts";
 import { askNames, hasOtherNames, takeNames } from "../../framework/paths/owner-names.ts";
-import {
-  askPaths,
-  type DanglingLink,
-  type PathFacts,
-  parsePaths,
-  pathsQuery,
-} from "../../framework/paths/path-facts.ts";
+import type { PathFacts } from "../../framework/paths/path-facts.ts";
 import { observeMetadata } from "../../framework/paths/settings.ts";
-import { follows, type PathSubject, pathOf, pathSubject } from "../../framework/paths/subject.ts";
-import { type Closer, type Facts, isOfPlan, type Look } from "../../framework/reading.ts";
+import { follows } from "../../framework/paths/subject.ts";
+import type { FetchedContent, FileFacts } from "../../framework/paths/whole-file.ts";
+import { hashOf, hashWanted } from "../../framework/paths/whole-file.ts";
+import { type Closer, isOfPlan, type Look } from "../../framework/reading.ts";
 import { isPrivate, largestCompared } from "../../framework/shown.ts";
-import { sharing } from "../../framework/split-query.ts";
-import { hashOf, hashWanted } from "./content.ts";
-
-interface Fetched {
-  readonly content?: Buffer;
-  /** Of content that stays on the host. */
-  readonly lineCount?: number;
-}
-
-/** Metadata and hash, and the bytes where they were looked at. */
-export type FileFacts = (PathFacts & Fetched) | DanglingLink;
-
-export const fileFacts: Facts<FileFacts, PathSubject> = {
-  subject: pathSubject,
-  split: sharing(pathsQuery),
-  ask: (subjects, acts) =>
-    lines([...(acts ? [sweepBeside(subjects.map(pathOf))] : []), askPaths(subjects, true)]),
-  parse: (stdout, subjects) => parsePaths(stdout, subjects, true),
-};
 
 /** Bytes; what is larger is not fetched to be shown: only its hash shows that it differs. */
 const largestShown = 1024 * 1024;
@@ -107,10 +83,6 @@ const isToBeShown = (facts: PathFacts, object: PlainObject): boolean =>
   facts.size <= largestShown &&
   !isSecret(facts, object);
 
-/** Whether the wanted file is there. Without `follow`, a link to one is another thing. */
-export const isFile = (facts: FileFacts, object: PlainObject): boolean =>
-  facts.kind === "file" && !(facts.link && !follows(object));
-
 /**
  * Whether what the file holds is not to be known: that of `secret_content`, and, where nothing is known of the object
  * yet (an import), that of a file which only its owner may read.
@@ -149,7 +121,10 @@ export function observeFile(facts: FileFacts, object: PlainObject): PlainObject 
 }
 
 /** Content that was not fetched is other content than the stored one, not none. Empty for a new object without it. */
-function shownContent({ content, size, lineCount }: PathFacts & Fetched, object: PlainObject): PlainObject {
+function shownContent(
+  { content, size, lineCount }: PathFacts & FetchedContent,
+  object: PlainObject,
+): PlainObject {
   if (isNew(object)) return content === undefined ? {} : exactContent(content);
   const form = object.content_base64 === null ? "content" : "content_base64";
   const shown = content && (form === "content" ? asText(content) : content.toString("base64"));

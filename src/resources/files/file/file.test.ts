@@ -8,8 +8,8 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { showValues } from "../../../values/schema/schema.ts";
 import { keptAnswer } from "../../framework/operation.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
+import type { FileFacts } from "../../framework/paths/whole-file.ts";
 import type { Found } from "../../framework/reading.ts";
-import type { FileFacts } from "./facts.ts";
 import { fileKind } from "./file.ts";
 
 /** `printf 'hello\n' | sha256sum` */

@@ -10,12 +10,19 @@ import type { StepKind } from "../../framework/kind.ts";
 import { pathInSeries } from "../../framework/paths/series.ts";
 import { exactPrincipals, importPath, pathId } from "../../framework/paths/settings.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
-import { leftRunningBy } from "../../services/service/leftover.ts";
+import {
+  checkFilePlan,
+  type FileFacts,
+  fileFacts,
+  isFile,
+  removeFile,
+} from "../../framework/paths/whole-file.ts";
+import { leftRunningBy } from "../../framework/systemd-units.ts";
 import { checkBody, planHash } from "./content.ts";
 import { copiedContents } from "./copied.ts";
-import { differingContent, type FileFacts, fileFacts, isFile, observeFile } from "./facts.ts";
+import { differingContent, observeFile } from "./facts.ts";
 import { needsOfFile } from "./needs.ts";
-import { checkFilePlan, operateFile, removeFile } from "./operate.ts";
+import { operateFile } from "./operate.ts";
 import { fileSchema } from "./schema.ts";
 
 export const fileKind: StepKind<FileFacts, PathSubject> = {

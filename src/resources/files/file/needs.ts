@@ -5,8 +5,8 @@ import type { PlainObject } from "../../../values/plain.ts";
 import type { LocalFiles, Need } from "../../framework/kind.ts";
 import { largeContent } from "../../framework/needs/need.ts";
 import { namedOwners } from "../../framework/paths/settings.ts";
-import { hashWanted } from "./content.ts";
-import type { FileFacts } from "./facts.ts";
+import type { FileFacts } from "../../framework/paths/whole-file.ts";
+import { hashWanted } from "../../framework/paths/whole-file.ts";
 
 /** New content is written beside the old, which stays until it is complete. */
 export function needsOfFile(object: PlainObject, local: LocalFiles): readonly Need<FileFacts>[] {

@@ -10,7 +10,7 @@ import { walk } from "../../../host/shell/walk/go.ts";
 import { squattedTest } from "../../../host/shell/walk/squatted-test.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { plainPath } from "../../../values/host-path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import { isHard } from "../../framework/paths/make-link.ts";
 import { realPath } from "../../framework/paths/path-facts.ts";
 import { AnswerError, type Facts, type Found, foundAs } from "../../framework/reading.ts";
 
@@ -41,8 +41,6 @@ export function describeEntry(facts: LinkFacts): string {
 
 /** A path, and of a hard link its target. */
 type LinkSubject = readonly [path: string, target: string];
-
-export const isHard = ({ kind }: PlainObject): boolean => kind === "hard";
 
 /**
  * `c3x_links DIRECTORY NAME TARGET …` prints a word for each name and target (empty: a symbolic link), then, with one

@@ -12,13 +12,13 @@ import type { PlainObject } from "../../../values/plain.ts";
 import type { Besides, StepKind } from "../../framework/kind.ts";
 import { type Operation, reportKept } from "../../framework/operation.ts";
 import { inTheWay, refusedFor } from "../../framework/paths/in-the-way.ts";
-import { makeLink, removeLinkAt } from "../../framework/paths/make-link.ts";
+import { isHard, makeLink, removeLinkAt } from "../../framework/paths/make-link.ts";
 import { pathInSeries } from "../../framework/paths/series.ts";
 import { importPath, pathId } from "../../framework/paths/settings.ts";
 import { areKnown } from "../../framework/plain-settings.ts";
 import type { Found } from "../../framework/reading.ts";
-import { leftRunningBy } from "../../services/service/leftover.ts";
-import { describeEntry, isHard, type LinkFacts, linkFacts } from "./facts.ts";
+import { leftRunningBy } from "../../framework/systemd-units.ts";
+import { describeEntry, type LinkFacts, linkFacts } from "./facts.ts";
 import { linkSchema } from "./schema.ts";
 
 export const linkKind: StepKind<LinkFacts, readonly [string, string]> = {

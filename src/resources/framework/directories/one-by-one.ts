@@ -7,6 +7,9 @@ import { temporaryName } from "../../../host/shell/temporary-files.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
 
+/** A find(1) pattern for the names of Conn3x's temporary files. Recursive operations skip them, because their writer removes them. */
+export const temporaryNamePattern = ".conn3x-????????????-????????-????????-*";
+
 /**
  * Shell text that reads names as find(1) prints them from inside the tree (`./a/b`, each before a NUL) and does something to
  * each. What is gone by then is passed over.

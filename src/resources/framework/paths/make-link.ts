@@ -7,8 +7,10 @@ import { temporaryName } from "../../../host/shell/temporary-files.ts";
 import { goTo, walk } from "../../../host/shell/walk/go.ts";
 import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import { isHard } from "../../files/link/facts.ts";
 import type { ScriptOperation } from "../operation.ts";
+
+/** Returns whether the settings describe a hard link. */
+export const isHard = ({ kind }: PlainObject): boolean => kind === "hard";
 
 /**
  * Under another name first, so that there is no moment without it. (A link to a directory would swallow what is moved to

@@ -3,8 +3,7 @@
  */
 
 import { bool, oneOf, type Show, string, stringMap } from "../../../values/schema/schema.ts";
-import { badUrl } from "../../control/wait_for/schema.ts";
-import { hasLineBreak } from "../../framework/checks.ts";
+import { checkHttpUrl, hasLineBreak } from "../../framework/checks.ts";
 import { anyPath } from "../../framework/paths/checks.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
 import { comparisonSettings } from "../custom/comparison.ts";
@@ -17,7 +16,7 @@ export const standardComparison = "json_subset";
 const methods = ["PUT", "PATCH", "POST"];
 
 const badAddress = (url: string, show: Show): string | undefined =>
-  badUrl(url, show, "put an Authorization header into secret_headers");
+  checkHttpUrl(url, show, "put an Authorization header into secret_headers");
 
 /** RFC 9110, section 5. */
 const badHeaders = (headers: Readonly<Record<string, string>>): string | undefined =>

@@ -4,9 +4,9 @@
 import { lines, script, tidy } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { AnswerError, type Facts, foundAs, type RealNames } from "../../framework/reading.ts";
+import { runningService } from "../../framework/systemd-units.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems, withInitSystem } from "./init-systems.ts";
-import { runningService } from "./name.ts";
 
 export const serviceFacts: Facts<ServiceFacts> = {
   subject: (object) => String(object.name),

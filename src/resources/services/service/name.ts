@@ -2,6 +2,7 @@
  * @module The name of a service, as a setting.
  */
 import { type AttributeOptions, type AttributeSchema, string } from "../../../values/schema/schema.ts";
+import { runningService } from "../../framework/systemd-units.ts";
 
 /** Characters as in systemd.unit(5). */
 export const serviceName = (
@@ -23,6 +24,3 @@ export const serviceName = (
     },
   });
 };
-
-/** A service that runs, in words that are the same whichever of its names is used. */
-export const runningService = (name: string): string => `service ${name.replace(/\.service$/, "")}`;

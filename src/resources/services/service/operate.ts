@@ -8,9 +8,9 @@ import type { PlainObject } from "../../../values/plain.ts";
 import type { Start } from "../../framework/kind.ts";
 import type { Operation } from "../../framework/operation.ts";
 import type { Found } from "../../framework/reading.ts";
+import { runningService } from "../../framework/systemd-units.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
-import { runningService } from "./name.ts";
 
 /** Why what is wanted cannot be had: reported while planning, and again by an apply that finds it so. */
 interface Obstacle {

@@ -10,11 +10,11 @@ import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import { importName } from "../../framework/name-id.ts";
+import { runningService } from "../../framework/systemd-units.ts";
 import { unitsToEnable } from "./also.ts";
 import { observeService, serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { findSshLockout } from "./lockout.ts";
-import { runningService } from "./name.ts";
 import { checkServicePlan, operateService, removeService, startsService, stoppedService } from "./operate.ts";
 import { serviceSchema } from "./schema.ts";
 

@@ -3,9 +3,9 @@
  */
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { AnswerError } from "../../framework/reading.ts";
+import { type Properties, propertiesOf } from "../../framework/systemd-units.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { linkedNames, printLinks } from "./run-levels.ts";
-import { type Properties, propertiesOf } from "./show.ts";
 import { printUnitFiles, similarUnit } from "./similar-units.ts";
 import { current, outlived } from "./unit-files.ts";
 

@@ -12,11 +12,11 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { type ActionKind, type HostLook, hostLook, type Start } from "../../framework/kind.ts";
 import type { Operation, ScriptOperation } from "../../framework/operation.ts";
 import type { Found } from "../../framework/reading.ts";
+import { runningService } from "../../framework/systemd-units.ts";
 import { runAgainOnTriggers } from "../../framework/triggers.ts";
 import { serviceFacts } from "../service/facts.ts";
 import type { InitSystem, ServiceFacts } from "../service/init-system.ts";
 import { initSystems, withInitSystem } from "../service/init-systems.ts";
-import { runningService } from "../service/name.ts";
 import { noSuchService } from "../service/operate.ts";
 import { serviceActionSchema } from "./schema.ts";
 

@@ -4,12 +4,12 @@
 
 import { bool, number, string, stringList } from "../../../values/schema/schema.ts";
 import { each, matching, wholeNumber } from "../../framework/checks.ts";
+import { driftList } from "../../framework/drift-list.ts";
 import { hostPath } from "../../framework/paths/checks.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
 import { stepTriggers } from "../../framework/triggers.ts";
 import { checkUrl, fetchSettings } from "../download/fetch.ts";
-import { driftList } from "../shared/settings.ts";
 
 export const sources = ["url", "source", "host_source"] as const;
 

@@ -12,8 +12,7 @@ import { produceFile } from "../../../host/shell/put-script.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import { type FileFacts, fileFacts, isFile } from "../../files/file/facts.ts";
-import { checkFilePlan, otherThing, removeFile } from "../../files/file/operate.ts";
+import { changesAny } from "../../framework/drift-list.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { printHeld } from "../../framework/paths/held.ts";
@@ -28,10 +27,18 @@ import {
 } from "../../framework/paths/settings.ts";
 import { refuseSquattedFile } from "../../framework/paths/squatted.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
+import {
+  checkFilePlan,
+  describeNonFile,
+  type FileFacts,
+  fileFacts,
+  isFile,
+  removeFile,
+} from "../../framework/paths/whole-file.ts";
 import { failures } from "../../framework/programs.ts";
 import type { Found } from "../../framework/reading.ts";
 import { putRequest, writeOptionsOf } from "../../framework/text/write.ts";
-import { changesAny, timeoutOf } from "../shared/settings.ts";
+import { timeoutOf } from "../shared/settings.ts";
 import { digestOf, fetchAdvice, fetchTo, verifyChecksum } from "./fetch.ts";
 import { downloadSchema } from "./schema.ts";
 
@@ -90,7 +97,7 @@ function operateDownload(want: PlainObject, found: Found<FileFacts>): readonly O
   const download = { ...write(want, `download ${path}`, fetchTo(want, newFile)), ...fetchAdvice(want) };
   if (found.state === "absent") return [download];
   const { facts } = found;
-  const other = otherThing(path, want, facts);
+  const other = describeNonFile(path, want, facts);
   if (other !== undefined) return [refuse(other)];
   if (facts.kind !== "file" || facts.sha256 !== want.sha256) return [download];
   const squatted = refuseSquattedFile(path, facts, want);

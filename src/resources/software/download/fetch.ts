@@ -6,12 +6,12 @@
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { bool, number, type Show, string, stringMap } from "../../../values/schema/schema.ts";
-import { entries, matching, oneLine, wholeNumber } from "../../framework/checks.ts";
+import { entries, matching, oneLine, wholeNumber, withoutPassword } from "../../framework/checks.ts";
 import { hostPath } from "../../framework/paths/checks.ts";
 import { setting } from "../../framework/paths/settings.ts";
 import { requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
-import { timeout, withoutPassword } from "../shared/settings.ts";
+import { timeout } from "../shared/settings.ts";
 import { lookUp } from "./checksum-list.ts";
 
 /** @param instead where credentials belong */

@@ -2,9 +2,9 @@
  * @module Settings of `conn3x_flatpak`.
  */
 import { string } from "../../../values/schema/schema.ts";
-import { matching } from "../../framework/checks.ts";
+import { matching, withoutPassword } from "../../framework/checks.ts";
 import { hostResource, onRemoveUnused, presence } from "../../framework/settings.ts";
-import { timeout, withoutPassword } from "../shared/settings.ts";
+import { timeout } from "../shared/settings.ts";
 
 export const flatpakSchema = hostResource(
   "An application or runtime in the system-wide installation of Flatpak.",

@@ -3,12 +3,13 @@
  */
 
 import { bool, number, oneOf, string, stringList } from "../../../values/schema/schema.ts";
-import { each, matching, wholeNumber } from "../../framework/checks.ts";
+import { each, matching, wholeNumber, withoutPassword } from "../../framework/checks.ts";
+import { driftList } from "../../framework/drift-list.ts";
 import { hostPath } from "../../framework/paths/checks.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
 import { directoryOwner } from "../shared/as-owner.ts";
-import { driftList, timeout, withoutPassword } from "../shared/settings.ts";
+import { timeout } from "../shared/settings.ts";
 
 /** A full object name, SHA-1 or SHA-256. */
 export const isCommit = (ref: unknown): ref is string =>

@@ -1,7 +1,6 @@
 /**
  * @module The packages of an object, and the form of names and versions.
  */
-import { isDeepStrictEqual } from "node:util";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { Show } from "../../../values/schema/schema.ts";
 
@@ -24,10 +23,6 @@ export function badName(name: string, show: Show): string | undefined {
     ? undefined
     : `must be the exact name of a package${show(`, not "${name}"`)}`;
 }
-
-/** Two lists of the same names in whatever order. */
-export const sameNames = (a: readonly string[], b: readonly string[]): boolean =>
-  isDeepStrictEqual([...new Set(a)].sort(), [...new Set(b)].sort());
 
 /** Whether a version is the wanted one; an asterisk at the end of that stands for anything. */
 export const fitsVersion = (wanted: string, version: string): boolean =>

@@ -2,8 +2,9 @@
  * @module The change of packages that a host needs, and what holds it up.
  */
 import type { PlainObject } from "../../../values/plain.ts";
+import { sameSet } from "../../framework/string-sets.ts";
 import type { Change, Inventory } from "./manager.ts";
-import { namesOf, sameNames } from "./names.ts";
+import { namesOf } from "./names.ts";
 import { isAsWanted, toInstall } from "./observe.ts";
 import type { Simulation } from "./transaction.ts";
 
@@ -35,7 +36,7 @@ export function simulationOf(
   const { simulation, packages } = facts;
   const names = neededChange(want, facts)?.packages.map(({ name }) => name) ?? [];
   const isKnown = isRemoval(want) || names.every((name) => packages.get(name)!.available?.length !== 0);
-  return simulation !== undefined && isKnown && sameNames(names, simulation.of) ? simulation : undefined;
+  return simulation !== undefined && isKnown && sameSet(names, simulation.of) ? simulation : undefined;
 }
 
 /**

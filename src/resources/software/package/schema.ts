@@ -3,7 +3,8 @@
  */
 import { bool, number, oneOf, type Show, string, stringList } from "../../../values/schema/schema.ts";
 import { hostResource, onRemoveUnused } from "../../framework/settings.ts";
-import { badName, fitsVersion, sameNames } from "./names.ts";
+import { sameSet } from "../../framework/string-sets.ts";
+import { badName, fitsVersion } from "./names.ts";
 
 const notNegative = (value: number): string | undefined =>
   value >= 0 && Number.isInteger(value) ? undefined : "must be a whole number of seconds, not negative";
@@ -34,7 +35,7 @@ export const packageSchema = hostResource(
         "Names of packages that are installed or removed together, in any order. Packages that are taken off the list stay on the host.",
       check: (names, show) =>
         names.length === 0 ? "must name a package" : names.map((name) => badName(name, show)).find(Boolean),
-      equivalent: sameNames,
+      equivalent: sameSet,
     }),
     version: string({
       fits: fitsVersion,

@@ -3,14 +3,15 @@
  */
 
 import { bool, type Show, string, stringList, stringMap } from "../../../values/schema/schema.ts";
-import { each, matching } from "../../framework/checks.ts";
+import { each, matching, withoutPassword } from "../../framework/checks.ts";
+import { driftList } from "../../framework/drift-list.ts";
 import { hostPath } from "../../framework/paths/checks.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
 import { stepTriggers } from "../../framework/triggers.ts";
 import { directoryOwner } from "../shared/as-owner.ts";
-import { driftList, timeout, withoutPassword } from "../shared/settings.ts";
+import { timeout } from "../shared/settings.ts";
 import { checkRequirement } from "./requirement.ts";
 
 /** The project that a requirement (PEP 508) names, normalised (PEP 503). */

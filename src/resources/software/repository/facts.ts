@@ -2,12 +2,13 @@
  * @module Facts about a repository: the host's package manager, and the two files that belong to the name there.
  */
 import { script } from "../../../host/shell/script.ts";
-import { hashOf } from "../../files/file/content.ts";
 import { setting } from "../../framework/paths/settings.ts";
+import { hashOf } from "../../framework/paths/whole-file.ts";
 import type { Facts } from "../../framework/reading.ts";
+import { detectPackageManager } from "../../framework/system/detection.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import type { PackageManager } from "../package/manager.ts";
-import { detect, managers } from "../package/managers.ts";
+import { managers } from "../package/managers.ts";
 import { formats, type RepositoryFormat } from "./formats.ts";
 
 export interface RepositoryFacts {
@@ -32,7 +33,7 @@ export const repositoryFacts: Facts<RepositoryFacts, RepositorySubject> = textFa
   subject: (object) => ({ name: String(object.name), key_name: setting(object, "key_name") ?? null }),
   files: (subject) => candidates(subject).map((path) => [path, true]),
   also: {
-    ask: () => script`${detect}
+    ask: () => script`${detectPackageManager}
 c3x_manager`,
     parse: (stdout, subjects) => subjects.map(() => stdout.toString("utf8").trim()),
   },

@@ -11,15 +11,15 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import { hashOf } from "../../files/file/content.ts";
+import { changesAny } from "../../framework/drift-list.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import { importName, nameId } from "../../framework/name-id.ts";
 import { guarded, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { setting } from "../../framework/paths/settings.ts";
+import { hashOf } from "../../framework/paths/whole-file.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
 import { planRendered } from "../../framework/text/rendered.ts";
-import { changesAny } from "../shared/settings.ts";
 import { type RepositoryFacts, type RepositorySubject, repositoryFacts } from "./facts.ts";
 import { formats, hasKey, isFlat } from "./formats.ts";
 import { definitionSettings, keySettings, repositorySchema } from "./schema.ts";

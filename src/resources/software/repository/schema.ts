@@ -2,11 +2,10 @@
  * @module Settings of `conn3x_repository`.
  */
 import { bool, type ResourceSchema, string, stringList, stringMap } from "../../../values/schema/schema.ts";
-import { allOf, each, entries, matching, oneLine } from "../../framework/checks.ts";
+import { allOf, each, entries, matching, oneLine, withoutPassword } from "../../framework/checks.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
 import { renderedText } from "../../framework/text/rendered.ts";
 import { checkChecksum, checkUrl } from "../download/fetch.ts";
-import { withoutPassword } from "../shared/settings.ts";
 import { formats } from "./formats.ts";
 
 /** What the definition is rendered from, besides the name. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withoutPassword } from "./settings.ts";
+import { withoutPassword } from "../../framework/checks.ts";
 
 test.each([
   "https://TOKEN@example.com/a",

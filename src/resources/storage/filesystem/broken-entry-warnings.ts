@@ -5,8 +5,8 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { warningAt } from "../../framework/obstacles.ts";
-import { canMount, isRequiredAtBoot } from "../mount/boot-check.ts";
-import { type FstabEntry, fstabPath } from "../mount/fstab.ts";
+import { type FstabEntry, fstabPath, isRequiredAtBoot } from "../../framework/system/fstab.ts";
+import { canMount } from "../mount/boot-check.ts";
 import type { FilesystemFacts } from "./facts.ts";
 
 const sourcesWithTag = (tag: "UUID" | "LABEL", value: string): readonly string[] => [

@@ -5,7 +5,7 @@
 import { lines, type Script, script } from "../../../host/shell/script.ts";
 import type { Facts } from "../../framework/reading.ts";
 import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
-import { type FstabEntry, fstabPath, parseFstab } from "../mount/fstab.ts";
+import { type FstabEntry, fstabPath, parseFstab } from "../../framework/system/fstab.ts";
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
 import { mebibyte } from "../shared/sizes.ts";

@@ -9,28 +9,18 @@ import { script } from "../../../host/shell/script.ts";
 import { lasting, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { slowScript } from "../../framework/system/converge.ts";
+import type { FstabEntry } from "../../framework/system/fstab.ts";
+import { isRequiredAtBoot, overlayLayers } from "../../framework/system/fstab.ts";
 import { wordsOf } from "../../framework/tool-output.ts";
 import type { MountFacts } from "./facts.ts";
-import type { FstabEntry } from "./fstab.ts";
 import type { LiveMount } from "./mountinfo.ts";
-import { isBind, overlayLayers } from "./options.ts";
+import { isBind } from "./options.ts";
 import { mountScript } from "./scripts.ts";
 
 /** Types that the kernel lists only once their module is loaded, or never. */
 export const commonTypes = wordsOf(
   "auto none bind ext2 ext3 ext4 xfs zfs jfs efs btrfs f2fs vfat exfat ntfs ntfs3 nfs nfs4 cifs smb3 ceph udf",
 );
-
-/** systemd mounts these for `remote-fs.target`, whose failure does not stop the boot. */
-const networkType =
-  /^(?:fuse\.)?(?:nfs4?|cifs|smb3|smbfs|sshfs|ceph|glusterfs|davfs|lustre|gfs2?|ocfs2|afs)$/;
-
-/** Returns whether the boot fails if the entry cannot be mounted. */
-export function isRequiredAtBoot({ type, options }: FstabEntry): boolean {
-  const isOptional = options.some((one) => ["nofail", "_netdev", "x-systemd.automount"].includes(one));
-  const isManual = options.findLast((one) => one === "auto" || one === "noauto") === "noauto";
-  return !isOptional && !isManual && !networkType.test(type);
-}
 
 /** Each pattern matches the names that fstab, blkid and the kernel have for one format. */
 const typeAliases = [

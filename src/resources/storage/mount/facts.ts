@@ -8,11 +8,12 @@ import { stringsOf } from "../../framework/plain-settings.ts";
 import { AnswerError } from "../../framework/reading.ts";
 import type { Sections } from "../../framework/sections.ts";
 import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
+import { type FstabEntry, fstabPath } from "../../framework/system/fstab.ts";
 import type { TextFile } from "../../framework/text/text-file.ts";
 import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
 import { parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
-import { escapeField, type FstabEntry, fstabEntries, fstabPath } from "./fstab.ts";
+import { escapeField, fstabEntries } from "./fstab.ts";
 import { type LiveMount, parseMountinfo } from "./mountinfo.ts";
 import { isBind } from "./options.ts";
 

@@ -3,51 +3,16 @@
  */
 import { script } from "../../../host/shell/script.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
 import { systemFile, withEntry } from "../../framework/system/config-files.ts";
 import { quickScript, slowScript } from "../../framework/system/converge.ts";
 import { parsedOnce } from "../../framework/system/facts.ts";
+import { type FstabEntry, fstabPath, parseFstab, parseFstabEntry } from "../../framework/system/fstab.ts";
 import { type TextFile, textOf } from "../../framework/text/text-file.ts";
 import { writeText } from "../../framework/text/write.ts";
-import { wordsOf } from "../../framework/tool-output.ts";
-
-export const fstabPath = "/etc/fstab";
-
-export interface FstabEntry {
-  readonly source: string;
-  readonly path: string;
-  readonly type: string;
-  readonly options: readonly string[];
-  readonly dump: number;
-  readonly pass: number;
-}
 
 /** A field of fstab or of the kernel's tables: a space is `\040`. */
 export const escapeField = (text: string): string =>
   text.replace(/[ \t\n\\]|^#/g, (one) => `\\${one.charCodeAt(0).toString(8).padStart(3, "0")}`);
-
-export const unescapeField = (field: string): string =>
-  field.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
-
-/** Commas in quotes, as in an SELinux context, separate nothing. */
-export const splitOptions = (text: string): readonly string[] => text.match(/(?:"[^"]*"|[^,])+/g) ?? [];
-
-function parseEntry(line: string): FstabEntry | undefined {
-  const [source, path, type, options = "", dump, pass] = wordsOf(line).map(unescapeField);
-  if (/^\s*#/.test(line) || source === undefined || path === undefined || type === undefined)
-    return undefined;
-  return {
-    source: source.replace(/^(\w+)="(.*)"$/, "$1=$2"),
-    path: simplePath(path),
-    type,
-    options: splitOptions(options),
-    dump: Number(dump) || 0,
-    pass: Number(pass) || 0,
-  };
-}
-
-export const parseFstab = (text: string): readonly FstabEntry[] =>
-  text.split("\n").flatMap((line) => parseEntry(line) ?? []);
 
 export const fstabEntries = parsedOnce((fstab: TextFile) => parseFstab(textOf(fstab)));
 
@@ -66,7 +31,7 @@ export function writeFstab(
 ): readonly Operation[] {
   if (entry === undefined && !fstabEntries(fstab).some(selects)) return [];
   const lineIs = (test: typeof selects) => (line: string) => {
-    const parsed = parseEntry(line);
+    const parsed = parseFstabEntry(line);
     return parsed !== undefined && test(parsed);
   };
   const isBelow = lineIs(({ path }) => path.startsWith(`${entry?.path}/`));

@@ -18,12 +18,12 @@ import { obstacle, warningAt } from "../../framework/obstacles.ts";
 import { importPath, resolvedPathId } from "../../framework/paths/settings.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
 import { converging } from "../../framework/system/converge.ts";
+import { fstabPath, isRequiredAtBoot } from "../../framework/system/fstab.ts";
 import { observeViews } from "../../framework/system/observe.ts";
 import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../shared/device-uuid.ts";
 import { withIdentityCheck } from "../shared/identity-check.ts";
-import { commonTypes, findBootError, findEntryError, isRequiredAtBoot } from "./boot-check.ts";
+import { commonTypes, findBootError, findEntryError } from "./boot-check.ts";
 import { type MountFacts, type MountSubject, mountFacts } from "./facts.ts";
-import { fstabPath } from "./fstab.ts";
 import type { LiveMount } from "./mountinfo.ts";
 import {
   needsFreshMount,

@@ -2,8 +2,8 @@
  * @module The kernel's table of mounts: proc_pid_mountinfo(5).
  */
 
+import { splitOptions, unescapeField } from "../../framework/system/fstab.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
-import { splitOptions, unescapeField } from "./fstab.ts";
 
 export interface LiveMount {
   readonly path: string;

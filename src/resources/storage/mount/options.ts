@@ -37,20 +37,6 @@ export function flagIn(options: Options, flag: string): boolean | undefined {
 
 export const isBind = (options: Options): boolean => options.includes("bind") || options.includes("rbind");
 
-/** Returns the directories of an overlay. Colons separate lower layers, and quotes and backslashes protect special characters. */
-export const overlayLayers = (options: Options): readonly string[] =>
-  options
-    .flatMap((option) => /^(?:lower|upper|work|data)dir\+?=(.*)/.exec(option)?.[1] ?? [])
-    .flatMap((list) => list.replaceAll('"', "").match(/(?:\\.|[^:\\])+/g) ?? [])
-    .map((layer) => layer.replace(/\\(.)/g, "$1"));
-
-/** Returns the absolute paths that overlayfs and mount.cifs(8) take from the options. */
-export const pathsInOptions = (options: Options): readonly string[] =>
-  [
-    ...overlayLayers(options),
-    ...options.flatMap((option) => /^cred(?:entials)?="?([^"]*)/.exec(option)?.[1] ?? []),
-  ].filter((path) => path.startsWith("/"));
-
 /** Without those for the boot. With `nofail`, mount(8) would report success for a missing device. */
 export const effectiveOptions = (options: Options): Options =>
   options.filter((one) => !/^(?:defaults|auto|noauto|nofail|x-systemd\..*|comment=.*)$/.test(one));

@@ -6,8 +6,8 @@ import { each, matching } from "../../framework/checks.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
 import { sharedFile } from "../../framework/system/config-files.ts";
+import { fstabPath, splitOptions } from "../../framework/system/fstab.ts";
 import { deviceUuid } from "../../framework/system/settings.ts";
-import { fstabPath, splitOptions } from "./fstab.ts";
 import { sameOptions } from "./options.ts";
 
 const path = absolutePath(() => ({ what: "anything", followsLinks: true }));

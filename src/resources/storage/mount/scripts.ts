@@ -7,8 +7,9 @@ import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { goTo, walk } from "../../../host/shell/walk/go.ts";
 import { requireTrustedLocation } from "../../framework/paths/trusted.ts";
 import { requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
-import type { FstabEntry } from "./fstab.ts";
-import { effectiveOptions, flagIn, isBind, pathsInOptions } from "./options.ts";
+import type { FstabEntry } from "../../framework/system/fstab.ts";
+import { pathsInOptions } from "../../framework/system/fstab.ts";
+import { effectiveOptions, flagIn, isBind } from "./options.ts";
 
 const refusing = (path: string): Script =>
   script`c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }`;

@@ -8,7 +8,7 @@
 import { type Script, script } from "../../../host/shell/script.ts";
 import { goTo, walk } from "../../../host/shell/walk/go.ts";
 import type { Sections } from "../../framework/sections.ts";
-import { propertiesOf } from "../../services/service/show.ts";
+import { propertiesOf } from "../../framework/systemd-units.ts";
 
 export type Device =
   | { readonly state: "missing" }

@@ -4,9 +4,10 @@
 import { script } from "../../../host/shell/script.ts";
 import { simplePath } from "../../framework/paths/settings.ts";
 import { systemFacts } from "../../framework/system/facts.ts";
+import { type FstabEntry, fstabPath, unescapeField } from "../../framework/system/fstab.ts";
 import type { TextFile } from "../../framework/text/text-file.ts";
 import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
-import { type FstabEntry, fstabEntries, fstabPath, unescapeField } from "../mount/fstab.ts";
+import { fstabEntries } from "../mount/fstab.ts";
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
 

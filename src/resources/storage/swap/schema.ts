@@ -5,8 +5,8 @@ import { bool, number, type ResourceSchema, string } from "../../../values/schem
 import { absolutePath } from "../../framework/paths/settings.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
 import { sharedFile } from "../../framework/system/config-files.ts";
+import { fstabPath } from "../../framework/system/fstab.ts";
 import { deviceUuid } from "../../framework/system/settings.ts";
-import { fstabPath } from "../mount/fstab.ts";
 import { mebibyte, parseSize } from "../shared/sizes.ts";
 
 export const swapSchema: ResourceSchema = {

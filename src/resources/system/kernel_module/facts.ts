@@ -7,9 +7,8 @@ import type { View } from "../../framework/observed-settings.ts";
 import type { Closer } from "../../framework/reading.ts";
 import type { Sections } from "../../framework/sections.ts";
 import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
+import { type FstabEntry, fstabPath, isRequiredAtBoot, parseFstab } from "../../framework/system/fstab.ts";
 import { type TextFile, textOf } from "../../framework/text/text-file.ts";
-import { isRequiredAtBoot } from "../../storage/mount/boot-check.ts";
-import { type FstabEntry, fstabPath, parseFstab } from "../../storage/mount/fstab.ts";
 import { kernelName, loadFile, optionsFile, parseModuleFiles } from "./files.ts";
 
 export interface ModuleFacts {

@@ -4,7 +4,6 @@
  */
 import { cloneFile } from "../../../../host/shell/preserve-attributes.ts";
 import { lines, type Script, script } from "../../../../host/shell/script.ts";
-import { beingWritten } from "../../../files/directory/inside.ts";
 import {
   type Database,
   groupWithId,
@@ -12,7 +11,7 @@ import {
   usersWithGroup,
 } from "../../../framework/accounts/database.ts";
 import { goToHolder, into } from "../../../framework/directories/enter.ts";
-import { toEachHeld } from "../../../framework/directories/one-by-one.ts";
+import { temporaryNamePattern, toEachHeld } from "../../../framework/directories/one-by-one.ts";
 import { removeWithContents } from "../../../framework/directories/remove-tree.ts";
 import type { AccountTools, NewUser, UserFields } from "./tools.ts";
 
@@ -134,7 +133,7 @@ const requireSameFileSystem = (
 function changeFileOwners({ home, uid }: User, newUid: number): Script {
   const action = script`c3x_act() { find "$@" -prune -user ${uid} -exec chown -h ${newUid} {} +; }`;
   return script`c3x_into
-find . -mindepth 1 -xdev -depth ! -path ${`*/${beingWritten}/*`} -user ${uid} -print0 | ${toEachHeld(home, action, "touch")} &&
+find . -mindepth 1 -xdev -depth ! -path ${`*/${temporaryNamePattern}/*`} -user ${uid} -print0 | ${toEachHeld(home, action, "touch")} &&
 chown ${newUid} .`;
 }
 

@@ -1,12 +1,24 @@
 /**
- * @module Warns of units that keep running after their unit file is removed: systemd.unit(5), "Unit File Load Path".
+ * @module Reads the state of systemd units, and warns of units that keep running after their unit file is removed.
+ *
+ * See systemd.unit(5), "Unit File Load Path".
  */
-import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { script } from "../../../host/shell/script.ts";
-import { type HostLook, hostLook } from "../../framework/kind.ts";
-import type { Facts } from "../../framework/reading.ts";
-import { runningService } from "./name.ts";
-import { propertiesOf } from "./show.ts";
+
+import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { script } from "../../host/shell/script.ts";
+import { type HostLook, hostLook } from "./kind.ts";
+import type { Facts } from "./reading.ts";
+
+/** Values by the name of a property. */
+export type Properties = ReadonlyMap<string, string>;
+
+export const propertiesOf = (block: string): Properties =>
+  new Map(
+    block.split("\n").map((line) => [line.slice(0, line.indexOf("=")), line.slice(line.indexOf("=") + 1)]),
+  );
+
+/** A service that runs, in words that are the same whichever of its names is used. */
+export const runningService = (name: string): string => `service ${name.replace(/\.service$/, "")}`;
 
 /** By precedence. */
 const directories = [

@@ -2,12 +2,12 @@
  * @module `data "conn3x_command"`: what a command prints on a host.
  */
 
+import { dataSchema, dataSource } from "../../framework/data-source.ts";
 import { nothingToRead } from "../../framework/nothing-to-read.ts";
-import { checkCommand } from "../../scripts/command/check.ts";
-import { resultOf, runCommand } from "../../scripts/command/operation.ts";
-import { commandSchema } from "../../scripts/command/schema.ts";
-import { commandSettings } from "../../scripts/command/settings.ts";
-import { dataSchema, dataSource } from "./data-source.ts";
+import { checkCommand } from "./check.ts";
+import { resultOf, runCommand } from "./operation.ts";
+import { commandSchema } from "./schema.ts";
+import { commandSettings } from "./settings.ts";
 
 const { stdout, stderr, exit_code } = commandSchema.attributes;
 

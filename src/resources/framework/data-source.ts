@@ -1,12 +1,12 @@
 /**
  * @module The interface of a data source. Like a kind it is pure: `src/core/read/read-data.ts` talks to the host.
  */
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { sshBlock } from "../../../host/login/index.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
-import type { ResourceSchema } from "../../../values/schema/schema.ts";
-import type { CommandAnswer, Operation } from "../../framework/operation.ts";
-import type { Facts } from "../../framework/reading.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { sshBlock } from "../../host/login/index.ts";
+import type { Plain, PlainObject } from "../../values/plain.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
+import type { CommandAnswer, Operation } from "./operation.ts";
+import type { Facts } from "./reading.ts";
 
 /** `F` are the facts about what is read, `S` its subject. */
 export interface DataSource<F = unknown, S extends Plain = Plain> {

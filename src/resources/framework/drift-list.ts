@@ -1,0 +1,33 @@
+/**
+ * @module Computed attributes that list the drift inside an object, such as the changed files of an archive.
+ */
+import type { ResourceDiff } from "../../revision/resource-diff.ts";
+import type { PlainObject } from "../../values/plain.ts";
+import { stringList } from "../../values/schema/schema.ts";
+import { stringsOf } from "./plain-settings.ts";
+import type { Detail } from "./shown.ts";
+
+/**
+ * A computed list of what has drifted inside an object; a plan wants it empty. The settings that it follows belong in the
+ * kind's `asFound`.
+ */
+export const driftList = (follows: readonly string[], describe: string) =>
+  stringList({ computed: true, observed: true, follows, describe });
+
+/** The lines of a plan for a {@link driftList} that the apply empties. */
+export const driftDetails =
+  (name: string) =>
+  (before: PlainObject, after: PlainObject): readonly Detail[] =>
+    stringsOf(after[name]).length > 0 ? [] : stringsOf(before[name]).map((text) => ["~", text]);
+
+/** Elements of a {@link driftList} that are stored and shown. */
+const mostListed = 15;
+
+export const shortened = (names: readonly string[]): string[] =>
+  names.length <= mostListed
+    ? [...names]
+    : [...names.slice(0, mostListed), `(and ${names.length - mostListed} more)`];
+
+/** Whether the object is new, or one of these settings changes its meaning. */
+export const changesAny = (diff: ResourceDiff, names: readonly string[]): boolean =>
+  diff.creating || names.some((name) => diff.meansOther(name));

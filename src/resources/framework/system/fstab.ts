@@ -1,0 +1,64 @@
+/**
+ * @module Parses `/etc/fstab` and the paths in mount options. See fstab(5) and mount(8).
+ */
+import { simplePath } from "../paths/settings.ts";
+import { wordsOf } from "../tool-output.ts";
+
+export const fstabPath = "/etc/fstab";
+
+export interface FstabEntry {
+  readonly source: string;
+  readonly path: string;
+  readonly type: string;
+  readonly options: readonly string[];
+  readonly dump: number;
+  readonly pass: number;
+}
+
+export const unescapeField = (field: string): string =>
+  field.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
+
+/** Commas in quotes, as in an SELinux context, separate nothing. */
+export const splitOptions = (text: string): readonly string[] => text.match(/(?:"[^"]*"|[^,])+/g) ?? [];
+
+export function parseFstabEntry(line: string): FstabEntry | undefined {
+  const [source, path, type, options = "", dump, pass] = wordsOf(line).map(unescapeField);
+  if (/^\s*#/.test(line) || source === undefined || path === undefined || type === undefined)
+    return undefined;
+  return {
+    source: source.replace(/^(\w+)="(.*)"$/, "$1=$2"),
+    path: simplePath(path),
+    type,
+    options: splitOptions(options),
+    dump: Number(dump) || 0,
+    pass: Number(pass) || 0,
+  };
+}
+
+export const parseFstab = (text: string): readonly FstabEntry[] =>
+  text.split("\n").flatMap((line) => parseFstabEntry(line) ?? []);
+
+/** systemd mounts these for `remote-fs.target`, whose failure does not stop the boot. */
+const networkType =
+  /^(?:fuse\.)?(?:nfs4?|cifs|smb3|smbfs|sshfs|ceph|glusterfs|davfs|lustre|gfs2?|ocfs2|afs)$/;
+
+/** Returns whether the boot fails if the entry cannot be mounted. */
+export function isRequiredAtBoot({ type, options }: FstabEntry): boolean {
+  const isOptional = options.some((one) => ["nofail", "_netdev", "x-systemd.automount"].includes(one));
+  const isManual = options.findLast((one) => one === "auto" || one === "noauto") === "noauto";
+  return !isOptional && !isManual && !networkType.test(type);
+}
+
+/** Returns the directories of an overlay. Colons separate lower layers, and quotes and backslashes protect special characters. */
+export const overlayLayers = (options: readonly string[]): readonly string[] =>
+  options
+    .flatMap((option) => /^(?:lower|upper|work|data)dir\+?=(.*)/.exec(option)?.[1] ?? [])
+    .flatMap((list) => list.replaceAll('"', "").match(/(?:\\.|[^:\\])+/g) ?? [])
+    .map((layer) => layer.replace(/\\(.)/g, "$1"));
+
+/** Returns the absolute paths that overlayfs and mount.cifs(8) take from the options. */
+export const pathsInOptions = (options: readonly string[]): readonly string[] =>
+  [
+    ...overlayLayers(options),
+    ...options.flatMap((option) => /^cred(?:entials)?="?([^"]*)/.exec(option)?.[1] ?? []),
+  ].filter((path) => path.startsWith("/"));
