@@ -87,7 +87,7 @@ const answer = (stdout: string): Answer => ({
 
 /** The paths of each question in a script; those of the benchmark need no quotes. */
 const pathGroups = (text: string): readonly (readonly string[])[] =>
-  [...text.matchAll(/^set -- (.*?); c3x_kinds /gm)].map(([, paths]) =>
+  [...text.matchAll(/^set -- (.*?); c3x_print_types /gm)].map(([, paths]) =>
     paths!.split(" ").map((word) => word.slice(1)),
   );
 

@@ -10,7 +10,7 @@ import { raw, type Script } from "./script.ts";
  * A file system on which chmod has no effect is accepted. Needs `walk`, `c3x_rename` and `refuse`.
  */
 export const privateFile: Script = raw(`c3x_is_private() {
-  set -- $(c3x_exec_stat "$c3x_modes" -L "$1")
+  set -- $(c3x_exec_stat "$c3x_f_uid_mode" -L "$1")
   creator=\${1:?}
   [ $((0x$2 & 63)) = 0 ]
 }

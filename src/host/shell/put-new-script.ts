@@ -90,7 +90,7 @@ const createPrivate = (files: readonly Named[]): Script =>
   files.length === 0
     ? raw("")
     : script`for file in ${temporaries(files)}; do true >"$file" || exit; done
-for bits in $(c3x_exec_stat "$c3x_bits" ${temporaries(files)} || echo failed); do [ "\${bits#0}" = 600 ] || exit; done`;
+for bits in $(c3x_exec_stat "$c3x_f_perms" ${temporaries(files)} || echo failed); do [ "\${bits#0}" = 600 ] || exit; done`;
 
 /** Sets the variables of files in one directory. A path that only the trusted can change stays what it is. */
 function locate(files: readonly Named[], run: string): Script {

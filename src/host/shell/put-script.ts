@@ -55,7 +55,7 @@ export function putCommands(
   return replaceFile(
     request,
     script`${write(source, temporaryName(request.path, run), request)}
-sum=$(c3x_sum exec <"$held") || refuse 'the host has none of sha256sum, shasum, openssl'
+sum=$(c3x_sha256 exec <"$held") || refuse 'the host has none of sha256sum, shasum, openssl'
 [ "\${sum%%[ *]*}" = ${sha256} ] || exit ${damagedStatus}`,
   );
 }
@@ -81,7 +81,7 @@ old= old_mode= old_owner= like_mode= like_owner= temp=
 refuse() { printf '%s\n' "$1" >&2; exit ${refusedStatus}; }
 c3x_refuse() { refuse "it $1"; }
 ${inPlace ? capabilities : raw("")}
-trap '[ -z "$temp" ] || rm -f -- "$temp"; c3x_unmake' EXIT
+trap '[ -z "$temp" ] || rm -f -- "$temp"; c3x_remove_created' EXIT
 trap 'exit 1' HUP INT TERM PIPE
 ${goTo(path, follow, parents)}
 ${requireNoSquattedParent(request.directoryOwner ?? owner)}
@@ -121,9 +121,9 @@ export const hashOf = (content: Expected): string =>
 const lookAtOld = raw(`if [ -e "$name" ] && [ ! -L "$name" ]; then
   [ ! -d "$name" ] || refuse 'it is a directory'
   [ -f "$name" ] || refuse 'it is not a regular file'
-  old=$(c3x_exec_stat "$c3x_hex %u $c3x_count %g $c3x_bits" "$name") || exit 1
+  old=$(c3x_exec_stat "$c3x_f_mode %u $c3x_f_links %g $c3x_f_perms" "$name") || exit 1
   set -- $old
-  c3x_may touch "$1" "$2" "$3" "$4" || c3x_refuse "$c3x_why"
+  c3x_is_safe_to touch "$1" "$2" "$3" "$4" || c3x_refuse "$c3x_reason"
   old_mode=$5 old_owner=$2:$4 like_owner=$2:$4
   [ -z "$c3x_shared" ] || case $old_mode in ????) old_mode=\${old_mode#?} ;; esac
   like_mode=$old_mode
@@ -164,7 +164,7 @@ ${validation(command, '"$file"')}`;
 
 /** Where others can change names, a copy that nobody else can reach, made before anybody else can write to the file. */
 const validateCopy = (command: string): Script => script`copy=$(mktemp -d) || exit 1
-trap 'rm -rf -- "$copy"; rm -f -- "$temp"; c3x_unmake' EXIT
+trap 'rm -rf -- "$copy"; rm -f -- "$temp"; c3x_remove_created' EXIT
 cat <"$held" >"$copy/$c3x_name" || exit 1
 ${validation(command, '"$copy/$c3x_name"')}
 rm -rf -- "$copy"`;
@@ -183,9 +183,9 @@ const keepOld = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
       ${copyAclToBackup(raw('"$kept"'))}
     }
   else
-    c3x_keep() {
-    set -- $(c3x_facts)
-    [ "$1 $2 $3 $4 $6" = "$old" ] && c3x_held touch "$@" || c3x_refuse 'was changed while it was looked at'
+    c3x_back_up_fd() {
+    set -- $(c3x_stat_fd)
+    [ "$1 $2 $3 $4 $6" = "$old" ] && c3x_is_fd_safe_to touch "$@" || c3x_refuse 'was changed while it was looked at'
     set -C
     exec 4>"$kept" || exit 1
     set +C
@@ -195,7 +195,7 @@ const keepOld = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
     ${copyAclToBackup(raw("/proc/self/fd/4 closed"))}
     chmod -- "$old_mode" /proc/self/fd/4 || exit 1
     exec 4>&-; }
-    c3x_open c3x_keep || exit
+    c3x_with_open_file c3x_back_up_fd || exit
   fi
 fi`;
 
@@ -211,11 +211,11 @@ function overwriteOr({ mode, owner, group }: PutRequest, rename: Script): Script
   const chmod = mode === undefined ? keepSetId : script`chmod -- ${octal(mode)} "$name" || exit 1`;
   return script`if [ -n "$old" ]; then
   ( : >>"$name" ) || exit 1
-  c3x_capabilities "$name"
+  c3x_save_caps "$name"
   cat <"$held" >"$name" || refuse 'it could only be written over in part and is damaged now: the disk is full, or fails. Apply again when that is mended'
   ${chown}
   ${chmod}
-  c3x_put_back "$name" || exit 1
+  c3x_restore_caps "$name" || exit 1
   dd if=/dev/null of="$name" conv=notrunc,fsync 2>/dev/null || sync
 else
 ${rename}

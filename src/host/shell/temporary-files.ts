@@ -42,7 +42,7 @@ export const sweepFunction = sentOnce(
     case $p in '' | *[!0-9]*) continue ;; esac
     if ! [ -L "$t" ]; then
       [ -f "$t" ] || [ -d "$t" ] || continue
-      [ -O "$t" ] || [ "$c3x_me" = 0 ] || continue
+      [ -O "$t" ] || [ "$c3x_euid" = 0 ] || continue
     fi
     if kill -0 "$p" 2>/dev/null || [ -d "/proc/$p" ]; then continue; fi
     case " $1 " in
@@ -55,13 +55,13 @@ export const sweepFunction = sentOnce(
 }
 c3x_sweep_links() {
   cd -P -- "$1" && [ "$PWD" = "$2" ] || return
-  set -- $(c3x_stat "$c3x_modes" .)
-  [ "$1" = "$c3x_me" ] && [ $((0x$2 & 0xfff)) -eq $((0x1c0)) ] || return
+  set -- $(c3x_stat "$c3x_f_uid_mode" .)
+  [ "$1" = "$c3x_euid" ] && [ $((0x$2 & 0xfff)) -eq $((0x1c0)) ] || return
   for t in ./* ./.[!.]* ./..?*; do
     [ -e "$t" ] || [ -L "$t" ] || continue
     if [ -d "$t" ] && ! [ -L "$t" ]; then return 1; fi
     set -- $(c3x_stat %d:%i:%u "$t" "../\${t#./}")
-    [ "$1" = "\${2-}" ] || [ "\${1##*:}" = "$c3x_hands" ] || return
+    [ "$1" = "\${2-}" ] || [ "\${1##*:}" = "$c3x_writer_uid" ] || return
     rm -f -- "$t"
   done
 }`),
@@ -93,6 +93,6 @@ const sweepDirectories = (directories: readonly (readonly [path: string, familie
     walk,
     sweepFunction,
     ...directories.map(
-      ([path, families]) => script`(c3x_go ${plainPath(path)} && c3x_sweep ${families}) 2>/dev/null || :`,
+      ([path, families]) => script`(c3x_cd ${plainPath(path)} && c3x_sweep ${families}) 2>/dev/null || :`,
     ),
   ]);

@@ -17,7 +17,7 @@ import { plainPath } from "../../../values/host-path.ts";
 import { type Script, script } from "../script.ts";
 import { goTo, walk } from "./go.ts";
 
-const goInto = (path: string): Script => script`c3x_go ${plainPath(path)} || c3x_refuse "$c3x_why"`;
+const goInto = (path: string): Script => script`c3x_cd ${plainPath(path)} || c3x_refuse "$c3x_reason"`;
 
 let root: string;
 beforeEach(() => {
@@ -122,9 +122,9 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
 ${goTo(`${root}/a/b/c`, false, true)}
 ${then}`);
     expect(make(script`:`)).toBe(`${root}/a/b|c|`);
-    expect(make(script`c3x_unmake`)).toBe(`${root}/a/b|c|`);
+    expect(make(script`c3x_remove_created`)).toBe(`${root}/a/b|c|`);
     rmSync(join(root, "a"), { recursive: true });
-    expect(make(script`c3x_unmake`)).toBe(`${root}|c|`);
+    expect(make(script`c3x_remove_created`)).toBe(`${root}|c|`);
     expect(existsSync(join(root, "a"))).toBe(false);
     expect(run(goTo(`${root}/a/b/c`, false))).toBe(
       `no: cannot be there: the directory ${root}/a does not exist`,

@@ -19,16 +19,16 @@ import { newDirectory } from "./new-directory.ts";
 import { squattedParentCheck } from "./squatted-test.ts";
 
 /**
- * - `c3x_go DIR` goes there. Afterwards `c3x_reached` is its path without links, `c3x_owner` the number of its owner, and
+ * - `c3x_cd DIR` goes there. Afterwards `c3x_reached` is its path without links, `c3x_owner` the number of its owner, and
  *   `c3x_shared` is `y` where somebody else can change what is there or the path to it, else empty. Status 2: it does not
- *   exist; then `c3x_reached` is what exists of it and `c3x_rest` what is missing. Status 1: it is not gone to, and `c3x_why`
+ *   exist; then `c3x_reached` is what exists of it and `c3x_rest` what is missing. Status 1: it is not gone to, and `c3x_reason`
  *   has the reason, as the rest of a sentence that begins with the path.
- * - `c3x_make DIR` does the same, and makes what is missing with mode 0755: `c3x_made` directories. Where root makes them in
+ * - `c3x_cd_create DIR` does the same, and makes what is missing with mode 0755: `c3x_created` directories. Where root makes them in
  *   a user's directory they are that user's, as if the user had made them: what is empty, and held by being in it, can be
  *   given away. Where other users can rename a new directory, it fails unless that has the expected owner and mode. One with
  *   content is treated as an existing directory and not counted, because a concurrent step may have filled it.
- * - `c3x_unmake` removes from inside what `c3x_make` made, as far as it is empty.
- * - `c3x_at PATH FOLLOW [c3x_make]` goes to the directory that holds the path: its name there is `./$c3x_name`. With `y` for
+ * - `c3x_remove_created` removes from inside what `c3x_cd_create` made, as far as it is empty.
+ * - `c3x_cd_parent PATH FOLLOW [c3x_cd_create]` goes to the directory that holds the path: its name there is `./$c3x_name`. With `y` for
  *   FOLLOW a symbolic link that counts is followed; `c3x_linked` is `y` where there was one.
  * - The functions of {@link chain}, {@link newDirectory} and {@link squattedParentCheck}.
  *
@@ -36,27 +36,27 @@ import { squattedParentCheck } from "./squatted-test.ts";
  * `cd -P` does not.
  */
 export const walk: Script = sentOnce(
-  raw(`c3x_whoami() {
+  raw(`c3x_read_euid() {
   if [ -r /proc/self/status ]; then
-    while IFS='\t' read -r c3x_n c3x_x c3x_me c3x_x; do [ "$c3x_n" != Uid: ] || return 0; done </proc/self/status
+    while IFS='\t' read -r c3x_n c3x_x c3x_euid c3x_x; do [ "$c3x_n" != Uid: ] || return 0; done </proc/self/status
   fi
-  c3x_me=$(id -u)
+  c3x_euid=$(id -u)
 }
-[ "$c3x_walks" = "$$" ] || { c3x_whoami; c3x_walks=$$; }
-c3x_made=0 c3x_links_followed=0
+[ "$c3x_euid_pid" = "$$" ] || { c3x_read_euid; c3x_euid_pid=$$; }
+c3x_created=0 c3x_links_followed=0
 ${chain.text}
 ${newDirectory.text}
 ${squattedParentCheck.text}
-c3x_enter() {
-  c3x_why='cannot be reached: a directory above it cannot be entered, or was changed meanwhile'
-  if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_why='is below a directory that the user may not search'; fi
-  cd -P -- "\${1:-/}" 2>/dev/null && [ "$PWD" = "\${1:-/}" ] && c3x_chain "$1" || return 1
+c3x_cd_physical() {
+  c3x_reason='cannot be reached: a directory above it cannot be entered, or was changed meanwhile'
+  if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_reason='is below a directory that the user may not search'; fi
+  cd -P -- "\${1:-/}" 2>/dev/null && [ "$PWD" = "\${1:-/}" ] && c3x_check_ancestors "$1" || return 1
 }
-c3x_go() {
+c3x_cd() {
   c3x_reached=$1
-  if cd -P -- "\${1:-/}" 2>/dev/null && [ "$PWD" = "\${1:-/}" ]; then c3x_chain "$1"; return; fi
+  if cd -P -- "\${1:-/}" 2>/dev/null && [ "$PWD" = "\${1:-/}" ]; then c3x_check_ancestors "$1"; return; fi
   c3x_resolve "$1" || return
-  c3x_enter "$c3x_reached"
+  c3x_cd_physical "$c3x_reached"
 }
 c3x_resolve() {
   c3x_rest=\${1#/}/ c3x_reached=
@@ -67,76 +67,76 @@ c3x_resolve() {
       ..) c3x_reached=\${c3x_reached%/*} ;;
       *)
         if [ -L "$c3x_reached/$c3x_part" ]; then
-          c3x_read "$c3x_reached" "$c3x_part" || return
-          case $c3x_to in /*) c3x_reached= ;; esac
-          c3x_rest=$c3x_to/\${c3x_rest#*/}
+          c3x_read_link "$c3x_reached" "$c3x_part" || return
+          case $c3x_link_target in /*) c3x_reached= ;; esac
+          c3x_rest=$c3x_link_target/\${c3x_rest#*/}
           continue
         elif [ -d "$c3x_reached/$c3x_part" ]; then c3x_reached=$c3x_reached/$c3x_part
-        elif ! [ -x "$c3x_reached/" ]; then c3x_why='is below a directory that the user may not search'; return 1
-        elif [ -e "$c3x_reached/$c3x_part" ]; then c3x_why="cannot be there: $c3x_reached/$c3x_part is not a directory"; return 2
-        else c3x_why="cannot be there: the directory $c3x_reached/$c3x_part does not exist"; return 2; fi ;;
+        elif ! [ -x "$c3x_reached/" ]; then c3x_reason='is below a directory that the user may not search'; return 1
+        elif [ -e "$c3x_reached/$c3x_part" ]; then c3x_reason="cannot be there: $c3x_reached/$c3x_part is not a directory"; return 2
+        else c3x_reason="cannot be there: the directory $c3x_reached/$c3x_part does not exist"; return 2; fi ;;
     esac
     c3x_rest=\${c3x_rest#*/}
   done
 }
-c3x_read() {
-  c3x_links_followed=$((c3x_links_followed + 1)) c3x_why='leads through too many levels of symbolic links'
+c3x_read_link() {
+  c3x_links_followed=$((c3x_links_followed + 1)) c3x_reason='leads through too many levels of symbolic links'
   [ $c3x_links_followed -le 40 ] || return 1
-  c3x_enter "$1" || return 1
-  c3x_why="leads through the symbolic link $1/$2, which is not followed"
-  if [ -n "$c3x_shared" ]; then c3x_why="$c3x_why, because others than root can change it"; return 1; fi
+  c3x_cd_physical "$1" || return 1
+  c3x_reason="leads through the symbolic link $1/$2, which is not followed"
+  if [ -n "$c3x_shared" ]; then c3x_reason="$c3x_reason, because others than root can change it"; return 1; fi
   c3x_u=$(c3x_stat %u "./$2") || return 1
-  c3x_is_trusted "$c3x_u" || { c3x_why="$c3x_why, because it belongs to user $c3x_u"; return 1; }
-  c3x_to=$(readlink "./$2" && printf x) || return 1
-  c3x_to=\${c3x_to%?x}
+  c3x_is_trusted "$c3x_u" || { c3x_reason="$c3x_reason, because it belongs to user $c3x_u"; return 1; }
+  c3x_link_target=$(readlink "./$2" && printf x) || return 1
+  c3x_link_target=\${c3x_link_target%?x}
 }
-c3x_make() {
-  c3x_go "$1"
+c3x_cd_create() {
+  c3x_cd "$1"
   c3x_r=$?
   if [ $c3x_r -ne 2 ]; then return $c3x_r; fi
-  [ ! -e "$c3x_reached/\${c3x_rest%%/*}" ] && c3x_enter "$c3x_reached" || return 1
-  c3x_heir=
-  if [ "$c3x_me" = 0 ] && ! c3x_is_trusted "$c3x_owner"; then c3x_heir=$(c3x_stat %u:%g .) || return 1; fi
+  [ ! -e "$c3x_reached/\${c3x_rest%%/*}" ] && c3x_cd_physical "$c3x_reached" || return 1
+  c3x_new_owner=
+  if [ "$c3x_euid" = 0 ] && ! c3x_is_trusted "$c3x_owner"; then c3x_new_owner=$(c3x_stat %u:%g .) || return 1; fi
   while [ -n "$c3x_rest" ]; do
-    c3x_part=\${c3x_rest%%/*} c3x_rest=\${c3x_rest#*/} c3x_why='cannot have a directory made for it'
+    c3x_part=\${c3x_rest%%/*} c3x_rest=\${c3x_rest#*/} c3x_reason='cannot have a directory made for it'
     [ -n "$c3x_part" ] || continue
-    if c3x_mkdir 022 "./$c3x_part"; then c3x_made=$((c3x_made + 1))
-    elif [ -d "./$c3x_part" ]; then c3x_made=0
+    if c3x_mkdir 022 "./$c3x_part"; then c3x_created=$((c3x_created + 1))
+    elif [ -d "./$c3x_part" ]; then c3x_created=0
     else return 1; fi
     c3x_reached=$c3x_reached/$c3x_part
-    cd -P -- "./$c3x_part" && [ "$PWD" = "$c3x_reached" ] || { c3x_made=0; return 1; }
-    [ -n "$c3x_shared" ] && [ "$c3x_made" -gt 0 ] || continue
-    c3x_looks_new 022 || { c3x_made=0; return 1; }
-    if ! c3x_is_empty; then c3x_made=0
-    elif [ -n "$c3x_heir" ]; then chown -- "$c3x_heir" . || return 1; fi
+    cd -P -- "./$c3x_part" && [ "$PWD" = "$c3x_reached" ] || { c3x_created=0; return 1; }
+    [ -n "$c3x_shared" ] && [ "$c3x_created" -gt 0 ] || continue
+    c3x_is_new_directory 022 || { c3x_created=0; return 1; }
+    if ! c3x_is_empty; then c3x_created=0
+    elif [ -n "$c3x_new_owner" ]; then chown -- "$c3x_new_owner" . || return 1; fi
   done
-  c3x_chain "$c3x_reached"
+  c3x_check_ancestors "$c3x_reached"
 }
-c3x_unmake() {
-  while [ "$c3x_made" -gt 0 ]; do
-    c3x_made=$((c3x_made - 1))
+c3x_remove_created() {
+  while [ "$c3x_created" -gt 0 ]; do
+    c3x_created=$((c3x_created - 1))
     cd -P .. && rmdir -- "./\${c3x_reached##*/}" 2>/dev/null || return 0
     c3x_reached=\${c3x_reached%/*}
   done
 }
-c3x_at() {
+c3x_cd_parent() {
   c3x_name=\${1##*/} c3x_linked= c3x_links_followed=0
-  \${3:-c3x_go} "\${1%/*}" || return
+  \${3:-c3x_cd} "\${1%/*}" || return
   while [ "$2" = y ] && [ -L "./$c3x_name" ]; do
-    c3x_linked=y c3x_made=0
-    c3x_read "$c3x_reached" "$c3x_name" || return
-    case $c3x_to in /*) ;; *) c3x_to=$c3x_reached/$c3x_to ;; esac
-    while :; do case $c3x_to in ?*/) c3x_to=\${c3x_to%/} ;; *) break ;; esac; done
-    c3x_name=\${c3x_to##*/}
+    c3x_linked=y c3x_created=0
+    c3x_read_link "$c3x_reached" "$c3x_name" || return
+    case $c3x_link_target in /*) ;; *) c3x_link_target=$c3x_reached/$c3x_link_target ;; esac
+    while :; do case $c3x_link_target in ?*/) c3x_link_target=\${c3x_link_target%/} ;; *) break ;; esac; done
+    c3x_name=\${c3x_link_target##*/}
     case $c3x_name in
-      '' | . | ..) c3x_go "$c3x_to" || return; c3x_name=. ;;
-      *) c3x_go "\${c3x_to%/*}" || return ;;
+      '' | . | ..) c3x_cd "$c3x_link_target" || return; c3x_name=. ;;
+      *) c3x_cd "\${c3x_link_target%/*}" || return ;;
     esac
   done
 }`),
 );
 
-/** Whether a text has a `c3x_why` for a path that is refused because others could redirect it. */
+/** Whether a text has a `c3x_reason` for a path that is refused because others could redirect it. */
 export const isUnsafePath = (why: string): boolean =>
   /, which is not followed, because |cannot be reached safely: /.test(why);
 
@@ -148,4 +148,4 @@ export const isUnsafePath = (why: string): boolean =>
  * @param parents whether missing directories are made
  */
 export const goTo = (path: string, follow: boolean, parents = false): Script =>
-  script`c3x_at ${plainPath(path)} ${follow ? "y" : "n"} ${parents ? "c3x_make" : "c3x_go"} || c3x_refuse "$c3x_why"`;
+  script`c3x_cd_parent ${plainPath(path)} ${follow ? "y" : "n"} ${parents ? "c3x_cd_create" : "c3x_cd"} || c3x_refuse "$c3x_reason"`;

@@ -27,7 +27,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-/** An object as `c3x_may` gets it: type and mode, owner, names, group. */
+/** An object as `c3x_is_safe_to` gets it: type and mode, owner, names, group. */
 const file = (mode: number, uid: number, links = 1, gid = 0) =>
   `${(0o100000 + mode).toString(16)} ${uid} ${links} ${gid}`;
 const directory = (mode: number, uid: number) => `${(0o40000 + mode).toString(16)} ${uid} 3 0`;
@@ -48,7 +48,7 @@ ${text}`.text,
   };
   const all = "touch read give open:0600 open:2750 open:0666";
 
-  test("which of the deeds may be done, in a directory that somebody's hands can change", () => {
+  test("allows only safe operations in a directory that another user can write to", () => {
     const cases: readonly (readonly [
       what: string,
       hands: string,
@@ -80,12 +80,13 @@ ${text}`.text,
       ["below one of the user's own, where others are", "*", file(0o644, 0), " 70:70:", "touch open:0600"],
     ];
     const asked = cases.map(
-      ([, hands, object, shut]) => script`c3x_hands=${hands} c3x_shut=${shut}; may $(echo ${object})`,
+      ([, hands, object, shut]) =>
+        script`c3x_writer_uid=${hands} c3x_restricted=${shut}; may $(echo ${object})`,
     );
-    const answers = run(script`c3x_me=0 c3x_grouped=70 c3x_groups='70 33'
+    const answers = run(script`c3x_euid=0 c3x_groups_uid=70 c3x_groups='70 33'
 may() {
   for c3x_deed in touch read give open:0600 open:2750 open:0666; do
-    if c3x_may "$c3x_deed" "$@"; then printf '%s ' "$c3x_deed"; fi
+    if c3x_is_safe_to "$c3x_deed" "$@"; then printf '%s ' "$c3x_deed"; fi
   done
   echo
 }
@@ -96,10 +97,10 @@ ${lines(asked)}`);
 
   test("what it does not know is refused", () => {
     expect(
-      run(script`c3x_me=0 c3x_hands=70 c3x_shut=
-for c3x_deed in '' Read open open: reads; do if c3x_may "$c3x_deed" 81a4 70 1 0; then echo "$c3x_deed"; fi; done
-if c3x_may read 81a4 70 1; then echo short; fi
-if c3x_held read; then echo nothing; fi`),
+      run(script`c3x_euid=0 c3x_writer_uid=70 c3x_restricted=
+for c3x_deed in '' Read open open: reads; do if c3x_is_safe_to "$c3x_deed" 81a4 70 1 0; then echo "$c3x_deed"; fi; done
+if c3x_is_safe_to read 81a4 70 1; then echo short; fi
+if c3x_is_fd_safe_to read; then echo nothing; fi`),
     ).toBe("");
   });
 
@@ -120,8 +121,8 @@ if c3x_held read; then echo nothing; fi`),
     at("sticky/u", 0o755, 70);
     at("sticky/of-root", 0o755);
     const look = (name: string, ...above: string[]) =>
-      run(script`cd ${join(root, name)}; c3x_chain ${join(root, name, ...above)} ${above.join("")}
-echo "$c3x_hands|$c3x_shut|\${c3x_unsafe:+unsafe}"`).trim();
+      run(script`cd ${join(root, name)}; c3x_check_ancestors ${join(root, name, ...above)} ${above.join("")}
+echo "$c3x_writer_uid|$c3x_restricted|\${c3x_unsafe:+unsafe}"`).trim();
     expect(look("")).toBe("||");
     expect(look("u")).toBe("70||");
     expect(look("u/of-root")).toBe("70| 0:0:|");
@@ -142,7 +143,9 @@ echo "$c3x_hands|$c3x_shut|\${c3x_unsafe:+unsafe}"`).trim();
     chmodSync(root, 0o755);
     chownSync(join(root, "u"), 70, 70);
     const mayHere = () =>
-      run(script`cd ${join(root, "u/of-root")} && if c3x_may_here give; then echo yes; else echo no; fi`);
+      run(
+        script`cd ${join(root, "u/of-root")} && if c3x_is_cwd_safe_to give; then echo yes; else echo no; fi`,
+      );
     expect(mayHere()).toBe("yes\n");
     writeFileSync(join(root, "u/of-root/f"), "");
     expect(mayHere()).toBe("no\n");
@@ -159,9 +162,9 @@ echo "$c3x_hands|$c3x_shut|\${c3x_unsafe:+unsafe}"`).trim();
     writeFileSync(join(root, "file"), "content");
     symlinkSync("file", join(root, "link"));
     const print = (name: string) =>
-      run(script`cd ${root}; c3x_name=${name}; c3x_chain "$PWD"
-c3x_print() { c3x_held read $(c3x_facts) && cat <&5; }
-c3x_open c3x_print 2>/dev/null || echo no`);
+      run(script`cd ${root}; c3x_name=${name}; c3x_check_ancestors "$PWD"
+c3x_print() { c3x_is_fd_safe_to read $(c3x_stat_fd) && cat <&5; }
+c3x_with_open_file c3x_print 2>/dev/null || echo no`);
     expect(print("file")).toBe("content");
     expect(print("link")).toBe("no\n");
     const before = performance.now();
@@ -169,7 +172,8 @@ c3x_open c3x_print 2>/dev/null || echo no`);
     const { stdout } = spawnSync(program!, args, {
       input: script`${walk}
 ${held}
-cd ${root}; c3x_name=fifo; c3x_chain "$PWD"; { c3x_open echo opened; } 2>/dev/null || echo no`.text,
+cd ${root}; c3x_name=fifo; c3x_check_ancestors "$PWD"; { c3x_with_open_file echo opened; } 2>/dev/null || echo no`
+        .text,
       encoding: "utf8",
       timeout: 20_000,
     });

@@ -10,7 +10,7 @@ import { raw, type Script } from "../script.ts";
  * - `c3x_mkdir UMASK NAME` creates a directory in it. uutils' mkdir calls chmod(2) with the name afterwards, which another user may
  *   have replaced by a link. In a shared directory Perl is used instead; it is essential on Debian and Ubuntu. BusyBox prints no version.
  * - `c3x_is_empty` succeeds if it has no entries. The marker keeps `$(…)` from dropping a name that consists of line ends.
- * - `c3x_looks_new UMASK` succeeds if it has the owner and mode that mkdir(1) gives under that umask, and sets `c3x_why`.
+ * - `c3x_is_new_directory UMASK` succeeds if it has the owner and mode that mkdir(1) gives under that umask, and sets `c3x_reason`.
  *   A default ACL or mount options can override both, so in case of a difference it is compared with a temporary subdirectory.
  */
 export const newDirectory: Script = raw(`c3x_is_empty() { [ "$(ls -A && echo .)" = . ]; }
@@ -22,12 +22,12 @@ c3x_mkdir() (
   esac
   exec mkdir -- "$2"
 )
-c3x_looks_new() {
-  c3x_why='was not created: a new directory on its path was replaced by another one. Find out who renamed it'
-  set -- "$1" $(c3x_stat "$c3x_modes" .)
+c3x_is_new_directory() {
+  c3x_reason='was not created: a new directory on its path was replaced by another one. Find out who renamed it'
+  set -- "$1" $(c3x_stat "$c3x_f_uid_mode" .)
   [ $# -eq 3 ] || return 1
-  [ "$2 $((0x$3 & 0777))" != "$c3x_me $((0777 & ~$1))" ] || return 0
+  [ "$2 $((0x$3 & 0777))" != "$c3x_euid $((0777 & ~$1))" ] || return 0
   c3x_mkdir "$1" .conn3x-probe || return 1
-  set -- "$2 $3" "$(c3x_stat "$c3x_modes" ./.conn3x-probe)"
+  set -- "$2 $3" "$(c3x_stat "$c3x_f_uid_mode" ./.conn3x-probe)"
   rmdir .conn3x-probe && [ "$1" = "$2" ]
 }`);

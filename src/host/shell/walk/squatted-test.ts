@@ -9,7 +9,7 @@ import { raw, type Script, script } from "../script.ts";
  */
 export const squattedTest: Script = raw(`c3x_is_squatted() {
   [ -k "$1" ] || return 1
-  set -- $(c3x_stat "$c3x_modes" "$1" "$2")
+  set -- $(c3x_stat "$c3x_f_uid_mode" "$1" "$2")
   [ $# -ne 4 ] || { [ $((0x$2 & 0x202)) -eq $((0x202)) ] && [ "$3" != "$1" ] && ! c3x_is_trusted "$3"; }
 }`);
 
@@ -28,7 +28,7 @@ export const squattedParentCheck: Script = script`c3x_check_parents() {
 }`;
 
 /**
- * Calls `c3x_refuse` if the working directory or one of its parents is squatted, after `c3x_chain` or a function that calls it.
+ * Calls `c3x_refuse` if the working directory or one of its parents is squatted, after `c3x_check_ancestors` or a function that calls it.
  *
  * @param owner the user name or uid that the step sets; that user's directory is accepted
  */

@@ -49,7 +49,7 @@ describe.each(shells)("in %s", (shell) => {
 
   test("shared functions are sent once", () => {
     const write = createRequestWriter("T", false);
-    const request = { script: `${walk.text}\nc3x_go /usr && printf '%s' "$PWD"` };
+    const request = { script: `${walk.text}\nc3x_cd /usr && printf '%s' "$PWD"` };
     const [first, second] = [write([request], 1), write([request], 2)];
     expect(run(first + second)).toEqual(["/usr:0", "/usr:0"]);
     expect(second.length).toBeLessThan(300);

@@ -81,7 +81,7 @@ const otherFilesFunction = script`c3x_other_key_files() {
       if [ "$c3x_keys" = "$c3x_own" ]; then c3x_ignored=; continue; fi
       if [ "$c3x_keys" -ef "$c3x_own" ] && [ "$(readlink -f "$c3x_keys")" = "$(readlink -f "$c3x_own")" ]; then c3x_ignored=; continue; fi
       c3x_section other "$c3x_scope $c3x_keys"
-      [ ! -e "$c3x_keys" ] || c3x_text "$c3x_keys" y "other $c3x_number"
+      [ ! -e "$c3x_keys" ] || c3x_print_text_file "$c3x_keys" y "other $c3x_number"
       c3x_number=$((c3x_number + 1))
     done
   done

@@ -18,7 +18,7 @@ ${cloneFile}
 c3x_replace() {
   file=$(readlink -f "$1") || return
   shift
-  { [ ! -e "$file" ] || c3x_clone "$file" "$file.conn3x~"; } && "$@" >"$file.conn3x~" && sync "$file.conn3x~" &&
+  { [ ! -e "$file" ] || c3x_clone_file "$file" "$file.conn3x~"; } && "$@" >"$file.conn3x~" && sync "$file.conn3x~" &&
     mv -f "$file.conn3x~" "$file" || { rm -f "$file.conn3x~"; return 1; }
 }
 c3x_restart() {

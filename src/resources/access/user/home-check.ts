@@ -21,12 +21,12 @@ export const requirePrivateHome = (home: string | Script, uid: number | undefine
 ${walk}
 c3x_home=${typeof home === "string" ? simplePath(home) : home}
 c3x_refuse() { printf '%s %s\n' "$c3x_home" "$1" >&2; exit 1; }
-c3x_is_private() { [ -z "$c3x_hands" ] || [ "$c3x_hands" = ${String(uid ?? "")} ]; }
-c3x_go "$c3x_home"
+c3x_is_private() { [ -z "$c3x_writer_uid" ] || [ "$c3x_writer_uid" = ${String(uid ?? "")} ]; }
+c3x_cd "$c3x_home"
 case $? in
-  0) c3x_is_private || { [ $((0x$(c3x_stat "$c3x_hex" .) & 2)) -eq 0 ] && c3x_chain "\${PWD%/*}" .. && c3x_is_private; } ;;
-  2) c3x_enter "$c3x_reached" && c3x_is_private ;;
-  *) c3x_refuse "$c3x_why" ;;
+  0) c3x_is_private || { [ $((0x$(c3x_stat "$c3x_f_mode" .) & 2)) -eq 0 ] && c3x_check_ancestors "\${PWD%/*}" .. && c3x_is_private; } ;;
+  2) c3x_cd_physical "$c3x_reached" && c3x_is_private ;;
+  *) c3x_refuse "$c3x_reason" ;;
 esac || c3x_refuse ${reason}
 ) || exit`;
 

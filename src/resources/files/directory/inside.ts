@@ -30,7 +30,7 @@ export function inside(want: PlainObject, sparing: Sparing, body: Script): Scrip
     .flatMap((name) => [name, `${name}/*`]);
   return script`(
 ${enter(directory, follows(want))}
-c3x_chain "$PWD" || c3x_refuse "$c3x_why"
+c3x_check_ancestors "$PWD" || c3x_refuse "$c3x_reason"
 set -f
 IFS='
 '
@@ -49,7 +49,7 @@ ${body}
 const backup = "*.[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z*~";
 const spareMounts = raw(String.raw`if [ -d /proc/1 ]; then
   [ -r /proc/self/mountinfo ] || { echo 'what is mounted there is not known: /proc/self/mountinfo cannot be read' >&2; exit 1; }
-  for m in $(c3x_mounts "$d"); do
+  for m in $(c3x_print_mounts "$d"); do
     [ "$m" != "$d" ] || continue
     m=./$(printf '%s\n' "${"$"}{m#"$d"/}" | sed 's/[][*?\\]/\\&/g')
     set -- "$@" ! -path "$m" ! -path "$m/*"
@@ -63,7 +63,7 @@ v=$(c3x_stat %d .) || exit`);
  */
 const spareFiles = (
   paths: readonly string[],
-): Script => script`for i in $(c3x_stat "%d:$c3x_hex:%i" -L -- ${paths} 2>/dev/null); do
+): Script => script`for i in $(c3x_stat "%d:$c3x_f_mode:%i" -L -- ${paths} 2>/dev/null); do
   case $i in
     "$v":4???:*) set -- "$@" '(' ! -type d -o ! -inum "\${i##*:}" ')' ;;
     "$v":*) set -- "$@" ! -inum "\${i##*:}" ;;

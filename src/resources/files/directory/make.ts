@@ -39,14 +39,14 @@ const makeOrNothing = (want: PlainObject): Script => {
     mode,
   ]);
   return script`set -e
-trap c3x_unmake EXIT
+trap c3x_remove_created EXIT
 trap 'exit 1' HUP INT TERM PIPE
 ${goToHolder(String(want.path), follows(want), true)}
 ${requireNoSquattedParent(owner)}
 c3x_mkdir 066 "./$c3x_name"
 ${into}
-( c3x_into
-  [ -z "$c3x_shared" ] || { c3x_looks_new 066 && c3x_is_empty; } || { (c3x_refuse "$c3x_why") || exit ${replacedStatus}; }
+( c3x_cd_entry
+  [ -z "$c3x_shared" ] || { c3x_is_new_directory 066 && c3x_is_empty; } || { (c3x_refuse "$c3x_reason") || exit ${replacedStatus}; }
   ${settle}
 ) || { [ $? -eq ${replacedStatus} ] || rmdir -- "./$c3x_name"; exit 1; }
 trap - EXIT`;
@@ -58,7 +58,7 @@ export const setDirectory = (want: PlainObject, change: MetadataChange): ScriptO
   script: script`(
 ${enter(String(want.path), follows(want))}
 ${held}
-[ -z "$c3x_shared" ] || c3x_may_here ${change.deed} || c3x_refuse "$c3x_why. Set its owner and mode by hand, or remove it"
+[ -z "$c3x_shared" ] || c3x_is_cwd_safe_to ${change.operation} || c3x_refuse "$c3x_reason. Set its owner and mode by hand, or remove it"
 ${change.at(".")}
 )`,
   purpose: `set owner and mode of ${String(want.path)}`,

@@ -6,7 +6,7 @@ import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { sweepFunction, temporaryFamily } from "../../../host/shell/temporary-files.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { temporaryNamePattern, toEach, toEachHeld } from "../../framework/directories/one-by-one.ts";
-import { deedOf, formatMode, parseMode, setting } from "../../framework/paths/settings.ts";
+import { classifyOperation, formatMode, parseMode, setting } from "../../framework/paths/settings.ts";
 import { inside } from "./inside.ts";
 
 /** The settings that a recursion is about. */
@@ -101,14 +101,14 @@ export const findOthers = (want: PlainObject): Script => {
 /** Takes away what a recursion left behind that was killed, anywhere in the tree. */
 const sweepAll = (path: string): Script =>
   script`find . -xdev -type d -name ${temporaryNamePattern} -prune -print0 | ${toEach(script`${sweepFunction}
-c3x_act() { c3x_chain "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}`;
+c3x_act() { c3x_check_ancestors "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}`;
 
 /** Sets what differs: what is in a directory before that itself, so that nobody has a directory whose content is not theirs yet. */
 export const setAll = (want: PlainObject): Script => {
   const wanted = wantedOf(want);
   const { owner, group, mode } = wanted;
-  const deed = deedOf(owner, group, mode === undefined ? undefined : formatMode(mode));
-  const each = toEachHeld(String(want.path), change(wanted), deed);
+  const operation = classifyOperation(owner, group, mode === undefined ? undefined : formatMode(mode));
+  const each = toEachHeld(String(want.path), change(wanted), operation);
   return inside(
     want,
     "recurse",

@@ -238,7 +238,9 @@ describe("remove", () => {
   test("removes a file that is there, and nothing else", () => {
     expect(fileKind.remove(want, present())).toMatchObject([
       {
-        script: { text: expect.stringMatching(/c3x_at \/etc\/app\/config n .*rm -f -- "\.\/\$c3x_name"$/s) },
+        script: {
+          text: expect.stringMatching(/c3x_cd_parent \/etc\/app\/config n .*rm -f -- "\.\/\$c3x_name"$/s),
+        },
       },
     ]);
     expect(fileKind.remove(want, { state: "absent" })).toEqual([]);

@@ -27,7 +27,7 @@ export type FragmentSubject = readonly [file: PathSubject, directory: string | n
 
 /** Names between slashes, which none can contain, or why there are none; then a NUL. */
 const list = script`c3x_list() (
-  if ! c3x_go "$1"; then printf %s "$c3x_why"
+  if ! c3x_cd "$1"; then printf %s "$c3x_reason"
   elif ! [ -r . ]; then printf 'must not be read by the user that acts'
   else
     printf /

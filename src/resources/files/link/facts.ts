@@ -52,7 +52,7 @@ const functions = raw(`
 c3x_links() (
   d=$1 n=$#
   shift
-  c3x_go "$d"
+  c3x_cd "$d"
   c3x_r=$?
   case $c3x_r in
     0) r=$c3x_reached ;;
@@ -62,7 +62,7 @@ c3x_links() (
   case $r in "$d" | *'
 '*) ;; *) printf '@%s\\n' "$r" ;; esac
   case $c3x_r in
-    1) echo hidden; printf '%s\\n' "$c3x_why"; exit ;;
+    1) echo hidden; printf '%s\\n' "$c3x_reason"; exit ;;
     2) while [ $# -gt 0 ]; do echo absent; shift 2; done; exit ;;
   esac
   while [ "$n" -gt 1 ]; do

@@ -29,12 +29,12 @@ export function setPermissions(want: PlainObject, target: PathFacts): readonly O
     raw("}"),
   ]);
   const purpose = `set owner and mode of ${path}`;
-  return [{ do: "script", script: changeHeld(path, action, change.deed), purpose, own: false }];
+  return [{ do: "script", script: changeHeld(path, action, change.operation), purpose, own: false }];
 }
 
 /** The new bits follow from those that were read: a user must not choose them on one object and then put another there. */
 const stillAsRead = ({ kind, mode, uid, gid }: PathFacts): Script =>
-  script`set -- "$1" $(c3x_stat "%u:%g $c3x_bits" -L "$1")
+  script`set -- "$1" $(c3x_stat "%u:%g $c3x_f_perms" -L "$1")
 [ "$2:$((0$3))" = ${`${uid}:${gid}:${mode}`} ] && [ ${raw(kind === "directory" ? "-d" : "! -d")} "$1" ] ||
   c3x_refuse 'was changed while it was looked at'`;
 

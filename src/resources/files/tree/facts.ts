@@ -53,18 +53,18 @@ export const treeFacts: Facts<TreeFacts, TreeSubject> = {
 const functions = script`c3x_refuse() { c3x_section unreadable "$1"; exit; }
 if [ -d /proc/1 ]; then c3x_words=%U:%G:%n; else c3x_words=%Su:%Sg:%N; fi
 c3x_tree() {
-  c3x_at "$1" "$2" || { [ $? -ne 2 ] || exit; c3x_refuse "$c3x_why"; }
+  c3x_cd_parent "$1" "$2" || { [ $? -ne 2 ] || exit; c3x_refuse "$c3x_reason"; }
   [ ! -L "./$c3x_name" ] || c3x_refuse 'is a symbolic link, which is followed only with follow = true'
   [ -x . ] || c3x_refuse 'is below a directory that the user may not search'
   [ -e "./$c3x_name" ] || exit
   [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
-  c3x_into
+  c3x_cd_entry
   c3x_section real "$PWD"
   ${reportSquatter}
   c3x_section entries
 }
 c3x_entries() {
-  c3x_stat "entry:$c3x_hex:%u:%g:$c3x_words" "$@" 2>/dev/null
+  c3x_stat "entry:$c3x_f_mode:%u:%g:$c3x_words" "$@" 2>/dev/null
   for f do
     shift
     if c3x_is_squatted "\${f%/*}" "$f" 2>/dev/null; then printf 'squatted:%s\n' "$f"; fi
@@ -72,7 +72,7 @@ c3x_entries() {
   done
   [ $# -gt 0 ] || return 0
   if c3x_has sha256sum; then sha256sum "$@"
-  else for f do h=$(c3x_sum <"$f") && printf '%s  %s\n' "\${h%%[ *]*}" "$f"; done; fi
+  else for f do h=$(c3x_sha256 <"$f") && printf '%s  %s\n' "\${h%%[ *]*}" "$f"; done; fi
 }
 c3x_leads() { if [ "$(readlink "$1" && echo .)" = "$2
 ." ]; then printf 'leads:%s\n' "$1"; fi; }`;

@@ -34,8 +34,8 @@ export interface Database {
   readonly hasShadowUtils: boolean;
 }
 
-/** `c3x_database FILE NAME…` starts getent(1) only for the names that the file lacks. */
-const databaseFunction = script`c3x_database() {
+/** `c3x_print_database FILE NAME…` starts getent(1) only for the names that the file lacks. */
+const databaseFunction = script`c3x_print_database() {
   c3x_file=$1
   shift
   c3x_section "$c3x_file"
@@ -53,8 +53,8 @@ const databaseFunction = script`c3x_database() {
 export const askDatabase = (users: readonly string[], groups: readonly string[]): Script =>
   lines([
     databaseFunction,
-    script`c3x_database passwd ${[...new Set(users)]}
-c3x_database group ${[...new Set(groups)]}
+    script`c3x_print_database passwd ${[...new Set(users)]}
+c3x_print_database group ${[...new Set(groups)]}
 c3x_programs usermod`,
   ]);
 

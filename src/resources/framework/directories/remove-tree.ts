@@ -15,11 +15,11 @@ import { toEach } from "./one-by-one.ts";
  */
 export const notMovedHere: Script = raw(`c3x_not_moved() (
   unset IFS
-  c3x_chain "\${PWD%/*}" .. || [ -n "$c3x_unsafe" ] || c3x_refuse "$c3x_why"
-  [ -n "$c3x_hands" ] || exit 0
-  set -- $(c3x_stat "$c3x_modes" . ..)
+  c3x_check_ancestors "\${PWD%/*}" .. || [ -n "$c3x_unsafe" ] || c3x_refuse "$c3x_reason"
+  [ -n "$c3x_writer_uid" ] || exit 0
+  set -- $(c3x_stat "$c3x_f_uid_mode" . ..)
   [ $# -eq 4 ] || c3x_refuse 'was changed by somebody else meanwhile'
-  [ "$1" != "$c3x_hands" ] && [ $((0x$4 & 0x200)) -eq 0 ] || exit 0
+  [ "$1" != "$c3x_writer_uid" ] && [ $((0x$4 & 0x200)) -eq 0 ] || exit 0
   c3x_is_empty ||
     c3x_refuse "belongs to user $1, and somebody else can rename it: it may be another directory that was moved to there. Nothing was removed: give it to the owner of the directory above, or remove it by hand."
   exit 0
@@ -29,10 +29,10 @@ export const notMovedHere: Script = raw(`c3x_not_moved() (
  * From inside, with find(1)'s tests for what is looked at as `$@`: ends the script where others have a directory in the tree
  * to which root's, with something in them, can have been moved. Looked for where others have a directory at all.
  */
-export const noneMovedBelow: Script = script`if [ -n "$(find . -xdev -type d \( ! -user 0 ! -user "$c3x_me" -o -perm -020 -o -perm -002 \) -print | head -n 1)" ]; then
-  find . -mindepth 1 -xdev "$@" -type d \( -user 0 -o -user "$c3x_me" \) ! -empty -print0 | ${toEach(
+export const noneMovedBelow: Script = script`if [ -n "$(find . -xdev -type d \( ! -user 0 ! -user "$c3x_euid" -o -perm -020 -o -perm -002 \) -print | head -n 1)" ]; then
+  find . -mindepth 1 -xdev "$@" -type d \( -user 0 -o -user "$c3x_euid" \) ! -empty -print0 | ${toEach(
     raw(`c3x_act() {
-  set -- "$(c3x_stat "$c3x_modes" .)" "$@"
+  set -- "$(c3x_stat "$c3x_f_uid_mode" .)" "$@"
   if c3x_is_trusted "\${1%% *}" && [ $((0x\${1#* } & 0x12)) -eq 0 ]; then return 0; fi
   shift
   for f do
@@ -52,7 +52,7 @@ const removeTree = (path: string): Script => script`c3x_remove_tree() {
   [ -d "./$c3x_name" ] && ! [ -L "./$c3x_name" ] || return 0
   if ! [ -d /proc/1 ]; then rm -rfx -- "./$c3x_name"; return; fi
   [ -r /proc/self/mountinfo ] || { printf '%s\n' ${`what is mounted below ${path} is not known: /proc/self/mountinfo cannot be read. Nothing was deleted.`} >&2; return 1; }
-  m=$(c3x_mounts "$c3x_reached/$c3x_name") || return
+  m=$(c3x_print_mounts "$c3x_reached/$c3x_name") || return
   if [ -n "$m" ]; then
     printf '%s\n' "nothing was deleted, since this is mounted there:" "$m" "Unmount it first." >&2
     return 1

@@ -30,7 +30,7 @@ export const needFacts: Facts<NeedFacts, PlainObject> = {
  * and id(1) are asked. df(1) in POSIX's form has one line for each file, after a heading.
  */
 const functions = raw(`
-c3x_named() {
+c3x_check_names() {
   d=$1; shift
   f=$(getent "$d" "$@" 2>/dev/null; cat "/etc/$d" 2>/dev/null)
   for n do
@@ -38,16 +38,16 @@ c3x_named() {
 $f" in
       *"
 $n:"*) echo y ;;
-      *) if [ -n "\${n##*[!0-9]*}" ]; then printf '%s\\n' "$f" | c3x_name_of "$n"
+      *) if [ -n "\${n##*[!0-9]*}" ]; then printf '%s\\n' "$f" | c3x_print_id_name "$n"
         elif [ "$d" = passwd ] && id -u "$n" >/dev/null 2>&1; then echo y; else echo "n $(cut -d: -f1 "/etc/$d" 2>/dev/null | tr '\\n' ' ')"; fi ;;
     esac
   done
 }
-c3x_name_of() {
+c3x_print_id_name() {
   while IFS=: read -r name x id x; do [ "$id" != "$1" ] || { printf 'number %s\\n' "$name"; return; }; done
   echo number
 }
-c3x_space() {
+c3x_print_space() {
   for p do
     shift
     while [ -n "$p" ] && ! [ -d "$p" ]; do ${oneUp("p")}; done
@@ -62,9 +62,9 @@ function askNeeds(subjects: readonly PlainObject[]): Script {
   ) as [string[], string[], string[]];
   return lines([
     functions,
-    ...(users.length > 0 ? [script`c3x_named passwd ${users}`] : []),
-    ...(groups.length > 0 ? [script`c3x_named group ${groups}`] : []),
-    ...(paths.length > 0 ? [script`c3x_space ${paths}`] : []),
+    ...(users.length > 0 ? [script`c3x_check_names passwd ${users}`] : []),
+    ...(groups.length > 0 ? [script`c3x_check_names group ${groups}`] : []),
+    ...(paths.length > 0 ? [script`c3x_print_space ${paths}`] : []),
   ]);
 }
 

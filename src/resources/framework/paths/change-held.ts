@@ -9,21 +9,21 @@ import { goToHolder, into } from "../directories/enter.ts";
  * Calls `c3x_act` with `.` inside a directory, or with the descriptor of a file that is held open. Root's symbolic links are
  * followed. What another user may have moved or linked to there is refused.
  * @param action defines `c3x_act`
- * @param deed what the action amounts to, as `c3x_may` has it
+ * @param operation what the action amounts to, as `c3x_is_safe_to` has it
  */
 export const changeHeld = (
   path: string,
   action: Script,
-  deed = "give",
+  operation = "give",
 ): Script => script`${goToHolder(path, true)}
 ${held}
 ${into}
 ${action}
-c3x_on_file() { c3x_held ${deed} $(c3x_facts) || c3x_refuse "$c3x_why"; c3x_act /proc/self/fd/5; }
+c3x_on_file() { c3x_is_fd_safe_to ${operation} $(c3x_stat_fd) || c3x_refuse "$c3x_reason"; c3x_act /proc/self/fd/5; }
 if [ -d "./$c3x_name" ]; then
-  c3x_into
-  c3x_may_here ${deed} || c3x_refuse "$c3x_why"
+  c3x_cd_entry
+  c3x_is_cwd_safe_to ${operation} || c3x_refuse "$c3x_reason"
   c3x_act .
 elif [ -z "$c3x_shared" ]; then c3x_act "./$c3x_name"
-elif [ -f "./$c3x_name" ]; then c3x_open c3x_on_file
+elif [ -f "./$c3x_name" ]; then c3x_with_open_file c3x_on_file
 else c3x_refuse 'is neither a file nor a directory, and others can change its directory'; fi`;

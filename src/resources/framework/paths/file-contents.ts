@@ -26,7 +26,7 @@ export const askContents = (subjects: readonly PathSubject[]): Script =>
     lines([
       askPaths(subjects, true),
       functions,
-      ...slices(subjects).map((some) => script`c3x_contents ${some.map(subjectWord)}`),
+      ...slices(subjects).map((some) => script`c3x_print_contents ${some.map(subjectWord)}`),
     ]),
   );
 
@@ -35,22 +35,22 @@ export const askContents = (subjects: readonly PathSubject[]): Script =>
  * those that have to be looked at one by one.
  */
 const functions = raw(`
-c3x_content_of() (
-  c3x_at "$1" "$c3x_follow" && [ ! -L "./$c3x_name" ] && [ -f "./$c3x_name" ] && [ -r "./$c3x_name" ] &&
-    c3x_open c3x_print_small
+c3x_print_content() (
+  c3x_cd_parent "$1" "$c3x_follow" && [ ! -L "./$c3x_name" ] && [ -f "./$c3x_name" ] && [ -r "./$c3x_name" ] &&
+    c3x_with_open_file c3x_print_small
 ) 2>/dev/null
 c3x_print_small() {
-  set -- $(c3x_facts)
-  c3x_held read "$@" && [ "$9" -le ${largestContent} ] && cat <&5
+  set -- $(c3x_stat_fd)
+  c3x_is_fd_safe_to read "$@" && [ "$9" -le ${largestContent} ] && cat <&5
 }
-c3x_contents() {
+c3x_print_contents() {
   for p do
     shift
-    if c3x_is_special "$p"; then c3x_content_of "$p"
+    if c3x_needs_walk "$p"; then c3x_print_content "$p"
     elif [ ! -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
   done
   [ $# -gt 0 ] || return 0
-  for size in $(c3x_exec_stat "$c3x_bytes" -L "$@"); do
+  for size in $(c3x_exec_stat "$c3x_f_size" -L "$@"); do
     p=$1
     shift
     if [ "$size" -le ${largestContent} ]; then set -- "$@" "$p"; fi

@@ -24,6 +24,6 @@ ${held}
 c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }
 ${goTo(path, follow)}
 ${check}
-c3x_print() { c3x_held read $(c3x_facts) && printf %s ${word} && ${filter} <&5; }
-[ ! -L "./$c3x_name" ] && [ -f "./$c3x_name" ] && c3x_open c3x_print
+c3x_print() { c3x_is_fd_safe_to read $(c3x_stat_fd) && printf %s ${word} && ${filter} <&5; }
+[ ! -L "./$c3x_name" ] && [ -f "./$c3x_name" ] && c3x_with_open_file c3x_print
 )`;

@@ -25,11 +25,11 @@ export function makeLink(want: PlainObject, over: "new" | "link" | "file" | "dir
     script: script`set -e
 ${begin(path)}
 ${isHard(want) ? findTarget(path, String(want.target)) : raw("")}
-trap c3x_unmake EXIT
+trap c3x_remove_created EXIT
 trap 'exit 1' HUP INT TERM PIPE
 ${goTo(path, false, over === "new")}
 t=${temporaryName(path)}
-trap 'rm -f -- "./$t"; c3x_unmake' EXIT
+trap 'rm -f -- "./$t"; c3x_remove_created' EXIT
 ${isHard(want) ? linkTarget : script`ln -s -- ${String(want.target)} "./$t"`}
 ${over === "directory" ? raw('rmdir -- "./$c3x_name"') : raw("")}
 ${over === "new" ? raw('if [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ]; then c3x_refuse "is there by now"; fi') : raw("")}

@@ -56,10 +56,10 @@ c3x_require_owned() (
 '
   ancestors=$IFS/
   c3x_trace "$2"
-  owner=$(stat -c %u -- "$at") && found=$(stat -c '%u %g %A %n' -- $ancestors) || c3x_unverifiable "$2" 'it has changed'
+  owner=$(stat -c %u -- "$at") && found=$(stat -c '%u %g %A %n' -- $ancestors) || c3x_fail_unverifiable "$2" 'it has changed'
   traced=$ancestors ancestors=$IFS/ acls=
   c3x_trace "$2"
-  [ "$ancestors" = "$traced" ] || c3x_unverifiable "$2" 'it has changed'
+  [ "$ancestors" = "$traced" ] || c3x_fail_unverifiable "$2" 'it has changed'
   case $found in *' '[d-]????w????' /'*) [ "$1" = server ] || acls=$(QUOTING_STYLE=literal ls -ldn -- $ancestors) || exit ;; esac
   found=$(printf '%s\n' "$found" | at=$at acls=$acls awk -v accounts="$1" -v me="$c3x_tool_uid" -v owner="$owner" ${firstExposed}) || exit
   [ -z "$found" ] || {

@@ -76,8 +76,8 @@ export function askPaths(subjects: readonly PathSubject[], hash: boolean): Scrip
       survey(subjects.map(pathOf)),
       script`c3x_hashes=${hash ? "y" : "n"}`,
       ...groupsOf(subjects).map((group) => {
-        const describe = script`set -- ${group.map(subjectWord)}; c3x_kinds "$@"; c3x_stat_all "$@"`;
-        return hash ? script`${describe}; c3x_hash "$@"` : describe;
+        const describe = script`set -- ${group.map(subjectWord)}; c3x_print_types "$@"; c3x_stat_all "$@"`;
+        return hash ? script`${describe}; c3x_hash_all "$@"` : describe;
       }),
     ]),
   );
@@ -103,15 +103,15 @@ function groupsOf(subjects: readonly PathSubject[]): readonly (readonly PathSubj
 const digits = 8;
 
 /**
- * `c3x_kinds` prints one word per path. A path counts as absent only below a directory that can be searched: `test -e`
- * says no for what may not be seen, too. `c3x_stat_all` and `c3x_hash` print for the paths that are there, in order, but for
- * those about which `c3x_kinds` has reported everything. GNU and busybox `stat` take `-c`, BSD's (a macOS controller's demo host)
+ * `c3x_print_types` prints one word per path. A path counts as absent only below a directory that can be searched: `test -e`
+ * says no for what may not be seen, too. `c3x_stat_all` and `c3x_hash_all` print for the paths that are there, in order, but for
+ * those about which `c3x_print_types` has reported everything. GNU and busybox `stat` take `-c`, BSD's (a macOS controller's demo host)
  * `-f`. Formats put names on lines of their own, since they may hold spaces.
  */
 const functions = raw(`
-c3x_kinds() {
+c3x_print_types() {
   for p do
-    if c3x_is_special "$p"; then c3x_look_at "$p"
+    if c3x_needs_walk "$p"; then c3x_inspect_path "$p"
     elif [ -L "$p" ]; then echo x
     elif [ -d "$p" ]; then echo d
     elif [ -f "$p" ]; then if [ -r "$p" ]; then echo f; else echo n; fi
@@ -126,16 +126,16 @@ c3x_kinds() {
 c3x_stat_all() {
   for p do
     shift
-    if ! c3x_is_special "$p" && ! [ -L "$p" ] && [ -e "$p" ]; then set -- "$@" "$p"; fi
+    if ! c3x_needs_walk "$p" && ! [ -L "$p" ] && [ -e "$p" ]; then set -- "$@" "$p"; fi
   done
   [ $# -gt 0 ] || return 0
-  c3x_stats=$(c3x_exec_stat "$c3x_described" "$@")
+  c3x_stats=$(c3x_exec_stat "$c3x_f_details" "$@")
   [ -z "$c3x_stats" ] || printf '%s\\n' "$c3x_stats"
 }
-c3x_hash() {
+c3x_hash_all() {
   for p do
     shift
-    if ! c3x_is_special "$p" && ! [ -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
+    if ! c3x_needs_walk "$p" && ! [ -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
   done
   [ $# -gt 0 ] || return 0
   case $c3x_stats in *' '[1-9]${"[0-9]".repeat(digits - 1)}*) ${reportSlowRead.text} ;; esac

@@ -17,7 +17,7 @@ import type { PathSubject } from "./subject.ts";
 export const subjectWord = ([path, follow]: PathSubject): string => `${follow ? "y" : "n"}${plainPath(path)}`;
 
 /**
- * Defines `c3x_is_special WORD`, for paths in the directories above these. It splits a {@link subjectWord} into `c3x_follow`
+ * Defines `c3x_needs_walk WORD`, for paths in the directories above these. It splits a {@link subjectWord} into `c3x_follow`
  * and `p`.
  */
 export const survey = (paths: readonly string[]): Script =>
@@ -34,17 +34,17 @@ function directoriesAbove(paths: readonly string[]): readonly string[] {
 }
 
 /**
- * Lists of paths between line ends: `c3x_loose` are directories whose contents others can change, or that are links,
- * `c3x_sticky` those where others can only add to it. A name with a line end can but add to them.
+ * Lists of paths between line ends: `c3x_unsafe_dirs` are directories whose contents others can change, or that are links,
+ * `c3x_sticky_dirs` those where others can only add to it. A name with a line end can but add to them.
  */
 const functions = raw(`c3x_nl='
 '
-c3x_loose=$c3x_nl c3x_sticky=$c3x_nl
+c3x_unsafe_dirs=$c3x_nl c3x_sticky_dirs=$c3x_nl
 c3x_survey() {
   c3x_flags=
   for d do if [ -e "$d" ] || [ -L "$d" ]; then c3x_flags=\${c3x_flags}e; else c3x_flags=\${c3x_flags}m; fi; done
-  if ! c3x_s=$(c3x_stat_there "$c3x_flags" "$@")$c3x_nl; then
-    for d do c3x_loose=$c3x_loose$d$c3x_nl; done
+  if ! c3x_s=$(c3x_stat_existing "$c3x_flags" "$@")$c3x_nl; then
+    for d do c3x_unsafe_dirs=$c3x_unsafe_dirs$d$c3x_nl; done
     return
   fi
   for d do
@@ -55,22 +55,22 @@ c3x_survey() {
       c3x_line=\${c3x_s%%"$c3x_nl"*}
       c3x_s=\${c3x_s#*"$c3x_nl"} c3x_u=\${c3x_line%% *} c3x_m=$((0x\${c3x_line#* }))
     fi
-    case $c3x_loose in
+    case $c3x_unsafe_dirs in
       *"$c3x_nl$c3x_up$c3x_nl"*) c3x_is=loose ;;
       *)
-        if [ -z "$c3x_u" ]; then case $c3x_sticky in *"$c3x_nl$c3x_up$c3x_nl"*) c3x_is=loose ;; esac
+        if [ -z "$c3x_u" ]; then case $c3x_sticky_dirs in *"$c3x_nl$c3x_up$c3x_nl"*) c3x_is=loose ;; esac
         elif [ $((c3x_m & 0xf000)) -ne $((0x4000)) ] || ! c3x_is_trusted "$c3x_u"; then c3x_is=loose
         elif [ $((c3x_m & 0x12)) -eq 0 ]; then :
         elif [ $((c3x_m & 0x200)) -ne 0 ]; then c3x_is=sticky
         else c3x_is=loose; fi ;;
     esac
     case $c3x_is in
-      loose) c3x_loose=$c3x_loose$d$c3x_nl ;;
-      sticky) c3x_sticky=$c3x_sticky$d$c3x_nl ;;
+      loose) c3x_unsafe_dirs=$c3x_unsafe_dirs$d$c3x_nl ;;
+      sticky) c3x_sticky_dirs=$c3x_sticky_dirs$d$c3x_nl ;;
     esac
   done
 }
-c3x_stat_there() {
+c3x_stat_existing() {
   f=$1
   shift
   for d do
@@ -78,18 +78,18 @@ c3x_stat_there() {
     case $f in e*) set -- "$@" "$d" ;; esac
     f=\${f#?}
   done
-  c3x_exec_stat "$c3x_modes" "$@"
+  c3x_exec_stat "$c3x_f_uid_mode" "$@"
 }
-c3x_is_special() {
+c3x_needs_walk() {
   c3x_follow=\${1%%/*} p=\${1#?}
   if [ "$c3x_follow" = y ] && [ -L "$p" ]; then return 0; fi
   c3x_up=\${p%/*}
-  case $c3x_loose$c3x_sticky in *"$c3x_nl\${c3x_up:-/}$c3x_nl"*) return 0 ;; esac
+  case $c3x_unsafe_dirs$c3x_sticky_dirs in *"$c3x_nl\${c3x_up:-/}$c3x_nl"*) return 0 ;; esac
   return 1
 }`);
 
 /**
- * `c3x_look_at PATH` prints all about one path, after `walk` and `held`: a word of `c3x_kinds`, or one that begins with `!`
+ * `c3x_inspect_path PATH` prints all about one path, after `walk` and `held`: a word of `c3x_print_types`, or one that begins with `!`
  * and what belongs to it. `!u` is followed by the reason; any other by what `stat` says of it, and a readable file by its
  * hash where there are to be some. Letters after the kind: `l`, behind a link; `s`, others can change what is there; `h`,
  * the content must not leave the host; `q`, it is squatted (`squatted.ts`); `pUID:NAME`, that user has squatted a parent.
@@ -102,14 +102,14 @@ export const lookAtOne: Script = sentOnce(
   raw(`${squattedTest.text}
 c3x_print_up_to= c3x_nl='
 '
-c3x_look_at() (
-  c3x_at "$1" "$c3x_follow"
+c3x_inspect_path() (
+  c3x_cd_parent "$1" "$c3x_follow"
   c3x_r=$?
-  c3x_real "$1" $c3x_r
+  c3x_print_real_path "$1" $c3x_r
   case $c3x_r in
     0) ;;
     2) if [ -n "$c3x_linked" ]; then echo '!x'; else echo a; fi; exit ;;
-    *) c3x_unreadable; exit ;;
+    *) c3x_print_unreadable; exit ;;
   esac
   p=./$c3x_name c3x_squatted=
   if c3x_is_squatted . "$p" 2>/dev/null; then c3x_squatted=q; fi
@@ -118,16 +118,16 @@ c3x_look_at() (
     case $c3x_squatted in '') echo x ;; q) printf '%s\n' "!q$(c3x_print_owner "$p")" ;; *) printf '%s\n' "!\${c3x_squatted#q}" ;; esac
   elif [ -d "$p" ]; then c3x_describe d
   elif [ -f "$p" ] && [ -r "$p" ]; then
-    c3x_why='was changed while it was looked at'
-    c3x_open c3x_describe_held 2>/dev/null || c3x_unreadable
+    c3x_reason='was changed while it was looked at'
+    c3x_with_open_file c3x_describe_fd 2>/dev/null || c3x_print_unreadable
   elif [ -f "$p" ]; then c3x_describe n
   elif [ -e "$p" ]; then c3x_describe o
   elif [ -n "$c3x_linked" ]; then echo '!x'
-  elif ! [ -x . ]; then c3x_why='is below a directory that the user may not search'; c3x_unreadable
+  elif ! [ -x . ]; then c3x_reason='is below a directory that the user may not search'; c3x_print_unreadable
   else echo a; fi
 )
-c3x_print_owner() { c3x_stat "%u:\${c3x_names%%"$c3x_nl"*}" "$1"; }
-c3x_real() {
+c3x_print_owner() { c3x_stat "%u:\${c3x_f_names%%"$c3x_nl"*}" "$1"; }
+c3x_print_real_path() {
   case $2 in
     0) [ "$c3x_name" = . ] && c3x_p=$c3x_reached || c3x_p=$c3x_reached/$c3x_name ;;
     2) c3x_p=$c3x_reached/\${c3x_rest%/}/$c3x_name ;;
@@ -135,19 +135,19 @@ c3x_real() {
   esac
   case $c3x_p in "$1" | *"$c3x_nl"*) ;; *) printf '@%s\n' "$c3x_p" ;; esac
 }
-c3x_unreadable() { echo '!u'; printf %s "$c3x_why" | tr '\n' ' '; echo; }
+c3x_print_unreadable() { echo '!u'; printf %s "$c3x_reason" | tr '\n' ' '; echo; }
 c3x_describe() {
-  c3x_why='was changed while it was looked at'
-  if r=$(c3x_stat "$c3x_described" "$p"); then printf '%s\n' "!$1\${c3x_linked:+l}\${c3x_shared:+s}$c3x_squatted" "$r"; else c3x_unreadable; fi
+  c3x_reason='was changed while it was looked at'
+  if r=$(c3x_stat "$c3x_f_details" "$p"); then printf '%s\n' "!$1\${c3x_linked:+l}\${c3x_shared:+s}$c3x_squatted" "$r"; else c3x_print_unreadable; fi
 }
-c3x_describe_held() {
-  r=$(c3x_facts) || return
+c3x_describe_fd() {
+  r=$(c3x_stat_fd) || return
   set -- $r
-  c3x_held touch "$@" || { c3x_unreadable; return; }
-  if c3x_may read "$1" "$2" "$3" "$4"; then h=; else h=h; fi
+  c3x_is_fd_safe_to touch "$@" || { c3x_print_unreadable; return; }
+  if c3x_is_safe_to read "$1" "$2" "$3" "$4"; then h=; else h=h; fi
   s=
   case $c3x_hashes$9 in y????????*) ${reportSlowRead.text} ;; esac
-  [ "$c3x_hashes" = n ] || s=$(c3x_sum <&5) || return
+  [ "$c3x_hashes" = n ] || s=$(c3x_sha256 <&5) || return
   printf '%s\n' "!f\${c3x_linked:+l}\${c3x_shared:+s}$h$c3x_squatted" "\${r#* * * * * }"
   [ "$c3x_hashes" = n ] || echo "\${s%%[ *]*}"
   if [ -z "$h" ] && [ "$9" -le "\${c3x_print_up_to:--1}" ]; then echo; head -c $(($9 + 1)) <&5; fi

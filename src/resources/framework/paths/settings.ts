@@ -160,17 +160,17 @@ export const setting = (want: PlainObject, name: string): string | undefined => 
 /** Sets what differs of mode, owner and group of an object. */
 export interface MetadataChange {
   /** What that is to whoever may have moved the object to where it is. */
-  readonly deed: string;
+  readonly operation: string;
   /** Shell text that does it, to what is at a path. */
   readonly at: (path: string | Script) => Script;
 }
 
 /**
- * What it is to set these of an object, as `c3x_may` on the host has it. Root gets nothing that it has not.
+ * What it is to set these of an object, as `c3x_is_safe_to` on the host has it. Root gets nothing that it has not.
  *
  * @param mode octal
  */
-export function deedOf(
+export function classifyOperation(
   owner: string | undefined,
   group: string | undefined,
   mode: string | undefined,
@@ -210,7 +210,7 @@ export function metadataChange(
     const change = raw(steps.join(" && "));
     return isOwned && facts.kind === "file" ? keepingCapabilities(path, change) : change;
   };
-  return { deed: deedOf(newOwner, newGroup, nextMode), at };
+  return { operation: classifyOperation(newOwner, newGroup, nextMode), at };
 }
 
 /** Sets what differs of mode, owner and group on an object that is there. */

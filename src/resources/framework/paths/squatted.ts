@@ -17,8 +17,8 @@ export type Squatter = Pick<PathFacts, "squatted" | "parentSquatter" | "owner" |
 
 /** After `walk`, in a query with sections: reports the owner of the working directory or a parent that is squatted. */
 export const reportSquatter: Script = script`${squattedTest}
-if c3x_is_squatted .. .; then c3x_section squatter "$(c3x_stat "%u:$c3x_names" .)"
-elif [ -n "$c3x_squatted_dir" ]; then c3x_section squatter "$(c3x_stat "%u:$c3x_names" "$c3x_squatted_dir")"; fi`;
+if c3x_is_squatted .. .; then c3x_section squatter "$(c3x_stat "%u:$c3x_f_names" .)"
+elif [ -n "$c3x_squatted_dir" ]; then c3x_section squatter "$(c3x_stat "%u:$c3x_f_names" "$c3x_squatted_dir")"; fi`;
 
 /** Returns the owner that {@link reportSquatter} reported, or undefined if the directory is not squatted. */
 export function parseSquatter(record: Sections): Squatter | undefined {

@@ -46,7 +46,7 @@ const scan = script`c3x_scan() {
     \( -perm -002 -o -perm -020 ! -group "$c3x_tool_gid" ! -group "$c3x_root_gid" \) ! \( -type d -perm -1000 -path "$sticky" \) \) \
     ! \( -type f -name "$exempt" \) -print 2>&1) || found=\${found:-find failed}
   [ -z "$found" ] || found=$(printf '%s\n' "$found" | awk -v skipped="$skipped" '$0 !~ skipped && !done++') || exit
-  case $found in '') ;; /*) c3x_untrusted "$found" ;; *) c3x_unverifiable "$1" "$found" ;; esac
+  case $found in '') ;; /*) c3x_fail_untrusted "$found" ;; *) c3x_fail_unverifiable "$1" "$found" ;; esac
   if command -v getfacl >/dev/null 2>&1; then
     [ "$role" != tree ] || set -- -R "$@"
     found=$(exec getfacl -Pnps "$@" 2>/dev/null)
@@ -54,7 +54,7 @@ const scan = script`c3x_scan() {
   else
     found=$(find "$@" -maxdepth $levels ! -type l -perm -020 -exec ls -ldn {} + 2>/dev/null | sed -n '/^.\{10\}+/{s|^[^/]*||p;q;}')
   fi
-  [ -z "$found" ] || c3x_untrusted "$found"
+  [ -z "$found" ] || c3x_fail_untrusted "$found"
 }`;
 
 /**
@@ -72,10 +72,10 @@ const trace = script`c3x_trace() {
     case $part in
       '' | .) continue ;;
       ..) at=\${at%/*}; continue ;;
-      *[[:cntrl:]]*) c3x_unverifiable "$at" 'a name in it contains a control character' ;;
+      *[[:cntrl:]]*) c3x_fail_unverifiable "$at" 'a name in it contains a control character' ;;
     esac
     if ! [ -L "$at/$part" ] && ! [ -e "$at/$part" ]; then
-      [ ! -d "$at/" ] || [ -x "$at/" ] || c3x_unverifiable "$1" "$(id -un) may not search $at"
+      [ ! -d "$at/" ] || [ -x "$at/" ] || c3x_fail_unverifiable "$1" "$(id -un) may not search $at"
       at=\${at:-/}
       return 1
     fi
@@ -83,7 +83,7 @@ const trace = script`c3x_trace() {
     case $ancestors$IFS in *"$IFS$at/$part$IFS"*) ;; *) ancestors=$ancestors$IFS$at/$part ;; esac
     if [ -L "$at/$part" ]; then
       hops=$((hops + 1))
-      [ $hops -le 40 ] && to=$(readlink "$at/$part" && echo /) || c3x_unverifiable "$1" 'its symbolic links cannot be resolved'
+      [ $hops -le 40 ] && to=$(readlink "$at/$part" && echo /) || c3x_fail_unverifiable "$1" 'its symbolic links cannot be resolved'
       case $to in /*) at= ;; esac
       rest=\${to%?/}/$rest
     else at=$at/$part; fi
@@ -111,12 +111,12 @@ export const trustChecks: Script = script`c3x_tool_uid=$(id -u) c3x_exempt_files
 c3x_private_gid() { awk -F: -v u="$1" -v g="$2" ${isPrivateGroup} /etc/passwd /etc/group 2>/dev/null && echo "$2" || echo ${noGroup}; }
 c3x_root_gid=$(c3x_private_gid 0 0)
 if [ "$c3x_tool_uid" = 0 ]; then c3x_tool_gid=$c3x_root_gid; else c3x_tool_gid=$(c3x_private_gid "$c3x_tool_uid" "$(id -g)"); fi
-c3x_untrusted() {
+c3x_fail_untrusted() {
   set -- "$1" "$(id -un)"
   printf '%s\n' "$1 can be modified by another user, who could use it to read files or run code as $2. Use a path that no other user can modify, or run the step as the user who controls this one (the setting owner, where the step has it). If no other user needs write access, remove it with chown, chmod go-w or setfacl -b." >&2
   exit 1
 }
-c3x_unverifiable() { printf '%s\n' "Failed to check who can modify $1: $2" >&2; exit 1; }
+c3x_fail_unverifiable() { printf '%s\n' "Failed to check who can modify $1: $2" >&2; exit 1; }
 ${scan}
 c3x_scan_ancestor() { c3x_scan ancestor "$1"; }
 ${trace}

@@ -18,7 +18,7 @@ export const requireTrustedContent = (path: string, reason: string): Script =>
     path,
     script`${goTo(simplePath(path), true)}
   [ -e "./$c3x_name" ] || c3x_refuse 'does not exist'
-  set -- $(c3x_stat "$c3x_modes" "./$c3x_name")
+  set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
   [ -z "$c3x_shared" ] && c3x_is_trusted "$1" && [ $((0x$2 & 0x12)) -eq 0 ] || c3x_refuse ${reason}`,
   );
 
@@ -26,6 +26,6 @@ export const requireTrustedContent = (path: string, reason: string): Script =>
 export const requireTrustedLocation = (path: string, reason: string): Script =>
   checking(
     path,
-    script`c3x_at ${simplePath(path)} y || { [ $? -eq 2 ] && c3x_enter "$c3x_reached"; } || c3x_refuse "$c3x_why"
+    script`c3x_cd_parent ${simplePath(path)} y || { [ $? -eq 2 ] && c3x_cd_physical "$c3x_reached"; } || c3x_refuse "$c3x_reason"
   [ -z "$c3x_shared" ] || c3x_refuse ${reason}`,
   );

@@ -16,23 +16,23 @@ import type { Sections } from "../sections.ts";
 import { asTextFile, type TextFile } from "./text-file.ts";
 
 /**
- * Defines `c3x_text PATH FOLLOW [SECTION]`, which prints the section for {@link parseTextFile}. PATH is absolute; FOLLOW is `y` or `n`, for
+ * Defines `c3x_print_text_file PATH FOLLOW [SECTION]`, which prints the section for {@link parseTextFile}. PATH is absolute; FOLLOW is `y` or `n`, for
  * a symbolic link at it.
  */
 export const textFunction: Script = lines([
   walk,
   held,
   lookAtOne,
-  script`c3x_text() {
+  script`c3x_print_text_file() {
   c3x_follow=$2 c3x_hashes=n c3x_print_up_to=${largestContent}
   c3x_section "\${3:-text}"
-  c3x_look_at "$1"
+  c3x_inspect_path "$1"
   c3x_print_up_to=
 }`,
 ]);
 
 /**
- * @param record in which `c3x_text` was called once for the section
+ * @param record in which `c3x_print_text_file` was called once for the section
  * @param path that it was called with
  * @throws AnswerError when it is something else, or the file changed while it was read
  */

@@ -47,7 +47,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     const paths = ["text", "empty", "no/such", "fifo", "link"].map((name) => join(root, name));
     const output = run(
       askRecords(
-        paths.map((path) => script`c3x_text ${path} n`),
+        paths.map((path) => script`c3x_print_text_file ${path} n`),
         textFunction,
       ),
     );

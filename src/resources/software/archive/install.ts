@@ -37,11 +37,11 @@ const staging = (
 ): Script => script`manifest=${manifest} prefix=${`.conn3x-unpack-${posix.basename(manifest)}-`}
 c3x_enter_private() {
   set -- "$PWD/$1" "./$1"
-  cd -P -- "$2" && [ "$PWD" = "$1" ] && set -- $(c3x_stat "$c3x_modes" .) && [ "$1" = "$c3x_me" ] && [ $((0x$2 & 0x3f)) -eq 0 ]
+  cd -P -- "$2" && [ "$PWD" = "$1" ] && set -- $(c3x_stat "$c3x_f_uid_mode" .) && [ "$1" = "$c3x_euid" ] && [ $((0x$2 & 0x3f)) -eq 0 ]
 }
 c3x_enter_new_private() {
   set -- "$PWD/$1" "./$1"
-  cd -P -- "$2" && [ "$PWD" = "$1" ] && [ "$(c3x_stat %u .)" = "$c3x_me" ] && c3x_is_empty && chmod go-rwx . && c3x_is_empty
+  cd -P -- "$2" && [ "$PWD" = "$1" ] && [ "$(c3x_stat %u .)" = "$c3x_euid" ] && c3x_is_empty && chmod go-rwx . && c3x_is_empty
 }
 c3x_clean() {
   for d in "$prefix"*; do
@@ -116,7 +116,7 @@ function obtain(want: PlainObject, manifest: string): Script {
       ? script`mv -- ${uploadPath(manifest)} archive || exit`
       : script`${printHeld(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist, or is no file that may be read`}`;
   if (path !== undefined && setting(want, "checksum") === undefined)
-    return script`if [ "$c3x_me" = 0 ]; then
+    return script`if [ "$c3x_euid" = 0 ]; then
 ${requireTrustedContent(path, "can be changed by other users, who would decide what root unpacks: set checksum, or keep it where only root can write")}
 else (${trustChecks}
 c3x_require_trusted ${path}) || c3x_fail 'To unpack a file that another user can modify, set checksum.'; fi
@@ -129,7 +129,7 @@ ${verifyChecksum(want, file)}`;
 const ownDirectories = script`awk ${`${awkEntry} part[1] == "new" && part[2] ~ /^4/ && part[3] ":" part[4] != wanted { print part[3] " " path }`} wanted="$wanted" "$staged/previous" |
   while IFS= read -r line; do
     if cd -P -- "\${line#* }" 2>/dev/null && [ "$PWD" = "\${line#* }" ] && [ "$(c3x_stat %u .)" = "\${line%% *}" ]; then
-      c3x_may_here give || c3x_fail "$PWD $c3x_why"
+      c3x_is_cwd_safe_to give || c3x_fail "$PWD $c3x_reason"
       chown -- "$wanted" . || exit
     fi
   done`;
@@ -164,7 +164,7 @@ ${staging(manifest)}
 ${merge}
 export c3x_root="$PWD"
 owners=${`${owner ?? ""}${group === undefined ? "" : `:${group}`}`} stage="$prefix"${randomBytes(8).toString("hex")}
-trap 'c3x_clean; c3x_unmake' EXIT
+trap 'c3x_clean; c3x_remove_created' EXIT
 c3x_clean
 umask 022
 c3x_mkdir 077 "$stage" || exit
@@ -181,7 +181,7 @@ ${extract(want)}
   ${want.allow_external_links === true ? raw("") : script`if c3x_is_trusted "\${wanted%:*}"; then ${refuseExternalLinks}; fi`}
   find tree -mindepth 1 -exec stat -c ${statFormat} {} + | awk '{ print $1 " " ENVIRON["c3x_root"] substr($0, index($0, "/")) }' >entries || exit
   [ ! -f "$manifest" ] || cat "$manifest" >previous || exit
-  c3x_stat_listed entries | awk ${reconcile} made="$c3x_made" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||
+  c3x_stat_listed entries | awk ${reconcile} made="$c3x_created" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||
     c3x_fail 'Nothing was changed: remove it, or leave it out with exclude.'
   ${keepChangedExclusions(stringsOf(want.exclude))}
   cd -P /proc/self/fd/7 && [ "$PWD" = "$c3x_root" ] || c3x_refuse 'was changed by somebody else meanwhile'
@@ -191,7 +191,7 @@ ${extract(want)}
   ${ownDirectories} || exit
 ) || exit
 c3x_clean
-[ "$c3x_made" -eq 0 ] || [ -z "$owners" ] || chown -- "$owners" . || exit
+[ "$c3x_created" -eq 0 ] || [ -z "$owners" ] || chown -- "$owners" . || exit
 trap - EXIT
 source=${setting(want, "host_source") ?? ""}
 if [ "$source" -nt "$manifest" ]; then touch -r "$source" "$manifest"; fi

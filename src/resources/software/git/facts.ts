@@ -89,9 +89,9 @@ c3x_refuse() { c3x_section unreadable "$1"; exit; }
 c3x_status=${status.text}
 c3x_checkout() (
   c3x_programs git
-  c3x_go "$1"
+  c3x_cd "$1"
   case $? in
-    1) c3x_refuse "$c3x_why" ;;
+    1) c3x_refuse "$c3x_reason" ;;
     2) [ ! -e "$1" ] || c3x_section occupied; c3x_report_location "$1"; exit ;;
   esac
   if ! [ -e .git ]; then [ -z "$(ls -A)" ] || c3x_section occupied; exit; fi

@@ -11,7 +11,7 @@ import { namesToLines, trustChecks } from "../../framework/paths/trusted-tree.ts
  */
 const repository = script`c3x_require_trusted_repository() (
   c3x_hops=$((\${c3x_hops:-0} + 1))
-  [ $c3x_hops -le 10 ] || c3x_unverifiable "$1" 'it refers to too many other repositories'
+  [ $c3x_hops -le 10 ] || c3x_fail_unverifiable "$1" 'it refers to too many other repositories'
   c3x_follow() { case $2 in /*) c3x_require_trusted_repository "$2" ;; *) c3x_require_trusted_repository "$1/$2" ;; esac || exit; }
   c3x_require_trusted_tree "$1" || exit
   if [ -f "$1" ]; then
@@ -49,10 +49,10 @@ c3x_require_trusted_checkout() (
   git config --list --show-origin -z | ${namesToLines} | awk -F "$(printf '\001')" ${configuredPaths} |
     c3x_require_trusted_list c3x_require_trusted_tree || exit
   top=$(git rev-parse --show-toplevel) || exit
-  [ "$top" -ef . ] || c3x_unverifiable "$PWD" "git uses $top as its working tree. Unset core.worktree, or repair .git"
+  [ "$top" -ef . ] || c3x_fail_unverifiable "$PWD" "git uses $top as its working tree. Unset core.worktree, or repair .git"
   submodules=$(c3x_submodules) || exit
   [ -z "$submodules" ] || printf '%s\n' "$submodules" | while IFS= read -r line; do
-    case \${line#* } in '"'*) c3x_unverifiable "$PWD" "the name of the submodule \${line#* } contains a special character" ;; esac
+    case \${line#* } in '"'*) c3x_fail_unverifiable "$PWD" "the name of the submodule \${line#* } contains a special character" ;; esac
     c3x_require_trusted_checkout "./\${line#* }" || exit
   done
 )`;
@@ -81,7 +81,7 @@ const url = script`c3x_require_trusted_url() (
   case $url in
     file://*) url=$(url=\${url#file://} awk ${percentDecode}) && url=/\${url#*/} || exit ;;
     /*) ;;
-    *) case \${url%%/*} in *:*) exit 0 ;; esac; c3x_unverifiable "$url" 'the path of a repository must be absolute' ;;
+    *) case \${url%%/*} in *:*) exit 0 ;; esac; c3x_fail_unverifiable "$url" 'the path of a repository must be absolute' ;;
   esac
   while [ "$url" != "\${url%/}" ]; do url=\${url%/}; done
   c3x_exempt_files=${`*${"[0-9a-f]".repeat(38)}*`}

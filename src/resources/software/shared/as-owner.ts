@@ -71,13 +71,13 @@ const runScript = asUser({
  *   descriptor.
  */
 export const asOwner: Script = script`c3x_find_owner() {
-  c3x_chain "$PWD" || c3x_refuse "$c3x_why"
+  c3x_check_ancestors "$PWD" || c3x_refuse "$c3x_reason"
   c3x_user=
-  if [ "$c3x_owner" = "$c3x_me" ]; then
-    [ -z "$c3x_shared" ] || [ "$c3x_me" != 0 ] ||
+  if [ "$c3x_owner" = "$c3x_euid" ]; then
+    [ -z "$c3x_shared" ] || [ "$c3x_euid" != 0 ] ||
       c3x_refuse 'belongs to root, but other users can change it or a directory above it, and so run code as root. Choose a path in a directory that only root can write to, or set owner to the user who controls this one'
   else
-    [ "$c3x_me" = 0 ] || c3x_refuse "belongs to user $c3x_owner, and only root can act for another user: set become in the ssh block"
+    [ "$c3x_euid" = 0 ] || c3x_refuse "belongs to user $c3x_owner, and only root can act for another user: set become in the ssh block"
     c3x_user=$(c3x_stat %U .)
     [ "\${c3x_user:-UNKNOWN}" != UNKNOWN ] || c3x_refuse "belongs to user $c3x_owner, who has no account"
   fi
@@ -108,7 +108,7 @@ trap - EXIT`,
 }
 
 /**
- * Begins a script in a directory, created if need be: `$c3x_made` is then more than 0, and a trap removes it if it stays empty.
+ * Begins a script in a directory, created if need be: `$c3x_created` is then more than 0, and a trap removes it if it stays empty.
  *
  * @param owner the step's owner: in a directory such as `/tmp`, an existing directory of any other user is refused
  */
@@ -117,13 +117,13 @@ export const enterOrCreate = (
   owner: string | undefined,
 ): Script => script`${goToHolder(path, true, true)}
 ${into}
-trap c3x_unmake EXIT
+trap c3x_remove_created EXIT
 trap 'exit 1' HUP INT TERM PIPE
 if [ -e "./$c3x_name" ]; then
   [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
-  c3x_into
-  c3x_chain "$PWD" || c3x_refuse "$c3x_why"
-else c3x_make "$c3x_reached/$c3x_name" || c3x_refuse "$c3x_why"; fi
+  c3x_cd_entry
+  c3x_check_ancestors "$PWD" || c3x_refuse "$c3x_reason"
+else c3x_cd_create "$c3x_reached/$c3x_name" || c3x_refuse "$c3x_reason"; fi
 ${requireNoSquattedParent(owner)}`;
 
 const giveIfEmpty = (

@@ -9,9 +9,9 @@ import type { Sections } from "../../framework/sections.ts";
 /** Has `walk`. `c3x_report_location DIR` looks at as much of the path as exists, for {@link unsafeLocation}. */
 export const reportLocation: Script = script`${walk}
 c3x_report_location() (
-  c3x_go "$1"
-  case $? in 0) exit ;; 2) c3x_enter "$c3x_reached" && exit ;; esac
-  c3x_section refused "$c3x_why"
+  c3x_cd "$1"
+  case $? in 0) exit ;; 2) c3x_cd_physical "$c3x_reached" && exit ;; esac
+  c3x_section refused "$c3x_reason"
 )`;
 
 /** Undefined where the path is safe, or was not looked at. */

@@ -23,7 +23,7 @@ ${goTo(path, true)}
 ${variable}=$c3x_reached/$c3x_name
 if [ -n "$c3x_shared" ]; then
   [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory, and other users can replace it'
-  c3x_go "$c3x_reached/$c3x_name" || c3x_refuse "$c3x_why"
+  c3x_cd "$c3x_reached/$c3x_name" || c3x_refuse "$c3x_reason"
   exec ${descriptor}<.
   ${variable}=/proc/self/fd/${descriptor} exact=--no-canonicalize
 fi`;
@@ -80,8 +80,8 @@ export function mountScript(entry: FstabEntry): Script {
     script`exact=`,
     hasLocalSource(entry) ? pin(source, "source", 6) : script`source=${source}`,
     refusing(path),
-    script`[ -f ${path} ] || c3x_make ${path} || c3x_refuse "$c3x_why"
-made=$c3x_made`,
+    script`[ -f ${path} ] || c3x_cd_create ${path} || c3x_refuse "$c3x_reason"
+made=$c3x_created`,
     pin(path, "target", 7),
     ...(isTag ? [script`[ -z "$exact" ] || source=$(findfs "$source") || exit`] : []),
     script`options=${options.join(",") || "defaults"}`,
@@ -89,7 +89,7 @@ made=$c3x_made`,
     script`cd /
 mount $exact -t ${type} -o "$options" "$source" "$target" || {
   status=$?
-  c3x_go ${path} && c3x_made=$made && c3x_unmake
+  c3x_cd ${path} && c3x_created=$made && c3x_remove_created
   exit "$status"
 }`,
     ...(isSplit

@@ -25,7 +25,7 @@ c3x_edit() (
   [ -e "$file" ] || exit 0
   (umask 077; set -C; : >"$file+") || { echo "$file cannot be locked. If nobody else is changing it, remove $file+" >&2; exit 1; }
   trap 'rm -f "$file+"' EXIT
-  c3x_clone "$file" "$file+" || exit
+  c3x_clone_file "$file" "$file+" || exit
   edited=$(printf '%s\n' "$3" | awk -F: -v OFS=: -v name="$2" "NR == 1 { value = \$0; next } $4" - "$file" && echo .)
   printf %s "\${edited%.}" | cat >"$file+"
   sync "$file+"
@@ -105,7 +105,7 @@ const createHome = (home: string, owner: string): Script =>
   script`[ -e ${home} ] || ${besideHome(
     home,
     true,
-    script`mkdir -m 0700 "./$c3x_name" && c3x_into || exit
+    script`mkdir -m 0700 "./$c3x_name" && c3x_cd_entry || exit
 [ ! -d /etc/skel ] || cp -RP /etc/skel/. . || exit
 find . -depth -exec chown -h ${owner} {} +`,
   )}`;
@@ -132,7 +132,7 @@ const requireSameFileSystem = (
  */
 function changeFileOwners({ home, uid }: User, newUid: number): Script {
   const action = script`c3x_act() { find "$@" -prune -user ${uid} -exec chown -h ${newUid} {} +; }`;
-  return script`c3x_into
+  return script`c3x_cd_entry
 find . -mindepth 1 -xdev -depth ! -path ${`*/${temporaryNamePattern}/*`} -user ${uid} -print0 | ${toEachHeld(home, action, "touch")} &&
 chown ${newUid} .`;
 }

@@ -32,7 +32,7 @@ const requireNoMounts = (
   home: string,
 ): Script => script`( cd -P -- ${home} 2>/dev/null && [ -r /proc/self/mountinfo ] || exit 0
 ${mounts}
-found=$(c3x_mounts "$PWD")
+found=$(c3x_print_mounts "$PWD")
 [ -n "$found" ] || exit 0
 printf '%s\n' ${`The home ${home} cannot be moved or deleted, because it contains these mount points:`} "$found" 'Unmount them first.' >&2
 exit 1

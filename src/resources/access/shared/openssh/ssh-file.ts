@@ -75,7 +75,7 @@ const homeFunction = script`c3x_in_home() {
   c3x_home=\${c3x_home##*:}
   [ -d "$c3x_home" ] || { c3x_section missing "$c3x_home"; return; }
   c3x_section located "\${c3x_entry%:*:*:*}:\${c3x_home%/}$2"
-  c3x_text "\${c3x_home%/}$2" y
+  c3x_print_text_file "\${c3x_home%/}$2" y
 }`;
 
 /** Splits `~USER/PATH` into the user and the path. Returns undefined for an absolute path. */
@@ -100,7 +100,7 @@ export const sshFileFunctions: Script = lines([textFunction, homeFunction]);
 /** Prints the sections for {@link parseSshFile}. */
 export function askSshFile(location: string): Script {
   const parts = inHome(location);
-  return parts ? script`c3x_in_home ${parts}` : script`c3x_text ${plainPath(location)} y`;
+  return parts ? script`c3x_in_home ${parts}` : script`c3x_print_text_file ${plainPath(location)} y`;
 }
 
 export const parseSshFile = (record: Sections, location: string): Found<SshFile> =>
@@ -127,7 +127,7 @@ function parseInHome(record: Sections): Found<SshFile> {
   };
 }
 
-/** Parses the output of one `c3x_text` call. */
+/** Parses the output of one `c3x_print_text_file` call. */
 export function parseFile(
   record: Sections,
   path: string,
@@ -177,7 +177,7 @@ export function editSshFile(
 const createDirectory = (file: string, owner: string): Operation => ({
   do: "script",
   script: script`${goToHolder(file, false, true)}
-if [ "$c3x_made" -gt 0 ] && [ "$c3x_owner" = ${owner} ]; then chmod 0700 .; fi`,
+if [ "$c3x_created" -gt 0 ] && [ "$c3x_owner" = ${owner} ]; then chmod 0700 .; fi`,
   purpose: `create the directory of ${file}`,
   own: false,
 });
