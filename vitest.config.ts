@@ -12,7 +12,7 @@ const pureTests = {
     "src/engine/*.test.ts",
   ],
   exceptions: [
-    "src/engine/scenarios/power-failure.test.ts",
+    "test/integration/isolated/apply-power-failure.test.ts",
     "src/engine/state/**/*.test.ts",
     "src/core/apply/wait-for.test.ts",
     "src/lang/eval/functions/table.test.ts",

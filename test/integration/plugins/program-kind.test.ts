@@ -1,0 +1,298 @@
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { afterAll, beforeEach, describe, expect, test } from "vitest";
+import { createProvider } from "../../../src/core/index.ts";
+import { createSessionPool } from "../../../src/host/ssh/index.ts";
+import { programKind } from "../../../src/plugins/resource/program-kind.ts";
+import { wireChanging } from "../../../src/plugins/resource/requests.ts";
+import {
+  type Answers,
+  fakeSchema,
+  fakeSend,
+  type Request,
+} from "../../../src/plugins/resource/testing/fake-kind.ts";
+import { demoStage } from "../../../src/sdk/testing/demo-stage.ts";
+import { field } from "../../../src/sdk/testing/fixture.ts";
+import { asConfigured, createDriver, type Stored } from "../../../src/sdk/testing/harness.ts";
+import { at } from "../../../src/values/path.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
+import { Unknown } from "../../../src/values/value.ts";
+
+const name = "conn3x-resource-word";
+const stage = demoStage();
+const sessions = createSessionPool();
+afterAll(() => sessions.close());
+let path: string;
+beforeEach(async () => {
+  path = `${await stage().makeRoot()}/word`;
+});
+
+const settings = (more: PlainObject = {}) => ({ path, word: "one", ssh: stage().ssh, ...more });
+const create = (more?: PlainObject) => run().apply(undefined, settings(more));
+
+/** A run with a plug-in that is honest but for these answers. */
+function run(answers?: Answers) {
+  const requests: Record<string, Request> = {};
+  const kind = programKind(
+    name,
+    fakeSend(answers, (method, request) => Object.assign(requests, { [method]: request })),
+  );
+  const { type, schema } = kind;
+  const provider = createProvider({ sessions, kinds: new Map([[type, kind]]) });
+  const dependencies = [{ address: "conn3x_file.a", action: "replace" }] as const;
+  /** Unlike the driver's, it may fail. */
+  const tryPlan = (stored: Stored, more: PlainObject) => {
+    const config = fromPlain(asConfigured(schema, settings(more)), schemaType(schema));
+    return provider.planResource({
+      type,
+      config,
+      prior: stored.state,
+      priorPrivate: stored.private,
+      dependencies,
+    });
+  };
+  return { ...createDriver(provider, type), provider, tryPlan, requests };
+}
+
+const broken = (detail: string) => [
+  {
+    severity: "error",
+    summary: `Plug-in ${name} breaks the protocol`,
+    detail: expect.stringContaining(detail),
+  },
+];
+
+describe("a schema is refused", () => {
+  const attribute = (more: object) => ({
+    attributes: [...fakeSchema.attributes, { name: "a", type: "string", optional: true, ...more }],
+  });
+  test.each([
+    [attribute({ name: "ssh" }), "reserved name"],
+    [attribute({ name: "revision" }), "reserved name"],
+    [attribute({ name: "constructor" }), "reserved name"],
+    [attribute({ name: "A b" }), "lower-case"],
+    [attribute({ name: "word" }), "the same name"],
+    [attribute({ type: "text" }), 'unknown type "text"'],
+    [attribute({ required: true }), "either required"],
+    [attribute({ identity: true }), "neither required nor has a default"],
+    [attribute({ defaultJson: "[" }), "no string in JSON"],
+    [attribute({ follows: ["b"] }), '"b", which is not in its schema'],
+    [attribute({ writeOnly: true, computed: true }), "is write-only"],
+    [{ attributes: [] }, "no identity"],
+    [{ id: "x" }, "without {path}"],
+    [{ id: "{path}{tokens}" }, "does not mark as identity"],
+    [{ optionalMethods: ["Apply"] }, "no optional method"],
+  ])("%#", (change, error) => {
+    expect(() => run({ GetSchema: () => ({ ...fakeSchema, ...change }) })).toThrow(error);
+  });
+
+  test.each(["file", "template", "service_action", "lifecycle"])("for the name %s", (taken) => {
+    expect(() => programKind(`conn3x-resource-${taken}`, fakeSend())).toThrow("has a name that is taken");
+  });
+});
+
+test("X12: it decides with changes, real sensitive values and dependencies, and without login secrets", async () => {
+  const { tryPlan, requests } = run({ Changed: () => ({ action: "REPLACE" }) });
+  const ssh = { ...stage().ssh, become_password: "login-secret" };
+  const { decision } = await tryPlan(await create({ tokens: { "a/b": "old" } }), {
+    word: new Unknown(),
+    tokens: { "a/b": "new" },
+    ssh,
+  });
+  expect(decision.action).toBe("replace");
+  expect(requests.Changed).toMatchObject({
+    proposed: "UPDATE",
+    dependencies: [{ address: "conn3x_file.a", action: "REPLACE" }],
+  });
+  expect(new Set(requests.Changed!.changes)).toEqual(
+    new Set([
+      { path: "/word", before: { json: '"one"' }, after: { json: "null", unknown: [""] } },
+      { path: "/tokens/a~1b", before: { json: '"old"' }, after: { json: '"new"' }, sensitive: true },
+    ]),
+  );
+  expect(requests.Plan!.config.unknown).toEqual(["/word"]);
+  expect(requests.PlanCheck!.found).toEqual({ factsJson: '"one"' });
+  expect(JSON.parse(requests.Changed!.new.json).ssh.address).toBe("127.0.0.1");
+  expect(requests.PlanCheck!.login).toMatchObject({ port: stage().ssh.port });
+  expect(JSON.stringify(requests)).not.toMatch(/login-secret|PRIVATE KEY/);
+});
+
+test("no change of a login has its secrets, nor those of a jump host", () => {
+  const secrets = { password: "s", passphrase: "s", private_key: "s" };
+  const ssh = { ...secrets, proxy_command: "s", bastion: [{ ...secrets, address: "jump" }] };
+  const changes = [
+    { path: at("ssh"), after: ssh },
+    { path: at("ssh", "bastion", 0, "password"), after: "s" },
+    { path: at("password"), after: "its own" },
+  ].map((change) => ({ ...change, before: null, unknown: false, sensitive: true }));
+  expect(wireChanging({ changes }).changes).toMatchObject([
+    { path: "/ssh", after: { json: '{"bastion":[{"address":"jump"}]}' } },
+    { path: "/password", after: { json: '"its own"' } },
+  ]);
+});
+
+test("a default is applied, is no difference, and is put back after drift", async () => {
+  const unset = settings({ word: null });
+  const made = await create(unset);
+  expect((await run().plan(await run().read(made), unset)).decision.action).toBe("none");
+  writeFileSync(path, "other");
+  expect((await run().apply(await run().read(made), unset)).diagnostics).toEqual([]);
+  expect(readFileSync(path, "utf8")).toBe("usual");
+});
+
+test("a write-only value is not stored, and its edit, its drift and a failure to write it are noticed", {
+  timeout: 60_000,
+}, async () => {
+  const word = { name: "word", type: "string", optional: true, observed: true, writeOnly: true };
+  const answers: Answers = {
+    GetSchema: () => ({ ...fakeSchema, attributes: [fakeSchema.attributes[0], word] }),
+    Parse: ({ stdout }) => ({
+      found: [
+        stdout === undefined
+          ? { absent: true }
+          : { factsJson: `{"word":"${createHash("sha256").update(stdout).digest("hex")}"}` },
+      ],
+    }),
+    Observe: () => ({}),
+  };
+  const made = await run(answers).apply(undefined, settings());
+  expect([readFileSync(path, "utf8"), field(made.state, "word")]).toEqual(["one", null]);
+  const older = run(answers).provider.upgradeState("conn3x_word", 0, JSON.stringify({ path, word: "one" }));
+  expect(field(older.value!, "word")).toBeNull();
+  const actionFor = async (word: string) => {
+    const { read, plan } = run(answers);
+    return (await plan(await read(made), settings({ word }))).decision.action;
+  };
+  expect([await actionFor("one"), await actionFor("two")]).toEqual(["none", "update"]);
+  const idle = await run({ ...answers, Operate: () => ({}) }).apply(made, settings({ word: "two" }));
+  expect(idle.diagnostics).toMatchObject([{ summary: "Host does not show what was done" }]);
+  writeFileSync(path, "other");
+  expect(await actionFor("one")).toBe("update");
+});
+
+test("operations are carried out in order, and numbers stay exact", async () => {
+  const operations = [
+    { put: { path, content: Buffer.from("o"), mode: "0640", validate: "test -s %s" } },
+    { run: { script: `cat >>${path}`, stdin: Buffer.from("ne"), purpose: "append" } },
+    { wait: { script: `grep one ${path}`, purpose: "the word" } },
+  ];
+  const { apply, requests } = run({
+    Operate: () => ({ operations }),
+    Plan: () => ({ computedJson: '{"size":9007199254740993}' }),
+  });
+  const { diagnostics, state } = await apply(undefined, settings());
+  expect(diagnostics).toEqual([]);
+  expect([readFileSync(path, "utf8"), statSync(path).mode & 0o777]).toEqual(["one", 0o640]);
+  expect(field(state, "size")).toBe(9007199254740993n);
+  expect(requests.Operate!.want.json).toContain("9007199254740993");
+});
+
+describe("a plug-in is not believed", () => {
+  test.each([
+    ["Changed", { action: "NONE" }, "claims that nothing changes"],
+    ["Changed", {}, "is 0, and not NONE"],
+    ["Changed", Buffer.from([8, 7]), "is 7, and not NONE"],
+    ["Plan", { computedJson: '{"colour":1}' }, '"colour", which is not in its schema'],
+    ["Plan", { computedJson: '{"revision":"0"}' }, '"revision", which is not in its schema'],
+    ["Plan", { computedJson: '{"word":"x"}' }, "does not mark as computed"],
+    ["Plan", { computedJson: '{"size":[]}' }, "no number"],
+    ["Plan", { replace: ["path"] }, "which does not change"],
+    ["Plan", Buffer.from([0x2a, 0]), "field 5 is unknown"],
+    [
+      "Plan",
+      Buffer.from(
+        fakeSend({ Operate: () => ({ operations: [{ run: { script: "reboot" } }] }) })(
+          "/Operate",
+          Buffer.alloc(0),
+        ),
+      ),
+      "not a JSON object",
+    ],
+  ])("planning %#: %s", async (method, answer, error) => {
+    const { diagnostics } = await run({ [method]: () => answer }).tryPlan(await create(), { word: "two" });
+    expect(diagnostics).toMatchObject(broken(error));
+  });
+
+  test.each([
+    ["Parse", {}, "0 results instead of 1"],
+    ["Parse", { found: [{}] }, "neither facts, absent nor unreadable"],
+    ["Observe", {}, 'lacks the observed attribute "word"'],
+    ["Observe", { observedJson: '{"word":"one","ssh":{}}' }, '"ssh", which is not in its schema'],
+    ["Observe", { observedJson: '{"word":"one","path":"/etc"}' }, "does not mark as observed"],
+  ])("reading: %s answers %j", async (method, answer, error) => {
+    const made = await create();
+    expect(await run({ [method]: () => answer }).read(made)).toMatchObject({
+      state: made.state,
+      diagnostics: broken(error),
+    });
+  });
+
+  test.each(["exit 1", "if (", "set -e; false; true"])(
+    "a query that fails shows no absence: %s",
+    async (script) => {
+      const made = await create();
+      const { read, apply } = run({ Query: () => ({ script }) });
+      const kept = { state: made.state, diagnostics: [{ summary: "Cannot be read on the host" }] };
+      expect(await read(made)).toMatchObject(kept);
+      expect(await apply(made, undefined)).toMatchObject(kept);
+    },
+  );
+
+  test.each([
+    [{}, "neither put, run nor wait"],
+    [{ put: { path: "a" } }, "not absolute"],
+    [{ put: { path: "/a", mode: "999" } }, "octal"],
+    [{ run: { script: "\0", purpose: "a" } }, "NUL"],
+  ])("with the operation %j none is carried out", async (operation, error) => {
+    const { apply } = run({ Operate: () => ({ operations: [{ put: { path } }, operation] }) });
+    expect((await apply(undefined, settings())).diagnostics).toMatchObject(broken(error));
+    expect(existsSync(path)).toBe(false);
+  });
+
+  test.each([
+    ["Operate", "its word is another"],
+    ["Remove", "it is still there"],
+  ])("when %s claims that nothing is to be done", async (method, problem) => {
+    const made = await create();
+    const wanted = method === "Remove" ? undefined : settings({ word: "two" });
+    expect(await run({ [method]: () => ({}) }).apply(made, wanted)).toMatchObject({
+      state: made.state,
+      diagnostics: [{ detail: expect.stringContaining(`${problem}. The plug-in ${name}`) }],
+    });
+  });
+
+  test("operations that it asks for during a plan are not carried out", async () => {
+    writeFileSync(path, "theirs");
+    const { plan, requests } = run();
+    await plan(undefined, settings());
+    expect(requests.Operate).toBeDefined();
+    expect(readFileSync(path, "utf8")).toBe("theirs");
+  });
+});
+
+test.each([
+  ["Operate", false, /^Because of \(sensitive value\)\.\s+This step has changed nothing on the host/],
+  ["Operate", true, /reports that the host is not in a safe state/],
+  ["Observe", false, /This step has changed the host/],
+])(
+  "an error in %s says how the host was left (reported as unsafe: %s)",
+  async (method, hostUnsafe, detail) => {
+    const { apply } = run({
+      [method]: () => ({ error: { summary: "No", detail: "Because of hunter2.", hostUnsafe } }),
+    });
+    expect((await apply(undefined, settings({ tokens: { a: "hunter2" } }))).diagnostics).toMatchObject([
+      { summary: `Plug-in ${name}: No`, detail: expect.stringMatching(detail) },
+    ]);
+  },
+);
+
+test("a script that fails halfway names the plug-in, and what it has made is recorded", async () => {
+  const script = `printf one >${path}; exit 3`;
+  const { apply } = run({ Operate: () => ({ operations: [{ run: { script, purpose: "try" } }] }) });
+  const { diagnostics, state } = await apply(undefined, settings());
+  expect(diagnostics).toMatchObject([
+    { detail: expect.stringContaining(`plug-in ${name} may have changed the host`) },
+  ]);
+  expect(field(state, "path")).toBe(path);
+});

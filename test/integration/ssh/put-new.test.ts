@@ -1,0 +1,137 @@
+/** Files that are put together, against the same files put one by one. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { putNewJob, putResult } from "../../../src/host/ssh/files/put-file.ts";
+import type { HostError } from "../../../src/host/ssh/host-error.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import type { NewFilePut, PutResult } from "../../../src/host/ssh/session.ts";
+import { newChain } from "../../../src/host/ssh/shell/chain.ts";
+import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
+
+const demo = demoSession();
+const directory = () => join(demo.host.root, "new");
+const sh = (command: string) =>
+  execFileSync("sh", ["-ec", command], { cwd: directory(), encoding: "latin1" });
+
+function reset(before = ""): void {
+  rmSync(directory(), { recursive: true, force: true });
+  mkdirSync(directory());
+  sh(before);
+}
+
+type Given = string | (Partial<NewFilePut> & { readonly path: string });
+
+const filesOf = (given: readonly Given[]): readonly NewFilePut[] =>
+  given
+    .map((one) => (typeof one === "string" ? { path: one } : one))
+    .map(({ path, ...more }, i) => ({
+      path: `${directory()}/${path}`,
+      content: Buffer.from(`file ${i}\n`),
+      follow: true,
+      ...more,
+    }));
+
+async function oneByOne(files: readonly NewFilePut[]): Promise<PutResult> {
+  for (const [placed, file] of files.entries()) {
+    const error = await demo.session.put(file).catch((error: HostError) => error);
+    if (error) return { placed, error };
+  }
+  return { placed: files.length };
+}
+
+const traces = ({ placed, error }: PutResult) => ({
+  placed,
+  error: error && [error.code, error.message, error.started],
+  files: sh("find . -printf '%p %y %m %u %g %l\\n' | sort; grep -ar '' . | sort"),
+});
+
+const allBytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
+const [uid, gid] = [String(process.getuid!()), String(process.getgid!())];
+
+test.each<[string, readonly Given[], number, string?]>([
+  ["modes", ["a", { path: "b", mode: 0o600 }, { path: "c", mode: 0o2755 }, { path: "d", mode: 0o600 }], 4],
+  [
+    "owners",
+    [
+      { path: "a", owner: uid },
+      { path: "b", group: gid },
+      { path: "c", owner: uid, group: gid },
+    ],
+    3,
+  ],
+  [
+    "any content",
+    [
+      { path: "a", content: allBytes },
+      { path: "b", content: Buffer.alloc(0) },
+    ],
+    2,
+  ],
+  ["odd names", ["-f", "a b", "it's", "$(x)", "new\nline", "*"], 6],
+  ["odd directories", ["a\\b/f", "$d e/f", "l/g"], 3, "mkdir 'a\\b' '$d e' d; ln -s d l"],
+  ["a file that has come since", ["a", "b", "c"], 3, "echo old >b; chmod 600 b"],
+  ["a link that has come since", ["a", "b", { path: "c", follow: false }], 3, "ln -s t b; ln -s u c"],
+  ["a directory that has come since", ["a", "b", "c"], 1, "mkdir b"],
+  ["one file under two names", [{ path: "d/f", mode: 0o600 }, "l/f"], 2, "mkdir d; ln -s d l"],
+  ["missing parents", ["a", { path: "d/e/f", parents: true }, "x/f", "b"], 2],
+  ["a directory of everybody", ["a", "d/f"], 2, "mkdir -m 777 d"],
+  ["a link that anybody could change", ["a", "d/l/f", "b"], 1, "mkdir -m 777 d; ln -s .. d/l"],
+  ["an owner that looks like a user and a group", ["a", { path: "b", owner: `${uid}.${gid}` }], 1],
+  ["no such owner", ["a", { path: "b", owner: "no-such-user" }, "c"], 1],
+])("%s", async (_, given, placed, before = "") => {
+  reset(before);
+  const expected = traces(await oneByOne(filesOf(given)));
+  reset(before);
+  expect(traces(await demo.session.putNew(filesOf(given)))).toEqual({ ...expected, placed });
+});
+
+test("a refusal ends the chain", async () => {
+  reset("mkdir b");
+  const chain = newChain();
+  const [, later] = await Promise.allSettled(
+    [
+      ["a", "b"],
+      ["c", "d"],
+    ].map((names) => demo.session.putNew(filesOf(names), chain())),
+  );
+  expect([later!.status, sh("ls -A")]).toEqual(["rejected", "a\nb\n"]);
+});
+
+const login = resolveLogin({ address: "192.0.2.1" });
+const tools = ["stat", "sha256sum", "chmod", "sync", "mv", "dd"];
+
+/** Runs the script here. @param failing `TOOL ARGUMENT`: a pattern of `case` for calls that fail */
+function traced(shell: string, failing: string) {
+  reset();
+  const bin = join(demo.host.root, "tools");
+  mkdirSync(bin, { recursive: true });
+  writeFileSync(join(bin, "calls"), "");
+  for (const tool of tools) {
+    const text = `#!/bin/sh\necho ${tool} >>${bin}/calls\ncase "${tool} $*" in ${failing}) echo '${tool}: Input/output error' >&2; exit 1 ;; esac\nPATH=\${PATH#*:} exec ${tool} "$@"\n`;
+    writeFileSync(join(bin, tool), text, { mode: 0o755 });
+  }
+  const files = filesOf(["a", "b", "c"]);
+  const input = putNewJob(login, files);
+  const { status, stdout, stderr } = spawnSync(shell, { input, env: { PATH: `${bin}:${process.env.PATH}` } });
+  const { placed, error } = putResult(login, files, { status: status!, stdout, stderr });
+  const calls = readFileSync(join(bin, "calls"), "utf8").trim().split("\n");
+  return { placed, error: error?.message, calls, left: sh("ls -A").trim().split("\n").join(" ") };
+}
+
+test.each(["sh", "bash"])("%s runs each tool once, and renames each file", (shell) => {
+  expect(traced(shell, "none").calls).toEqual(["stat", "sha256sum", "chmod", "sync", "mv", "mv", "mv"]);
+});
+
+test.each([
+  ["sync takes no names", "'sync -d'*", { placed: 3, left: "a b c" }],
+  ["sha256sum fails for names", "'sha256sum --'*", { placed: 3, left: "a b c" }],
+  [
+    "a rename fails",
+    "mv*/b",
+    { placed: 1, left: "a", error: expect.stringMatching(/new\/b .*: Input\/output error$/) },
+  ],
+])("nothing is left behind where %s", (_, failing, expected) => {
+  for (const shell of ["sh", "bash"]) expect(traced(shell, failing)).toMatchObject(expected);
+});
