@@ -1,113 +1,84 @@
+/**
+ * @module The test tiers. A test's folder determines its project, and `test/repo/tiers.test.ts` checks that each file has exactly one.
+ *
+ * | command | projects | needs |
+ * |---|---|---|
+ * | `npm test` | unit | Node.js and the standard shell utilities |
+ * | `npm run test:integration` | integration, integration-isolated | also OpenSSH, OpenSSL, Python and others |
+ * | `npm run test:lab` | engines, lab | also OpenTofu, Chromium, and root on Linux |
+ */
 import { defineConfig } from "vitest/config";
 
-/**
- * Leave their process as they found it, so that files share one and its modules: importing the sources for each file took longer
- * than its tests. A file that mocks a module or needs a fresh process is named among the exceptions.
- */
-const pureTests = {
-  include: [
-    "src/{compiler,diagnostics,resources,revision,values,lang/eval,lang/hcl,host/inventory,host/login,host/shell}/**/*.test.ts",
-    "src/{cli/render,cli/json,cli/reference,core,engine/external/plan}/**/*.test.ts",
-    "src/engine/{apply,evaluate,graph,json,plan,saved,scenarios,select,state}/**/*.test.ts",
-    "src/engine/*.test.ts",
+const testsIn = (...folders: readonly string[]): string[] =>
+  folders.map((folder) => `${folder}/**/*.test.ts`);
+
+const common = {
+  // Test files share a worker process and its modules, because importing the sources takes longer than most files' tests.
+  isolate: false,
+  setupFiles: ["test/support/setup.ts"],
+  tags: [
+    {
+      name: "exhaustive",
+      description: "More cases of what other tests cover. Left out by `.ci/run` unless it is given `--all`.",
+    },
   ],
-  exceptions: [
-    "test/integration/isolated/apply-power-failure.test.ts",
-    "src/engine/state/**/*.test.ts",
-    "src/core/apply/wait-for.test.ts",
-    "src/lang/eval/functions/table.test.ts",
-  ],
+  // The default of one second is too short for a process to end on a busy machine.
+  expect: { poll: { timeout: 10_000 } },
 };
 
-const tags = [
+// The first hook that needs a program also bundles it.
+const withoutHosts = { ...common, testTimeout: 40_000, hookTimeout: 60_000 };
+
+/** Tests that mock a module or change V8's flags. Each of these files runs in a new process. */
+const isolatedTests = testsIn("test/integration/isolated");
+
+const labTier = {
+  ...common,
+  // Real hosts and other programs can fail by chance. In CI a test fails when it fails twice, and the report lists the retry.
+  retry: process.env.CI === "true" ? 1 : 0,
+  // A lab test waits for its hosts half of the time. Each worker has its own lab, and more than three overload two cores.
+  maxWorkers: 3,
+  sequence: { groupOrder: 1 },
+};
+
+const projects = [
   {
-    name: "exhaustive",
-    description: "More cases of what other tests cover. Left out by `.ci/run` unless it is given `--all`.",
+    ...withoutHosts,
+    name: "unit",
+    include: testsIn("src", "provider", "test/repo"),
+    globalSetup: ["test/support/left-out.ts"],
+  },
+  {
+    ...withoutHosts,
+    name: "integration",
+    include: testsIn("test/integration", "test/contract", "test/differential"),
+    exclude: isolatedTests,
+  },
+  { ...withoutHosts, name: "integration-isolated", include: isolatedTests, isolate: true },
+  {
+    ...labTier,
+    name: "engines",
+    include: testsIn("test/engines"),
+    // Without this, the style sheet of the HTML report is imported as an empty string.
+    css: true,
+    testTimeout: 60_000,
+    hookTimeout: 60_000,
+  },
+  {
+    ...labTier,
+    name: "lab",
+    include: testsIn("test/e2e"),
+    globalSetup: ["test/support/lab/global-setup.ts"],
+    testTimeout: 120_000,
+    hookTimeout: 180_000,
   },
 ];
-
-/** A poll returns as soon as it holds. The default of one second is too short for a process to end on a busy machine. */
-const expect = { poll: { timeout: 10_000 } };
-
-const withoutHosts = {
-  tags,
-  expect,
-  setupFiles: ["test/support/setup.ts"],
-  testTimeout: 40_000,
-  // The first to ask for the program bundles it.
-  hookTimeout: 60_000,
-  // Many wait for a process that they started: the core that is left free by default would be idle.
-  maxWorkers: "100%",
-};
-
-/** Real hosts and other programs have their own pace: in CI a failure counts when it happens twice. The report says so. */
-const retry = process.env.CI === "true" ? 1 : 0;
-
-/**
- * Files of both run side by side: a file on hosts waits for them half of its time, and each has hosts of its own. More
- * than three at once would measure the machine and not us.
- */
-const together = { tags, expect, maxWorkers: 3, sequence: { groupOrder: 1 } };
 
 export default defineConfig({
   test: {
     globalSetup: ["test/support/bundles.ts"],
-    projects: [
-      {
-        test: {
-          name: "unit-pure",
-          include: pureTests.include,
-          exclude: pureTests.exceptions,
-          isolate: false,
-          ...withoutHosts,
-        },
-      },
-      { test: { name: "unit-isolated", include: pureTests.exceptions, ...withoutHosts } },
-      {
-        test: {
-          name: "unit",
-          include: ["{src,provider,test/repo}/**/*.test.ts"],
-          exclude: pureTests.include,
-          globalSetup: ["test/support/left-out.ts"],
-          ...withoutHosts,
-        },
-      },
-      {
-        test: {
-          name: "integration",
-          include: ["test/{integration,contract,differential}/**/*.test.ts"],
-          ...withoutHosts,
-        },
-      },
-      {
-        test: {
-          name: "engines",
-          include: ["test/engines/**/*.test.ts"],
-          // Else the styles of the page are imported as empty texts.
-          css: true,
-          setupFiles: ["test/support/setup.ts"],
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
-          retry,
-          ...together,
-        },
-      },
-      {
-        test: {
-          name: "lab",
-          include: [
-            "test/e2e/**/*.test.ts",
-            "test/support/lab/**/*.test.ts",
-            "test/e2e/attacks/**/*.test.ts",
-          ],
-          exclude: ["test/integration/hostile-servers/**"],
-          globalSetup: ["test/support/lab/global-setup.ts"],
-          testTimeout: 120_000,
-          hookTimeout: 180_000,
-          retry,
-          ...together,
-        },
-      },
-    ],
+    // Many tests wait for a child process, so the core that Vitest leaves free by default would be idle.
+    maxWorkers: "100%",
+    projects: projects.map((test) => ({ test })),
   },
 });

@@ -1,9 +1,7 @@
 /**
- * @module Says what the tests that need nothing leave out, so that their success is not taken for more than it is.
+ * @module Global setup of the unit tests. It names the other tiers, so that a successful run is not mistaken for a complete one.
  */
 
 export function setup(): void {
-  process.stdout.write(
-    "Without OpenTofu, Terraform and real hosts: npm run test:lab tests with them, as root on Linux.\n",
-  );
+  process.stdout.write("These are the unit tests. See also npm run test:integration and npm run test:lab.\n");
 }

@@ -1,11 +1,14 @@
 /**
- * @module What every test file of the unit and engines projects starts with: in CI properties are tried on the same
- * cases each time, so that a red run is about the change; elsewhere on new ones each time.
+ * @module Runs before each test file. Files share a process, so this resets the global state that the previous file may have left.
  */
 import fc from "fast-check";
+import { vi } from "vitest";
 import { clearSecretRegistry } from "../../src/values/secrets/secret-registry.ts";
 
-// Test files may share a process, and a secret of one file would be masked in the messages of the next.
+// A secret of one file would be masked in the messages of the next.
 clearSecretRegistry();
+vi.useRealTimers();
+vi.unstubAllEnvs();
 
+// In CI, property tests always try the same cases, so that a failure is caused by the change under test.
 if (process.env.CI === "true") fc.configureGlobal({ seed: 20261130 });
