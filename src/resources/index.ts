@@ -32,7 +32,6 @@ import { fragmentsKind } from "./files/fragments/fragments.ts";
 import { treeKind } from "./files/tree/tree.ts";
 import { hostsEntryKind } from "./edits/hosts_entry/hosts-entry.ts";
 import { limitsKind } from "./edits/limits/limits.ts";
-import { templateStep } from "./files/template/template.ts";
 import { lineKind } from "./edits/line/line.ts";
 import { linkKind } from "./files/link/link.ts";
 import { packageKind } from "./software/package/package.ts";
@@ -78,6 +77,7 @@ import { capabilitiesKind } from "./access/capabilities/capabilities.ts";
 import { waitForKind } from "./control/wait_for/wait-for.ts";
 import { commandData } from "./scripts/command/command-data.ts";
 import type { DataSource } from "./framework/data-source.ts";
+import { templateStep } from "./files/template/template.ts";
 import { factsData } from "./data/sources/facts.ts";
 import { fileData } from "./data/sources/file.ts";
 
@@ -211,7 +211,9 @@ export function removeKind(type: string): void {
   generation++;
 }
 
-export { factsData };
+// The core, the compiler and the analyzers treat these kinds specially.
+export { decidingRule, type Rule, ruleOf } from "./access/firewall_rule/rule.ts";
+export { factsData, templateStep };
 
 /** The data sources by type: `conn3x_file`. */
 export const dataSources: ReadonlyMap<string, DataSource> = new Map(

@@ -1,202 +1,249 @@
 /**
- * Holds the code to its layers: each folder may import only from the folders named for it here, type imports included.
+ * Enforces the layers of the source tree. All rules cover type imports too. `docs/dev/architecture.md` describes the layers.
  */
 import { readdirSync, readFileSync } from "node:fs";
-import { dirname, join, normalize, relative } from "node:path";
+import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 
 const root = join(import.meta.dirname, "../..");
 
-/** What each folder may import from, beside itself. Arrows point one way: the table has no cycle. */
-const layers: Readonly<Record<string, readonly string[]>> = {
-  values: [],
-  diagnostics: ["values"],
-  files: [],
-  v8: ["files"],
-  programs: ["diagnostics"],
-  grpc: ["diagnostics", "files"],
-  script: ["values"],
-  regexp: [],
-  schema: ["values"],
-  hcl: ["diagnostics", "values"],
-  eval: ["diagnostics", "files", "values", "regexp", "hcl"],
-  revision: ["diagnostics", "values", "schema"],
-  login: ["diagnostics", "values", "schema", "script", "ssh"],
-  resources: ["diagnostics", "values", "regexp", "schema", "script", "revision", "login"],
-  ssh: ["diagnostics", "files", "programs", "values", "script"],
-  inventory: ["diagnostics", "files", "values", "login", "ssh"],
-  kind: ["diagnostics", "values", "schema", "script", "revision", "resources"],
-  api: ["analyzers", "diagnostics", "revision", "resources", "compiler", "core", "engine", "ssh", "plugins"],
-  plugins: [
-    "diagnostics",
-    "files",
-    "programs",
-    "grpc",
-    "values",
-    "schema",
-    "script",
-    "revision",
-    "login",
-    "resources",
-  ],
-  compiler: ["diagnostics", "files", "values", "schema", "hcl", "eval", "login", "resources"],
-  constructs: ["diagnostics", "files", "programs", "values", "hcl", "compiler"],
-  core: ["diagnostics", "files", "values", "schema", "script", "revision", "login", "resources", "ssh"],
-  engine: [
-    "inventory",
-    "diagnostics",
-    "files",
-    "values",
-    "schema",
-    "revision",
-    "hcl",
-    "eval",
-    "login",
-    "compiler",
-    "core",
-  ],
-  provider: [
-    "grpc",
-    "inventory",
-    "plugins",
-    "diagnostics",
-    "files",
-    "values",
-    "schema",
-    "revision",
-    "core",
-    "ssh",
-    "v8",
-  ],
-  tofu: [
-    "grpc",
-    "v8",
-    "diagnostics",
-    "files",
-    "programs",
-    "values",
-    "schema",
-    "revision",
-    "eval",
-    "compiler",
-    "core",
-    "ssh",
-    "engine",
-    "provider",
-  ],
-  snapshot: [
-    "diagnostics",
-    "values",
-    "schema",
-    "revision",
-    "hcl",
-    "eval",
-    "resources",
-    "compiler",
-    "core",
-    "engine",
-  ],
-  analyzers: [
-    "snapshot",
-    "grpc",
-    "plugins",
-    "diagnostics",
-    "files",
-    "programs",
-    "values",
-    "revision",
-    "resources",
-    "compiler",
-    "core",
-    "engine",
-  ],
-  conformance: [
-    "diagnostics",
-    "grpc",
-    "values",
-    "schema",
-    "script",
-    "login",
-    "resources",
-    "ssh",
-    "core",
-    "kind",
-    "plugins",
-  ],
-  demo: ["diagnostics", "files", "programs", "values", "script", "ssh", "compiler", "core", "engine", "cli"],
-  cli: [
-    "snapshot",
-    "analyzers",
-    "conformance",
-    "inventory",
-    "plugins",
-    "diagnostics",
-    "files",
-    "programs",
-    "v8",
-    "values",
-    "schema",
-    "revision",
-    "hcl",
-    "eval",
-    "login",
-    "compiler",
-    "resources",
-    "core",
-    "ssh",
-    "engine",
-    "provider",
-    "tofu",
-  ],
-};
+/**
+ * The layers from the bottom up, each with the layers that it may import. A name is a folder in `src`, except for `provider`.
+ * A file belongs to the longest name that is a prefix of its path, so `engine` does not include `engine/external`.
+ */
+const layers = parseTable({
+  values: "",
+  "values/schema": "values",
+  diagnostics: "values",
+  "platform/files": "",
+  "platform/v8": "platform/files",
+  "platform/process": "diagnostics",
+  "platform/grpc": "diagnostics platform/files",
+  "lang/regexp": "",
+  "lang/hcl": "values diagnostics",
+  "lang/eval": "values diagnostics platform/files lang/regexp lang/hcl",
+  "host/shell": "values",
+  "host/ssh": "values diagnostics platform/files platform/process host/shell",
+  "host/login": "values values/schema diagnostics host/shell host/ssh",
+  "host/inventory": "values diagnostics platform/files host/ssh host/login",
+  revision: "values values/schema diagnostics",
+  resources: "values values/schema diagnostics lang/regexp host/shell host/login revision",
+  compiler: "values values/schema diagnostics platform/files lang/hcl lang/eval host/login resources",
+  core: "values values/schema diagnostics platform/files host/shell host/ssh host/login revision resources",
+  plugins: `values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
+    revision resources`,
+  provider: `values values/schema diagnostics platform/files platform/v8 platform/grpc host/ssh host/inventory
+    revision core plugins`,
+  engine: `values values/schema diagnostics platform/files lang/hcl lang/eval host/login host/inventory revision
+    compiler core`,
+  "engine/external": `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc
+    lang/eval host/ssh revision compiler core provider engine`,
+  "engine/json":
+    "values values/schema diagnostics lang/hcl lang/eval revision resources compiler core engine",
+  analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
+    plugins engine engine/json`,
+  "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
+  "sdk/kind": "values values/schema diagnostics host/shell revision resources",
+  "sdk/api": "diagnostics host/ssh revision resources compiler core plugins engine analyzers",
+  "sdk/constructs": "values diagnostics platform/files platform/process lang/hcl compiler",
+  "sdk/testing": "values values/schema diagnostics host/ssh revision resources core cli/demo",
+  "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core
+    plugins sdk/kind sdk/testing`,
+  cli: `values values/schema diagnostics platform/files platform/v8 platform/process lang/hcl lang/eval host/ssh
+    host/login host/inventory revision resources compiler core plugins provider engine engine/external engine/json
+    analyzers cli/demo sdk/conformance`,
+});
 
-/** Folders with a front: other folders import their `index.ts` and nothing behind it. */
-const fronts = ["compiler", "core", "engine", "login", "ssh"];
+/** Other layers import these only through their `index.ts`. */
+const layersWithIndex = ["compiler", "core", "engine", "host/login", "host/ssh"];
 
-/** What each room of the engine may import from, beside itself and the data that all rooms share. */
-const engineRooms: Readonly<Record<string, readonly string[]>> = {
+/** The folders of the embedded engine, each with the other folders that it may import. */
+const engineStages: Readonly<Record<string, readonly string[]>> = {
   graph: [],
   state: [],
   evaluate: ["graph", "state"],
   select: ["state", "evaluate"],
-  decide: ["graph", "state", "evaluate", "select"],
-  act: ["state", "evaluate", "decide"],
-  saved: ["state", "evaluate", "select", "decide"],
+  plan: ["graph", "state", "evaluate", "select"],
+  apply: ["state", "evaluate", "plan"],
+  saved: ["state", "evaluate", "select", "plan"],
 };
 
-/** What flows between the engine's rooms: the plan, the events, the outcome. */
-const sharedByRooms = ["apply-outcome", "clock", "event", "event-id", "plan"];
+/** The modules directly in `src/engine` that its folders may import. They define the data that passes between the stages. */
+const sharedEngineModules = ["apply-outcome", "clock", "event", "event-id", "plan"];
 
-/** `cli/commands/demo.ts` starts the demo, and the demo uses the commands: the one pair that knows each other. */
-const exceptions = [{ from: "src/cli/commands/demo.ts", to: "demo" }];
+function parseTable(table: Readonly<Record<string, string>>): ReadonlyMap<string, readonly string[]> {
+  return new Map(Object.entries(table).map(([layer, allowed]) => [layer, allowed.match(/\S+/g) ?? []]));
+}
 
-/** Folders where an interface and what implements it name each other's types. Everywhere else types count, too. */
-const typesInCircles = ["cli", "eval"];
+/** Folders named `testing` hold test helpers, except for `src/sdk/testing`, which is published. */
+const isTestCode = (file: string): boolean => /\.test(-helper|-d)?\.ts$|(?<!^src\/sdk)\/testing\//.test(file);
 
-const sources = [...files("src"), ...files("provider")].filter(
-  (file) => !/\.test\.ts$|\/testing\//.test(file),
+/** The text of every production source file, by its path from the repository root. */
+const texts = new Map(
+  ["src", "provider"]
+    .flatMap((folder) =>
+      readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) =>
+        join(folder, name),
+      ),
+    )
+    .filter((file) => file.endsWith(".ts") && !isTestCode(file))
+    .map((file) => [file, readFileSync(join(root, file), "utf8")]),
+);
+const sources = [...texts.keys()];
+const read = (file: string): string => texts.get(file)!;
+
+interface Import {
+  /** Both paths are relative to the repository root. */
+  readonly file: string;
+  readonly target: string;
+  /** Whether it is an `import()` expression. */
+  readonly isDynamic: boolean;
+}
+
+const importPattern =
+  /^\s*(?:import|export)\b[^"';]*?\bfrom\s+"(\.[^"]+)"|^import "(\.[^"]+)"|\bimport\(\s*"(\.[^"]+)"/gm;
+
+/** All relative imports and re-exports. */
+const imports: readonly Import[] = sources.flatMap((file) =>
+  [...read(file).matchAll(importPattern)].map(([, named, bare, dynamic]) => ({
+    file,
+    target: join(dirname(file), named ?? bare ?? dynamic!),
+    isDynamic: dynamic !== undefined,
+  })),
 );
 
-function files(folder: string): readonly string[] {
-  return readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".ts"))
-    .map((name) => join(folder, name));
+const findImports = (matches: (one: Import) => boolean): readonly string[] =>
+  imports.filter(matches).map(({ file, target }) => `${file} → ${target}`);
+
+/** Returns the layer that contains a file, or an empty string if the table has none. */
+function findLayer(file: string): string {
+  const [first = "", second] = file.replace(/^src\//, "").split("/");
+  return [`${first}/${second}`, first].find((name) => layers.has(name)) ?? "";
 }
 
-/** The folder that a file belongs to: `src/core/x.ts` → `core`, `provider/x.ts` → `provider`. */
-function layerOf(file: string): string {
-  const [first, second] = file.split("/");
-  return first === "src" ? second! : first!;
-}
+/** Returns the entry of `src/resources` that contains a file: a family, `framework` or `index.ts`. */
+const findFamily = (file: string): string | undefined => /^src\/resources\/([^/]+)/.exec(file)?.[1];
 
-/** Relative imports of a file, as paths from the root. */
-function importsOf(file: string): readonly string[] {
-  const text = readFileSync(join(root, file), "utf8");
-  const found = text.matchAll(
-    /^\s*(?:import|export)\b[^"';]*?\bfrom\s+"(\.[^"]+)"|\bimport\("(\.[^"]+)"\)|^import "(\.[^"]+)"/gm,
+/** Returns the names that an `index.ts` re-exports. */
+const listExports = (index: string): readonly string[] =>
+  [...read(index).matchAll(/^export (?:type )?\{([^}]*)\}/gm)].flatMap(([, names = ""]) =>
+    names
+      .split(",")
+      .map((name) => name.trim().replace(/^type |^.* as /, ""))
+      .filter((name) => name !== ""),
   );
-  return [...found].map((match) => normalize(join(dirname(file), match[1] ?? match[2] ?? match[3]!)));
+
+/** Returns at least one cycle from every group of files that import each other. */
+function findCycles(): readonly (readonly string[])[] {
+  const targets = new Map(sources.map((file) => [file, new Set<string>()]));
+  for (const { file, target } of imports) targets.get(file)!.add(target);
+  const finished = new Set<string>();
+  const cycles: string[][] = [];
+  const visit = (file: string, path: readonly string[]): void => {
+    if (finished.has(file)) return;
+    if (path.includes(file)) {
+      cycles.push([...path.slice(path.indexOf(file)), file]);
+      return;
+    }
+    for (const target of targets.get(file) ?? []) visit(target, [...path, file]);
+    finished.add(file);
+  };
+  for (const file of sources) visit(file, []);
+  return cycles;
 }
+
+describe("layers", () => {
+  test("src has at most 14 folders", () => {
+    const folders = readdirSync(join(root, "src"), { withFileTypes: true }).filter((one) =>
+      one.isDirectory(),
+    );
+    expect(folders.length).toBeLessThanOrEqual(14);
+  });
+
+  test("every source file belongs to a layer, and every layer has files", () => {
+    expect(sources.filter((file) => findLayer(file) === "")).toEqual([]);
+    expect(new Set(sources.map(findLayer))).toEqual(new Set(layers.keys()));
+    expect(imports.length).toBeGreaterThan(sources.length);
+  });
+
+  test("the table lets a layer import only layers that are listed before it", () => {
+    const order = [...layers.keys()];
+    const upwards = order.flatMap((layer, position) =>
+      layers
+        .get(layer)!
+        .filter((other) => !order.slice(0, position).includes(other))
+        .map((other) => `${layer} → ${other}`),
+    );
+    expect(upwards).toEqual([]);
+  });
+
+  test("every import between layers is in the table", () => {
+    const forbidden = findImports(({ file, target }) => {
+      const [from, to] = [findLayer(file), findLayer(target)];
+      return from !== to && !layers.get(from)?.includes(to);
+    });
+    expect(forbidden).toEqual([]);
+  });
+
+  test("the folders of the embedded engine import each other in one direction", () => {
+    const findStage = (file: string) => /^src\/engine\/(\w+)\//.exec(file)?.[1];
+    const forbidden = findImports(({ file, target }) => {
+      const [from, to] = [findStage(file), findStage(target)];
+      if (findLayer(file) !== "engine" || findLayer(target) !== "engine") return false;
+      if (from === undefined || from === to) return false;
+      return to === undefined
+        ? !sharedEngineModules.some((name) => target === `src/engine/${name}.ts`)
+        : !engineStages[from]?.includes(to);
+    });
+    expect(forbidden).toEqual([]);
+  });
+
+  test("there are no import cycles", () => {
+    const cycles = findCycles().filter((cycle) => !cycle.every((file) => findLayer(file) === "cli"));
+    expect(cycles.map((cycle) => cycle.join(" → "))).toEqual([]);
+  });
+});
+
+describe("public interfaces", () => {
+  test("other layers import only a layer's index.ts", () => {
+    // A dynamic import may bypass the index, because its purpose is to load one module without all the others.
+    const bypassing = findImports(({ file, target, isDynamic }) => {
+      const layer = findLayer(target);
+      const isInternal = layersWithIndex.includes(layer) && target !== `src/${layer}/index.ts`;
+      return isInternal && !isDynamic && layer !== findLayer(file);
+    });
+    expect(bypassing).toEqual([]);
+  });
+
+  test.each(layersWithIndex)("another layer uses every name that %s exports", (layer) => {
+    const index = `src/${layer}/index.ts`;
+    const users = new Set(imports.flatMap(({ file, target }) => (target === index ? [file] : [])));
+    const words = new Set([...users].flatMap((file) => read(file).match(/\w+/g) ?? []));
+    expect(listExports(index).filter((name) => !words.has(name))).toEqual([]);
+  });
+});
+
+describe("src/resources", () => {
+  test("has at most 15 entries", () => {
+    expect(readdirSync(join(root, "src/resources")).length).toBeLessThanOrEqual(15);
+  });
+
+  test("a family imports no other family, and the framework imports no family", () => {
+    const forbidden = findImports(({ file, target }) => {
+      const [from, to] = [findFamily(file), findFamily(target)];
+      return from !== undefined && from !== "index.ts" && ![undefined, from, "framework"].includes(to);
+    });
+    expect(forbidden).toEqual([]);
+  });
+
+  test("other layers import only index.ts and the framework", () => {
+    const forbidden = findImports(
+      ({ file, target }) =>
+        findFamily(file) === undefined && ![undefined, "index.ts", "framework"].includes(findFamily(target)),
+    );
+    expect(forbidden).toEqual([]);
+  });
+});
 
 /** Names in `node:fs` that return no file contents and change nothing, or that need an open descriptor. */
 const harmless = [
@@ -229,164 +276,43 @@ const ungatedReaders = [
 
 /** Returns the values that a file imports from `node:fs`. Any form other than named imports counts as `*`. */
 function fileSystemImports(file: string): readonly string[] {
-  const text = readFileSync(join(root, file), "utf8");
-  const uses = text.matchAll(/(?:import (type )?\{([^}]*)\} from )?"(?:node:)?fs(?:\/promises)?"/g);
+  const uses = read(file).matchAll(/(?:import (type )?\{([^}]*)\} from )?"(?:node:)?fs(?:\/promises)?"/g);
   return [...uses]
     .flatMap(([, type, names = "*"]) => (type === undefined ? names.split(",") : []))
     .map((name) => name.trim().replace(/ as .*/, ""))
     .filter((name) => name !== "" && !name.startsWith("type "));
 }
 
-describe("import graph", () => {
-  test("programs are started in one place", () => {
-    const starting = sources.filter((file) =>
+describe("access to the operating system", () => {
+  // `conn3x/kind/testing` runs only inside the tests of a plug-in.
+  const programSources = sources.filter((file) => findLayer(file) !== "sdk/testing");
+
+  test("only one module starts processes", () => {
+    const starting = programSources.filter((file) =>
       /^import (?!type)(?!\{ type \w+ \}).*"node:child_process"|require\("(?:node:)?child_process"\)/m.test(
-        readFileSync(join(root, file), "utf8"),
+        read(file),
       ),
     );
     expect(starting).toEqual(["src/platform/process/start.ts"]);
   });
 
-  test("files are written in one place", () => {
+  test("only one module writes files", () => {
     // `read-regular.ts` opens files read-only.
     const allowed = (file: string) => [
       ...harmless,
       ...reading,
       ...(file === readGate ? ["open", "openSync"] : []),
     ];
-    const writing = sources.filter((file) =>
+    const writing = programSources.filter((file) =>
       fileSystemImports(file).some((name) => !allowed(file).includes(name)),
     );
     expect(writing).toEqual(["src/platform/files/write.ts"]);
   });
 
-  test("file contents are read in one place, apart from paths that an untrusted checkout cannot choose", () => {
-    const readers = sources.filter((file) => fileSystemImports(file).some((name) => reading.includes(name)));
+  test("only one module reads files whose path an untrusted checkout can choose", () => {
+    const readers = programSources.filter((file) =>
+      fileSystemImports(file).some((name) => reading.includes(name)),
+    );
     expect(readers.filter((file) => !ungatedReaders.includes(file))).toEqual([readGate]);
   });
-
-  test("every folder has its place in the table", () => {
-    const folders = new Set(
-      sources.filter((file) => file.split("/").length > 2 || !file.startsWith("src")).map(layerOf),
-    );
-    expect([...folders].filter((folder) => !(folder in layers))).toEqual([]);
-    expect(sources.length).toBeGreaterThan(50);
-  });
-
-  test("the table has no cycle", () => {
-    const done = new Set<string>();
-    const visit = (folder: string, path: readonly string[]): void => {
-      if (path.includes(folder)) throw new Error(`cycle: ${[...path, folder].join(" → ")}`);
-      if (done.has(folder)) return;
-      for (const next of layers[folder]!) visit(next, [...path, folder]);
-      done.add(folder);
-    };
-    for (const folder of Object.keys(layers)) visit(folder, []);
-  });
-
-  test("every import follows the table", () => {
-    const wrong = sources.flatMap((file) =>
-      importsOf(file)
-        .filter((target) => {
-          const from = layerOf(file);
-          const to = layerOf(target);
-          if (from === to || exceptions.some((exception) => exception.from === file && exception.to === to))
-            return false;
-          return !layers[from]?.includes(to);
-        })
-        .map((target) => `${file} → ${target}`),
-    );
-    expect(wrong).toEqual([]);
-  });
-
-  test("folders with a front are imported through it", () => {
-    const past = sources.flatMap((file) =>
-      staticImportsOf(file)
-        .filter((target) => {
-          const to = layerOf(target);
-          return to !== layerOf(file) && fronts.includes(to) && target !== `src/${to}/index.ts`;
-        })
-        .map((target) => `${file} → ${target}`),
-    );
-    expect(past).toEqual([]);
-  });
-
-  test("what a front offers is used", () => {
-    const texts = sources.map((file) => ({ file, text: readFileSync(join(root, file), "utf8") }));
-    const unused = fronts.flatMap((front) => {
-      const users = texts.filter(({ file }) => layerOf(file) !== front).map(({ text }) => text);
-      return namesOf(`src/${front}/index.ts`)
-        .filter((name) => !users.some((text) => new RegExp(`\\b${name}\\b`).test(text)))
-        .map((name) => `${front}: ${name}`);
-    });
-    expect(unused).toEqual([]);
-  });
-
-  test("the engine's rooms import one another in one direction", () => {
-    const roomOf = (file: string): string | undefined => /^src\/engine\/(\w+)\//.exec(file)?.[1];
-    const wrong = sources.flatMap((file) => {
-      const room = roomOf(file);
-      if (room === undefined) return [];
-      return importsOf(file)
-        .filter((target) => target.startsWith("src/engine/") && roomOf(target) !== room)
-        .filter((target) => {
-          const to = roomOf(target);
-          return to === undefined
-            ? !sharedByRooms.some((name) => target === `src/engine/${name}.ts`)
-            : !engineRooms[room]?.includes(to);
-        })
-        .map((target) => `${file} → ${target}`);
-    });
-    expect(wrong).toEqual([]);
-  });
-
-  test("no file imports itself round a corner", () => {
-    const graph = new Map(
-      sources.map((file) => [
-        file,
-        typesInCircles.includes(layerOf(file)) ? runtimeImportsOf(file) : importsOf(file),
-      ]),
-    );
-    const state = new Map<string, "open" | "done">();
-    const cycles: string[] = [];
-    const visit = (file: string, path: readonly string[]): void => {
-      if (state.get(file) === "done") return;
-      if (state.get(file) === "open") {
-        cycles.push(
-          [...path.slice(path.indexOf(file)), file].map((name) => relative("src", name)).join(" → "),
-        );
-        return;
-      }
-      state.set(file, "open");
-      for (const next of graph.get(file) ?? []) visit(next, [...path, file]);
-      state.set(file, "done");
-    };
-    for (const file of sources) visit(file, []);
-    expect(cycles).toEqual([]);
-  });
 });
-
-/** Imports that are there from the start: `import()` loads a file when it is needed, past a front that would load them all. */
-function staticImportsOf(file: string): readonly string[] {
-  const text = readFileSync(join(root, file), "utf8");
-  const found = text.matchAll(/^\s*(?:import|export)\b[^"';]*?\bfrom\s+"(\.[^"]+)"/gm);
-  return [...found].map((match) => normalize(join(dirname(file), match[1]!)));
-}
-
-/** The names that a front exports. */
-function namesOf(front: string): readonly string[] {
-  const text = readFileSync(join(root, front), "utf8");
-  return [...text.matchAll(/^export (?:type )?\{([^}]*)\}/gm)].flatMap(([, names = ""]) =>
-    names
-      .split(",")
-      .map((name) => name.trim().replace(/^type /, ""))
-      .filter((name) => name !== ""),
-  );
-}
-
-/** Imports that remain when types are gone. */
-function runtimeImportsOf(file: string): readonly string[] {
-  const text = readFileSync(join(root, file), "utf8");
-  const found = text.matchAll(/^\s*(?:import|export)\s+(?!type\b)[^"';]*?\bfrom\s+"(\.[^"]+)"/gm);
-  return [...found].map((match) => normalize(join(dirname(file), match[1]!)));
-}

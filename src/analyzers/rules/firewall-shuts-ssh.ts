@@ -1,7 +1,7 @@
 /**
  * @module The rule `firewall-shuts-ssh`.
  */
-import { decidingRule, type Rule, ruleOf } from "../../resources/access/firewall_rule/rule.ts";
+import { decidingRule, type Rule, ruleOf } from "../../resources/index.ts";
 import type { JsonObject, ResourceChange } from "../analyzer.ts";
 import { objectOf } from "../json.ts";
 import { byMachine, isSet, isWanted, loginOf, settingOf } from "./instance.ts";

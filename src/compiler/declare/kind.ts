@@ -7,7 +7,7 @@ import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
-import { templateStep } from "../../resources/files/template/template.ts";
+import { templateStep } from "../../resources/index.ts";
 import { factsType } from "../names.ts";
 import type { KindDeclaration, KindRegistry } from "./declaration.ts";
 import { templateAsFile } from "./template.ts";

@@ -4,7 +4,7 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block } from "../../lang/hcl/tree.ts";
-import { templateStep } from "../../resources/files/template/template.ts";
+import { templateStep } from "../../resources/index.ts";
 import { checkSettings } from "../check/settings.ts";
 import { isNullLiteral } from "../hosts/literal.ts";
 import { buildAt } from "../lower/build.ts";

@@ -10,7 +10,8 @@ import { friendlyName } from "../../values/type-text.ts";
 import { unify } from "../../values/unify.ts";
 import { type Data, isUnknown, Unknown, type Value } from "../../values/value.ts";
 import type { Conditional } from "../hcl/tree.ts";
-import { anything, type Evaluator, failed, type Outcome, withMarksOf } from "./evaluator.ts";
+import { anything, type Evaluator, failed, withMarksOf } from "./evaluator.ts";
+import type { Outcome } from "./function-definition.ts";
 
 export function evaluateConditional(expression: Conditional, at: Evaluator): Value {
   return choose(

@@ -12,8 +12,9 @@ import { boolValue, nullValue, numberValue, tupleValue, type Value } from "../..
 import type { Expression, TemplatePart } from "../hcl/tree.ts";
 import { evaluateCall } from "./call.ts";
 import { evaluateConditional } from "./conditional.ts";
-import { type Evaluator, failed, mostItems, type Outcome } from "./evaluator.ts";
+import { type Evaluator, failed, mostItems } from "./evaluator.ts";
 import { evaluateFor } from "./for-expression.ts";
+import type { Outcome } from "./function-definition.ts";
 import { evaluateObject } from "./object-expression.ts";
 import { evaluateBinary, evaluateUnary } from "./operators.ts";
 import type { Scope } from "./scope.ts";

@@ -2,7 +2,6 @@
  * @module What the parts of the evaluator share: the scope, evaluation of sub-expressions, diagnostics.
  */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
@@ -10,6 +9,7 @@ import { withMarks } from "../../values/marks.ts";
 import { dynamicType } from "../../values/type.ts";
 import { type Mark, unknownValue, type Value } from "../../values/value.ts";
 import type { Expression } from "../hcl/tree.ts";
+import type { Outcome } from "./function-definition.ts";
 import type { Scope } from "./scope.ts";
 
 export interface Evaluator {
@@ -27,11 +27,6 @@ export interface Evaluator {
   readonly count: (items: number) => boolean;
   /** Evaluates and returns the diagnostics instead of reporting them, so that they can be dropped. */
   readonly apart: (expression: Expression) => Outcome;
-}
-
-export interface Outcome {
-  readonly value: Value;
-  readonly diagnostics: readonly Diagnostic[];
 }
 
 /** How many items one expression may visit: nested `for`s could fill any memory. */

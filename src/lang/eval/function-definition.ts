@@ -1,10 +1,11 @@
 /**
  * @module The definition of a function: its parameters, and how it handles nulls, unknowns and marks.
  */
+
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Path } from "../../values/path.ts";
 import type { Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
-import type { Outcome } from "./evaluator.ts";
 
 export interface Parameter {
   readonly name: string;
@@ -56,3 +57,9 @@ export interface LazyFunction {
 }
 
 export type FunctionDefinition = EagerFunction | LazyFunction;
+
+/** The value of an expression, with the diagnostics that its evaluation produced. */
+export interface Outcome {
+  readonly value: Value;
+  readonly diagnostics: readonly Diagnostic[];
+}

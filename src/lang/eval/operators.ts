@@ -9,7 +9,8 @@ import { boolType, numberType, type Type } from "../../values/type.ts";
 import { boolValue, isUnknown, numberValue, unknownValue, type Value } from "../../values/value.ts";
 import type { Binary, BinaryOperator, Expression, Unary } from "../hcl/tree.ts";
 import { equalValues } from "./equality.ts";
-import { type Evaluator, failed, type Outcome, withMarksOf } from "./evaluator.ts";
+import { type Evaluator, failed, withMarksOf } from "./evaluator.ts";
+import type { Outcome } from "./function-definition.ts";
 
 export function evaluateUnary(expression: Unary, at: Evaluator): Value {
   const type = expression.operator === "!" ? boolType : numberType;

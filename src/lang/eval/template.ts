@@ -10,8 +10,9 @@ import { stringType } from "../../values/type.ts";
 import { type Mark, stringValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
 import type { TemplateFor, TemplateIf, TemplatePart } from "../hcl/tree.ts";
 import { choose } from "./conditional.ts";
-import { type Evaluator, failed, type Outcome, withMarksOf } from "./evaluator.ts";
+import { type Evaluator, failed, withMarksOf } from "./evaluator.ts";
 import { iterated, withItem } from "./for-expression.ts";
+import type { Outcome } from "./function-definition.ts";
 
 /** A string; but a lone interpolation keeps the type of its expression. */
 export function evaluateTemplate(parts: readonly TemplatePart[], at: Evaluator): Value {

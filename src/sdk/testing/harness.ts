@@ -2,7 +2,7 @@
  * @module Calls a provider as an engine does, and holds every answer to what core enforces (`rules.ts`).
  */
 import { expect } from "vitest";
-import type { PlanResponse, Provider } from "../../core/provider.ts";
+import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Action, Decision } from "../../revision/decision.ts";
 import { valuesEqual } from "../../values/equal.ts";

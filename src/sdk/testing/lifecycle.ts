@@ -2,8 +2,8 @@
  * @module Every kind through its whole life on a host: create, nothing to do, drift, repair, edit, removal.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createProvider } from "../../core/create-provider.ts";
-import { createSessionPool } from "../../host/ssh/session-pool.ts";
+import { createProvider } from "../../core/index.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { formatPath } from "../../values/path.ts";
 import { isNull } from "../../values/value.ts";

@@ -3,7 +3,7 @@
  * A for the second plan that core makes at apply, R for results.
  */
 import { expect } from "vitest";
-import type { PlanResponse } from "../../core/provider.ts";
+import type { PlanResponse } from "../../core/index.ts";
 import type { Action } from "../../revision/decision.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { encodeMsgpack } from "../../values/msgpack/msgpack.ts";
