@@ -8,6 +8,7 @@
  * | `npm run test:lab` | engines, lab | also OpenTofu, Chromium, and root on Linux |
  */
 import { defineConfig } from "vitest/config";
+import { viteShellText } from "./scripts/shell-text.mjs";
 
 const testsIn = (...folders: readonly string[]): string[] =>
   folders.map((folder) => `${folder}/**/*.test.ts`);
@@ -75,10 +76,11 @@ const projects = [
 ];
 
 export default defineConfig({
+  plugins: [viteShellText],
   test: {
     globalSetup: ["test/support/bundles.ts"],
     // Many tests wait for a child process, so the core that Vitest leaves free by default would be idle.
     maxWorkers: "100%",
-    projects: projects.map((test) => ({ test })),
+    projects: projects.map((test) => ({ plugins: [viteShellText], test })),
   },
 });

@@ -7,6 +7,7 @@ import { chmod } from "node:fs/promises";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { shellStart } from "./shell-start.mjs";
+import { esbuildShellText } from "./shell-text.mjs";
 
 /**
  * gRPC's transport requires a parser of `.proto` files, and with it protobufjs, for two services that nothing here offers
@@ -34,7 +35,12 @@ const withPluginThread = {
   name: "with-plugin-thread",
   async setup({ initialOptions: options }) {
     const entryPoints = ["src/plugins/program/thread.ts"];
-    const { outputFiles } = await build({ ...bundleOptions(""), entryPoints, plugins: [], write: false });
+    const { outputFiles } = await build({
+      ...bundleOptions(""),
+      entryPoints,
+      plugins: [esbuildShellText],
+      write: false,
+    });
     options.define = { ...options.define, pluginThreadSource: JSON.stringify(outputFiles[0].text) };
   },
 };
@@ -47,7 +53,7 @@ export const bundleOptions = (version) => ({
   format: "cjs",
   external: ["*.node", "cpu-features"],
   define: { CONN3X_VERSION: JSON.stringify(version) },
-  plugins: [celApart, withoutProtoFiles, withPluginThread],
+  plugins: [celApart, withoutProtoFiles, withPluginThread, esbuildShellText],
   legalComments: "none",
   logLevel: "warning",
 });

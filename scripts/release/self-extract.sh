@@ -20,6 +20,7 @@ unpack() (
 
 [ -d "$conn3x_home" ] || unpack ||
   fail "$0 cannot be unpacked into $conn3x_cache. Verify its checksum, or set XDG_CACHE_HOME to a writable directory."
+# shellcheck disable=SC2015 # A failure of either test is an error.
 [ -O "$conn3x_cache" ] && [ -O "$conn3x_home" ] ||
   fail "$conn3x_home belongs to another user. Set XDG_CACHE_HOME to a directory of your own."
 exec "$conn3x_home/@NAME@/bin/conn3x" "$@"

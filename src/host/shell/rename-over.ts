@@ -11,7 +11,7 @@ import { raw, type Script } from "./script.ts";
  * so it is missing for a moment.
  *
  * After any failure of rename(2), uutils 0.0.17 copies by name and follows a link at TO. Another user can cause that failure, so
- * Perl is used in a shared directory, as in `new-directory.ts`. Only a move to another file system (EXDEV, 18) is left to mv.
+ * Perl is used in a shared directory, as in `new-directory.sh`. Only a move to another file system (EXDEV, 18) is left to mv.
  */
 export const renameOver: Script = raw(`c3x_rename() {
   [ -z "$c3x_shared" ] || case $(exec mv --version 2>/dev/null) in

@@ -2,7 +2,7 @@
 # Stands in for snap(8), after its documented output. A snap is a directory here, an option a file with JSON.
 mkdir -p /var/lib/snap-stand-in && cd /var/lib/snap-stand-in || exit
 case $1 in list | get) ;; *) echo "$*" >>/var/log/snap-calls ;; esac
-verb=$1 channel= notes=
+verb=$1 channel="" notes=
 shift
 while :; do
   case $1 in
@@ -31,6 +31,7 @@ case $verb in
     done ;;
   get)
     printf '{'
+    # shellcheck disable=SC2045 # The keys are single words, and the directory may be empty.
     for key in $(ls "$name"); do printf '%s\n\t"%s": %s' "$comma" "$key" "$(cat "$name/$key")"; comma=,; done
     printf '\n}\n' ;;
 esac

@@ -35,6 +35,7 @@ echo '{"default-runtime": "crun", "runtimes": {"crun": {"path": "/usr/local/bin/
 DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends podman crun netavark iptables $docker
 [ -z "$docker" ] || systemctl start docker
 
+# shellcheck disable=SC2046 # Each library is an argument.
 tar -chf /run/image.tar /bin/busybox $(ldd /bin/busybox | grep -o '/[^ ]*')
 serve='CMD ["/bin/busybox", "sh", "-c", "trap exit TERM; /bin/busybox httpd -f & wait"]'
 for engine in $engines; do

@@ -29,7 +29,7 @@ const refused = 86;
 /** Text of a `case` pattern that matches exactly this name; with `*` and `?` it is a pattern itself. */
 const pattern = (name: string): string => name.replace(/[^A-Za-z0-9+._:*?-]/g, "?");
 
-/** Definitions for simulating: `c3x_besides` prints what happens to others. */
+/** Definitions for simulating: `c3x_others` prints the effects on other packages. */
 function simulating(manager: PackageManager, change: Change): Script {
   const names = change.packages.map(({ name }) => name);
   // What is to be installed and would go is no less a loss for being named.

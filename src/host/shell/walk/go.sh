@@ -1,0 +1,156 @@
+# Enters a directory on a host where other users own directories, and reports which of them can modify it.
+# Needs ancestors.sh and new-directory.sh.
+#
+# The working directory is bound to an inode. A script that has entered it uses only relative names, so renaming a directory or
+# replacing it with a link has no effect on the script. The ancestors are inspected from inside (., .., ../..), after entering.
+#
+# Root and the effective user are trusted. A symbolic link is followed only if a trusted user owns it and no other user can modify
+# its directory. A path must not lead from a directory of one untrusted user to that of another, which systemd-tmpfiles(8) calls
+# an "unsafe path transition". These rules do not rely on the kernel's fs.protected_symlinks.
+#
+# The functions change the working directory, so call them in a subshell where that matters. They compare $PWD after cd -P,
+# because $(pwd) drops trailing newlines. Paths are absolute and have no trailing slash, so the root directory is the empty string.
+# After a failure, $c3x_reason is the rest of a sentence that begins with the path.
+
+# c3x_read_euid
+# Sets $c3x_euid to the effective UID. On Linux it starts no process.
+c3x_read_euid() {
+  if [ -r /proc/self/status ]; then
+    # The separator is a tab.
+    while IFS='	' read -r c3x_n c3x_x c3x_euid c3x_x; do [ "$c3x_n" != Uid: ] || return 0; done </proc/self/status
+  fi
+  c3x_euid=$(id -u)
+}
+
+# Several queries may share a shell, and only the first one needs to read the UID.
+[ "$c3x_euid_pid" = "$$" ] || { c3x_read_euid; c3x_euid_pid=$$; }
+c3x_created=0 c3x_links_followed=0
+
+# c3x_cd_physical DIR
+# Enters DIR, which must not contain symbolic links, and sets the variables of c3x_check_ancestors.
+# Returns 1 and sets $c3x_reason if that fails.
+c3x_cd_physical() {
+  c3x_reason='cannot be reached: a directory above it cannot be entered, or was changed meanwhile'
+  if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_reason='is below a directory that the user may not search'; fi
+  cd -P -- "${1:-/}" 2>/dev/null && [ "$PWD" = "${1:-/}" ] && c3x_check_ancestors "$1" || return 1
+}
+
+# c3x_cd DIR
+# Enters DIR and follows only trusted links. Sets $c3x_reached to the physical path, and the variables of c3x_check_ancestors.
+# Returns 1 if DIR is unsafe or inaccessible, and 2 if it does not exist. Both set $c3x_reason. After status 2, $c3x_reached is the
+# part of the path that exists and $c3x_rest is the missing part.
+c3x_cd() {
+  c3x_reached=$1
+  if cd -P -- "${1:-/}" 2>/dev/null && [ "$PWD" = "${1:-/}" ]; then c3x_check_ancestors "$1"; return; fi
+  c3x_resolve "$1" || return
+  c3x_cd_physical "$c3x_reached"
+}
+
+# c3x_resolve DIR
+# Resolves DIR one component at a time. Sets $c3x_reached, $c3x_rest and the exit status as c3x_cd describes.
+c3x_resolve() {
+  c3x_rest=${1#/}/ c3x_reached=
+  while [ -n "$c3x_rest" ]; do
+    c3x_part=${c3x_rest%%/*}
+    case $c3x_part in
+      '' | .) ;;
+      ..) c3x_reached=${c3x_reached%/*} ;;
+      *)
+        if [ -L "$c3x_reached/$c3x_part" ]; then
+          c3x_read_link "$c3x_reached" "$c3x_part" || return
+          case $c3x_link_target in /*) c3x_reached= ;; esac
+          c3x_rest=$c3x_link_target/${c3x_rest#*/}
+          continue
+        elif [ -d "$c3x_reached/$c3x_part" ]; then
+          c3x_reached=$c3x_reached/$c3x_part
+        elif ! [ -x "$c3x_reached/" ]; then
+          c3x_reason='is below a directory that the user may not search'
+          return 1
+        elif [ -e "$c3x_reached/$c3x_part" ]; then
+          c3x_reason="cannot be there: $c3x_reached/$c3x_part is not a directory"
+          return 2
+        else
+          c3x_reason="cannot be there: the directory $c3x_reached/$c3x_part does not exist"
+          return 2
+        fi ;;
+    esac
+    c3x_rest=${c3x_rest#*/}
+  done
+}
+
+# c3x_read_link DIR NAME
+# Enters the physical path DIR and sets $c3x_link_target to the target of the symbolic link NAME.
+# Returns 1 and sets $c3x_reason if the link is not trusted, or after 40 links, which is the limit of Linux (path_resolution(7)).
+c3x_read_link() {
+  c3x_links_followed=$((c3x_links_followed + 1)) c3x_reason='leads through too many levels of symbolic links'
+  [ $c3x_links_followed -le 40 ] || return 1
+  c3x_cd_physical "$1" || return 1
+  c3x_reason="leads through the symbolic link $1/$2, which is not followed"
+  if [ -n "$c3x_shared" ]; then c3x_reason="$c3x_reason, because others than root can change it"; return 1; fi
+  c3x_u=$(c3x_stat %u "./$2") || return 1
+  c3x_is_trusted "$c3x_u" || { c3x_reason="$c3x_reason, because it belongs to user $c3x_u"; return 1; }
+  # The x protects newlines at the end of the target.
+  c3x_link_target=$(readlink "./$2" && printf x) || return 1
+  c3x_link_target=${c3x_link_target%?x}
+}
+
+# c3x_cd_create DIR
+# Like c3x_cd, but creates missing directories with mode 0755 and counts them in $c3x_created. Returns 1 after a failure.
+# A directory that root creates inside a user's directory is given to that user, which is safe while it is empty and entered.
+# If other users can rename a new directory, it must have the expected owner and mode. One that has entries is treated as an
+# existing directory and is not counted, because a concurrent step may have filled it.
+c3x_cd_create() {
+  c3x_cd "$1"
+  c3x_r=$?
+  if [ $c3x_r -ne 2 ]; then return $c3x_r; fi
+  [ ! -e "$c3x_reached/${c3x_rest%%/*}" ] && c3x_cd_physical "$c3x_reached" || return 1
+  c3x_new_owner=
+  if [ "$c3x_euid" = 0 ] && ! c3x_is_trusted "$c3x_owner"; then c3x_new_owner=$(c3x_stat %u:%g .) || return 1; fi
+  while [ -n "$c3x_rest" ]; do
+    c3x_part=${c3x_rest%%/*} c3x_rest=${c3x_rest#*/} c3x_reason='cannot have a directory made for it'
+    [ -n "$c3x_part" ] || continue
+    if c3x_mkdir 022 "./$c3x_part"; then c3x_created=$((c3x_created + 1))
+    elif [ -d "./$c3x_part" ]; then c3x_created=0
+    else return 1; fi
+    c3x_reached=$c3x_reached/$c3x_part
+    # shellcheck disable=SC2015 # A failure of either command is an error.
+    cd -P -- "./$c3x_part" && [ "$PWD" = "$c3x_reached" ] || { c3x_created=0; return 1; }
+    # shellcheck disable=SC2015 # The checks below need both conditions.
+    [ -n "$c3x_shared" ] && [ "$c3x_created" -gt 0 ] || continue
+    c3x_is_new_directory 022 || { c3x_created=0; return 1; }
+    if ! c3x_is_empty; then c3x_created=0
+    elif [ -n "$c3x_new_owner" ]; then chown -- "$c3x_new_owner" . || return 1; fi
+  done
+  c3x_check_ancestors "$c3x_reached"
+}
+
+# c3x_remove_created
+# Removes the directories that c3x_cd_create created, from the innermost one upwards, as long as they are empty. Always succeeds.
+c3x_remove_created() {
+  while [ "$c3x_created" -gt 0 ]; do
+    c3x_created=$((c3x_created - 1))
+    cd -P .. && rmdir -- "./${c3x_reached##*/}" 2>/dev/null || return 0
+    c3x_reached=${c3x_reached%/*}
+  done
+}
+
+# c3x_cd_parent PATH FOLLOW [FUNCTION]
+# Enters the directory that contains PATH. The object is then "./$c3x_name".
+#   FOLLOW    "y" to follow a trusted symbolic link at PATH, otherwise "n". $c3x_linked is "y" if there was such a link.
+#   FUNCTION  c3x_cd (the default) or c3x_cd_create.
+# The other variables and the exit status are those of c3x_cd.
+c3x_cd_parent() {
+  c3x_name=${1##*/} c3x_linked="" c3x_links_followed=0
+  ${3:-c3x_cd} "${1%/*}" || return
+  while [ "$2" = y ] && [ -L "./$c3x_name" ]; do
+    c3x_linked=y c3x_created=0
+    c3x_read_link "$c3x_reached" "$c3x_name" || return
+    case $c3x_link_target in /*) ;; *) c3x_link_target=$c3x_reached/$c3x_link_target ;; esac
+    while :; do case $c3x_link_target in ?*/) c3x_link_target=${c3x_link_target%/} ;; *) break ;; esac; done
+    c3x_name=${c3x_link_target##*/}
+    case $c3x_name in
+      '' | . | ..) c3x_cd "$c3x_link_target" || return; c3x_name=. ;;
+      *) c3x_cd "${c3x_link_target%/*}" || return ;;
+    esac
+  done
+}

@@ -1,0 +1,33 @@
+# Creates a directory, and verifies that the script has entered the directory that it created. mkdir(1) returns no descriptor,
+# so a user who can rename entries of the parent can put another directory in its place before cd runs. Needs ancestors.sh.
+
+# c3x_is_empty
+# Succeeds if the working directory has no entries. The dot keeps $(...) from dropping a name that consists of newlines.
+c3x_is_empty() { [ "$(ls -A && echo .)" = . ]; }
+
+# c3x_mkdir UMASK NAME
+# Creates a directory inside the working directory. The error output and the exit status are those of mkdir or Perl.
+# The mkdir of uutils calls chmod(2) with the name afterwards, which another user may have replaced with a link. In a shared
+# directory Perl is used instead, which is an essential package on Debian and Ubuntu. BusyBox prints no version.
+c3x_mkdir() (
+  umask "$1"
+  [ -z "$c3x_shared" ] || case $(exec mkdir --version 2>/dev/null) in
+    '' | *GNU*) ;;
+    *) ! command -v perl >/dev/null || exec perl -e 'mkdir shift or die "mkdir: $!\n"' -- "$2"
+  esac
+  exec mkdir -- "$2"
+)
+
+# c3x_is_new_directory UMASK
+# Succeeds if the working directory has the owner and the mode that mkdir(1) gives it under UMASK. Sets $c3x_reason.
+# A default ACL or mount options can override both, so in case of a difference it is compared with a temporary subdirectory.
+c3x_is_new_directory() {
+  c3x_reason='was not created: a new directory on its path was replaced by another one. Find out who renamed it'
+  # shellcheck disable=SC2046 # The output is two numbers.
+  set -- "$1" $(c3x_stat "$c3x_f_uid_mode" .)
+  [ $# -eq 3 ] || return 1
+  [ "$2 $((0x$3 & 0777))" != "$c3x_euid $((0777 & ~$1))" ] || return 0
+  c3x_mkdir "$1" .conn3x-probe || return 1
+  set -- "$2 $3" "$(c3x_stat "$c3x_f_uid_mode" ./.conn3x-probe)"
+  rmdir .conn3x-probe && [ "$1" = "$2" ]
+}
