@@ -102,6 +102,7 @@ function objectName(type: string, object: Value): string {
 /** The summary names the object because engines show only one of the warnings that have the same summary. */
 const dataLossWarning = (type: string, object: Value, loss: string): Diagnostic =>
   warningDiagnostic(
+    "data-will-be-deleted",
     `Data will be deleted: ${objectName(type, object)}`,
     `When this plan is applied, ${loss}. If you need the data, back it up or do not apply this plan.`,
   );
@@ -118,12 +119,14 @@ const stillDeclared = (removals: readonly ManagedObject[], declared: readonly Ma
     return removalDeletesData(removed.type.name, removed.planned)
       ? [
           errorDiagnostic(
+            "declared-object-deletion",
             "Cannot delete an object that is still declared",
             `${problem} Its data would be lost. ${advice}`,
           ),
         ]
       : [
           warningDiagnostic(
+            "declared-object-may-be-deleted",
             "Object that is still declared may be deleted",
             `${problem} It may be missing until the next apply. ${advice}`,
           ),

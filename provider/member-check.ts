@@ -37,6 +37,7 @@ function match(members: readonly string[], own: Set<string>, opposite: ReadonlyS
     .filter((member) => opposite.has(member))
     .map((member) =>
       warningDiagnostic(
+        "declared-entry-may-be-deleted",
         "Entry that is still declared may be deleted",
         `One instance no longer declares ${member}, and an unchanged instance still does. If this plan is applied, the entry may be missing until the next apply. Run conn3x apply -engine=tofu (or terraform) without a saved plan instead, which keeps the entry.`,
       ),

@@ -19,7 +19,10 @@ export const reportingBesides = (provider: Provider): Provider => ({
     const text = ["Besides what it names, this change", ...shown, ...more].join("\n");
     return {
       ...response,
-      diagnostics: [...response.diagnostics, warningDiagnostic("More changes on the host", text)],
+      diagnostics: [
+        ...response.diagnostics,
+        warningDiagnostic("side-effects", "More changes on the host", text),
+      ],
     };
   },
 });

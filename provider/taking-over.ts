@@ -23,6 +23,7 @@ export const warningOfTakeovers = (provider: Provider): Provider => ({
     const names = overwritten(provider.schema.resources.get(request.type)!, request.config, response);
     const warning = warningDiagnostic(
       // Engines show one of all warnings with the same summary.
+      "object-will-be-adopted",
       `Existing ${request.type} will be taken over${names.length === 0 ? "" : `: ${names.join(", ")}`}`,
       `It is on the host already. An apply overwrites ${names.length === 0 ? "what differs" : `its ${names.join(", ")}`}. conn3x plan -engine=… shows all such objects with their differences.`,
     );

@@ -16,6 +16,7 @@ export const moveResourceState = rpc({
     targetState: undefined,
     diagnostics: toWireDiagnostics([
       errorDiagnostic(
+        "resource-type-change",
         `A ${sourceTypeName} cannot become a ${targetTypeName}`,
         `They are different things on a host. Remove the "moved" block; to keep what is on the host, take the old instance out of the state with a "removed" block and import it under the new address.`,
       ),

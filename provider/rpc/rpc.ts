@@ -62,9 +62,14 @@ export async function answer(
 
 /** The other side is at fault, or a state that it read. */
 const unusable = (name: string, { message, path }: WireValueError): Diagnostic =>
-  errorDiagnostic("Value cannot be used", `${name} was called with a value that it cannot use: ${message}.`, {
-    attribute: path,
-  });
+  errorDiagnostic(
+    "invalid-value",
+    "Value cannot be used",
+    `${name} was called with a value that it cannot use: ${message}.`,
+    {
+      attribute: path,
+    },
+  );
 
 const typesBySchema = new WeakMap<BlockSchema, Type>();
 

@@ -36,6 +36,7 @@ export const upgradeResourceState = rpc({
 
 const tooOld = (typeName: string) =>
   errorDiagnostic(
+    "invalid-stored-object",
     "Stored object cannot be read",
     `The state holds a ${typeName} that is not in JSON, a form which ended with Terraform 0.11. Conn3x never wrote it: remove the instance from the state and import it again.`,
   );

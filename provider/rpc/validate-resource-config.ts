@@ -49,6 +49,7 @@ function writeOnlySet(schema: BlockSchema, object: Value): readonly Diagnostic[]
     })
     .map(({ name }) =>
       errorDiagnostic(
+        "secret-in-state",
         "Engine would store a secret",
         `${name} is write-only, which this engine does not know. Use OpenTofu 1.11, Terraform 1.11, or a newer one.`,
         { attribute: at(name) },

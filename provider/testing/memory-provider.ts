@@ -109,7 +109,7 @@ export function createMemoryProvider(hostFile: string): Provider {
     },
     validateProviderConfig: (config) =>
       textOf(config, "prefix") === "bad"
-        ? [errorDiagnostic("Bad prefix", "It is bad.", { attribute: at("prefix") })]
+        ? [errorDiagnostic("invalid-prefix", "Bad prefix", "It is bad.", { attribute: at("prefix") })]
         : [],
     configure: (config) => {
       prefix = textOf(config, "prefix") ?? "";
@@ -118,8 +118,12 @@ export function createMemoryProvider(hostFile: string): Provider {
     validateResourceConfig: (_, config) => validateNote(config),
     upgradeState: (_, version, json) => {
       const read = fromJson(parseJson(json), noteType);
-      if ("error" in read) return { diagnostics: [errorDiagnostic("Unreadable state", read.error)] };
-      const diagnostics = version === 1 ? [] : [errorDiagnostic("Unknown version", `It is ${version}.`)];
+      if ("error" in read)
+        return { diagnostics: [errorDiagnostic("invalid-stored-object", "Unreadable state", read.error)] };
+      const diagnostics =
+        version === 1
+          ? []
+          : [errorDiagnostic("unknown-schema-version", "Unknown version", `It is ${version}.`)];
       return { value: read.value, diagnostics };
     },
     readResource: async ({ current, private: kept }: ReadRequest) => {
@@ -147,7 +151,7 @@ export function createMemoryProvider(hostFile: string): Provider {
       if (text === "wait for the stop") {
         writeFileSync(`${hostFile}.waiting`, "");
         while (!stopped) await new Promise((resolve) => setTimeout(resolve, 20));
-        return failed("Stopped", "The user asked to stop.", nullValue(noteType));
+        return failed("interrupted", "Stopped", "The user asked to stop.", nullValue(noteType));
       }
       const made = withAttributes(planned, {
         length: numberValue(text.length + prefix.length),
@@ -156,12 +160,16 @@ export function createMemoryProvider(hostFile: string): Provider {
           : attribute(planned, "revision"),
       });
       store(textOf(made, "name") ?? "", made);
-      if (text === "fail half-way") return failed("Half of it", "The rest failed.", made);
+      if (text === "fail half-way") return failed("partial-failure", "Half of it", "The rest failed.", made);
       return { state: made, private: bytes("applied"), diagnostics: [] };
     },
     importResource: async (type, id) => {
       const found = stored(id);
-      if (found === undefined) return { imported: [], diagnostics: [errorDiagnostic("No such note", id)] };
+      if (found === undefined)
+        return {
+          imported: [],
+          diagnostics: [errorDiagnostic("import-object-not-found", "No such note", id)],
+        };
       return { imported: [{ type, state: found, private: bytes("imported") }], diagnostics: [] };
     },
     stop: () => {
@@ -171,15 +179,17 @@ export function createMemoryProvider(hostFile: string): Provider {
   };
 }
 
-function failed(summary: string, detail: string, state: Value) {
-  return { state, private: bytes("partial"), diagnostics: [errorDiagnostic(summary, detail)] };
+function failed(code: string, summary: string, detail: string, state: Value) {
+  return { state, private: bytes("partial"), diagnostics: [errorDiagnostic(code, summary, detail)] };
 }
 
 function validateNote(config: Value): readonly Diagnostic[] {
   const text = textOf(config, "text");
   if (text === "throw in validate") throw new TypeError("asked to");
-  if (text === "invalid") return [errorDiagnostic("Invalid text", "It says so.", { attribute: at("text") })];
-  if (text === "odd") return [warningDiagnostic("Odd text", "It says so.", { attribute: at("text") })];
+  if (text === "invalid")
+    return [errorDiagnostic("invalid-text", "Invalid text", "It says so.", { attribute: at("text") })];
+  if (text === "odd")
+    return [warningDiagnostic("unusual-text", "Odd text", "It says so.", { attribute: at("text") })];
   return [];
 }
 
@@ -211,7 +221,8 @@ async function planNote({ prior, config, priorPrivate }: PlanRequest): Promise<P
     planned,
     requiresReplace: renamed ? [at("name")] : [],
     private: priorPrivate,
-    diagnostics: textOf(config, "text") === "odd" ? [warningDiagnostic("Odd plan", "It is odd.")] : [],
+    diagnostics:
+      textOf(config, "text") === "odd" ? [warningDiagnostic("unusual-plan", "Odd plan", "It is odd.")] : [],
     decision: decision(same ? "none" : renamed ? "replace" : isNull(prior) ? "create" : "update"),
   };
 }

@@ -52,6 +52,7 @@ export function ignoredOverrides(
   if (range === undefined) return [];
   return [
     warningDiagnostic(
+      "analyzer-override-not-allowed",
       `Configuration cannot override analyzer "${name}"`,
       "The analyzer is named with -analyzer, so allow_findings, exceptions and lower severities are ignored, and its rules must also pass without the settings of its block. If you trust this configuration, add -allow-analyzer-overrides.",
       { range },

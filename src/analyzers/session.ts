@@ -128,7 +128,7 @@ function misspelledAllowances(
   return declarations.allowances
     .filter(({ rule }) => rule.startsWith(`${name}/`) && !known.includes(rule))
     .map(({ rule, range }) =>
-      warningDiagnostic(`There is no rule "${rule}"`, suggestion(rule, known), { range }),
+      warningDiagnostic("unknown-rule", `There is no rule "${rule}"`, suggestion(rule, known), { range }),
     );
 }
 
@@ -140,5 +140,10 @@ function failed(choice: Choice, error: unknown, { hide }: Deployment): Analysis 
 /** @throws the error, unless it is an AnalyzerError */
 export function analyzerFailure({ name, block }: Choice, what: string, error: unknown): Diagnostic {
   if (!(error instanceof AnalyzerError)) throw error;
-  return errorDiagnostic(`Analyzer "${name}" ${what}`, error.message, block && { range: block.range });
+  return errorDiagnostic(
+    "analyzer-failed",
+    `Analyzer "${name}" ${what}`,
+    error.message,
+    block && { range: block.range },
+  );
 }

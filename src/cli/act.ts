@@ -84,6 +84,7 @@ async function apply({ run, plan, view }: Planned): Promise<ExitCode> {
 const unasked = "-auto-approve";
 
 const jsonNeedsApproval = errorDiagnostic(
+  "missing-auto-approve",
   "-json needs -auto-approve",
   "With JSON lines nobody is asked. Give -auto-approve to act without being asked.",
 );

@@ -53,7 +53,7 @@ async function called(parsed: Parsed, terminal: Terminal): Promise<ExitCode> {
   }
   if (directory !== undefined && !enter(directory)) {
     const detail = `-chdir=${directory} is not a directory that can be entered.`;
-    terminal.report([errorDiagnostic("No such directory", detail)]);
+    terminal.report([errorDiagnostic("directory-not-found", "No such directory", detail)]);
     return 1;
   }
   const refused =

@@ -53,9 +53,13 @@ export function checkDirectoryChange(
     };
     if (!links.some(leaves)) return undefined;
     const detail = `-chdir=${directory} follows a symbolic link in the checkout that leads out of it. If that is intended, pass the link's target instead.`;
-    return errorDiagnostic("Unsafe path", detail);
+    return errorDiagnostic("untrusted-path", "Unsafe path", detail);
   } catch (error) {
-    return errorDiagnostic("No such directory", `-chdir=${directory}: ${systemErrorSentence(error)}`);
+    return errorDiagnostic(
+      "directory-not-found",
+      "No such directory",
+      `-chdir=${directory}: ${systemErrorSentence(error)}`,
+    );
   }
 }
 
@@ -81,7 +85,7 @@ export function confineCommand(
     } catch (error) {
       // The command reports other errors when it uses the path.
       if (isBoundaryError(error))
-        return errorDiagnostic("Unsafe path", `${path}: ${systemErrorSentence(error)}`);
+        return errorDiagnostic("untrusted-path", "Unsafe path", `${path}: ${systemErrorSentence(error)}`);
     }
   }
   return undefined;
@@ -90,11 +94,13 @@ export function confineCommand(
 function checkUntrustedCommand(name: string, options: Options<OptionSpec>): Diagnostic | undefined {
   if (!untrustedCommands.includes(name))
     return errorDiagnostic(
+      "untrusted-command",
       "Command not allowed with -untrusted",
       `conn3x ${name} does not accept -untrusted. These commands do: ${untrustedCommands.join(", ")}. Review the checkout, then run the command without the flag.`,
     );
   if (options.declaring<OptionSpec>("ask-become-pass")?.flag("ask-become-pass") !== true) return undefined;
   return errorDiagnostic(
+    "untrusted-option",
     "Option not allowed with -untrusted",
     "The checkout chooses the hosts, so it could send the password of -ask-become-pass to any server. Plan with a login that needs no password.",
   );

@@ -27,6 +27,7 @@ export function limitPrograms({ name }: Command, options: Options<GlobalOption>)
   const [logsIn, isRefused] = [options.declaring<HostLogOption>("no-exec") !== undefined, flag !== undefined];
   if (isRefused && engine !== undefined)
     return errorDiagnostic(
+      "conflicting-options",
       `${flag} and -engine exclude each other`,
       `${engine} is a program, and starts others: providers, and what a configuration has it run. -engine=embedded starts none.`,
     );

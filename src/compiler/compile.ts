@@ -47,9 +47,14 @@ export interface CompileOptions {
 function onlyBackend([first, second]: readonly Backend[], report: Report): Backend | undefined {
   if (second !== undefined)
     report(
-      errorDiagnostic("There are two backends", "A configuration has one backend for its state.", {
-        range: second.range,
-      }),
+      errorDiagnostic(
+        "duplicate-backend",
+        "There are two backends",
+        "A configuration has one backend for its state.",
+        {
+          range: second.range,
+        },
+      ),
     );
   return first;
 }
@@ -205,6 +210,7 @@ function byName<T extends { readonly range: SourceRange }>(
     else {
       report(
         errorDiagnostic(
+          "duplicate-declaration",
           `Second ${what} ${quoted(name)}`,
           `The first is at ${fileAndLine(first.range)}. Names are unique in a configuration: rename one of them.`,
           { range: item.range },

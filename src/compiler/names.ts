@@ -51,5 +51,5 @@ export function nameProblem(
         : undefined;
   return problem === undefined
     ? undefined
-    : errorDiagnostic(`${quoted(name)} cannot name a ${role}`, problem, { range });
+    : errorDiagnostic("invalid-name", `${quoted(name)} cannot name a ${role}`, problem, { range });
 }

@@ -15,5 +15,5 @@ test("a defect is told in one line, and keeps where it happened", () => {
 
 test("what is no error is told by its type, and what is no defect has no trace", () => {
   expect(traceOf(defect("odd"))).toBe("string");
-  expect(traceOf(errorDiagnostic("Host cannot be reached", ""))).toBeUndefined();
+  expect(traceOf(errorDiagnostic("host-unreachable", "Host cannot be reached", ""))).toBeUndefined();
 });

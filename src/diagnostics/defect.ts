@@ -19,7 +19,7 @@ export function defect(error: unknown, during?: string): Diagnostic {
   if (error instanceof ForeignFault) return error.diagnostic;
   const where = during === undefined ? "" : ` while ${during}`;
   const detail = `This should not happen whatever is configured${where}: ${unexpectedLocation(error)}. Nothing more was done for this. Please report it with the trace, which CONN3X_TRACE=1 in the environment of conn3x shows, and TF_LOG_PROVIDER=error that of OpenTofu and Terraform.`;
-  return { ...errorDiagnostic("Conn3x has a defect", detail), cause: error };
+  return { ...errorDiagnostic("internal-error", "Conn3x has a defect", detail), cause: error };
 }
 
 /** Where a defect happened, with all of the stack; undefined for other diagnostics. */

@@ -8,6 +8,11 @@ export type Severity = "error" | "warning";
 
 export interface Diagnostic {
   readonly severity: Severity;
+  /**
+   * Identifies the problem, in lower-case kebab case: `unknown-kernel-parameter`. Unlike the text, a code is stable, so
+   * programs match on it. docs/reference/diagnostics.md lists all codes.
+   */
+  readonly code: string;
   /** One line without a final full stop: what happened. */
   readonly summary: string;
   /** Whole sentences: why, and what to do. May have several lines. Never holds a sensitive value. */
@@ -30,25 +35,32 @@ export interface Diagnostic {
   readonly cause?: unknown;
 }
 
+/** The code and summary of a problem whose detail is only known where it occurs. */
+export type DiagnosticTitle = Pick<Diagnostic, "code" | "summary">;
+
 export type DiagnosticLocation = Pick<Diagnostic, "range" | "attribute" | "address" | "member" | "host">;
 
 export const errorDiagnostic = (
+  code: string,
   summary: string,
   detail: string,
   location: DiagnosticLocation = {},
 ): Diagnostic => ({
   severity: "error",
+  code,
   summary,
   detail,
   ...location,
 });
 
 export const warningDiagnostic = (
+  code: string,
   summary: string,
   detail: string,
   location: DiagnosticLocation = {},
 ): Diagnostic => ({
   severity: "warning",
+  code,
   summary,
   detail,
   ...location,
@@ -56,3 +68,11 @@ export const warningDiagnostic = (
 
 export const hasErrors = (diagnostics: readonly Diagnostic[]): boolean =>
   diagnostics.some((diagnostic) => diagnostic.severity === "error");
+
+/** Completes a diagnostic from a saved plan. Plans that were saved before codes were introduced have none. */
+export const withStoredCode = (
+  stored: Omit<Diagnostic, "code"> & { readonly code?: string },
+): Diagnostic => ({
+  ...stored,
+  code: stored.code ?? "saved-diagnostic",
+});

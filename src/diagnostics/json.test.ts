@@ -11,7 +11,12 @@ describe("validateJson", () => {
     const place = { range: { file, start, end: start + 'upper("x")'.length } };
     expect(
       validateJson([
-        errorDiagnostic("Function calls not allowed", "Functions may not be called here.", place),
+        errorDiagnostic(
+          "test-problem",
+          "Function calls not allowed",
+          "Functions may not be called here.",
+          place,
+        ),
       ]),
     ).toEqual({
       format_version: "1.0",
@@ -21,6 +26,7 @@ describe("validateJson", () => {
       diagnostics: [
         {
           severity: "error",
+          code: "test-problem",
           summary: "Function calls not allowed",
           detail: "Functions may not be called here.",
           range: {
@@ -42,7 +48,7 @@ describe("validateJson", () => {
   });
 
   it("counts warnings and stays valid with them", () => {
-    const json = validateJson([warningDiagnostic("W", "")]);
+    const json = validateJson([warningDiagnostic("test-problem", "W", "")]);
     expect([json.valid, json.error_count, json.warning_count]).toEqual([true, 0, 1]);
   });
 
@@ -50,7 +56,7 @@ describe("validateJson", () => {
     const file = new SourceFile("a.tf", 'a = "é"\nb = [\n  1]\nc = 2\n');
     const start = file.text.indexOf("[");
     const [diagnostic] = validateJson([
-      errorDiagnostic("S", "", { range: { file, start, end: file.text.indexOf("]") + 1 } }),
+      errorDiagnostic("test-problem", "S", "", { range: { file, start, end: file.text.indexOf("]") + 1 } }),
     ]).diagnostics;
     expect(diagnostic?.snippet).toMatchObject({
       code: "b = [\n  1]",
@@ -67,7 +73,7 @@ describe("validateJson", () => {
     const file = new SourceFile("a.tf", text, 3);
     const start = text.indexOf("x");
     const [diagnostic] = validateJson([
-      errorDiagnostic("S", "", { range: { file, start, end: start + 1 } }),
+      errorDiagnostic("test-problem", "S", "", { range: { file, start, end: start + 1 } }),
     ]).diagnostics;
     expect(diagnostic?.range?.start).toEqual({ line: 2, column: 5, byte: 13 });
     expect(diagnostic?.snippet).toMatchObject({

@@ -19,6 +19,8 @@ export interface ValidateJson {
 
 export interface DiagnosticJson {
   readonly severity: Severity;
+  /** An addition to OpenTofu's format: see {@link Diagnostic.code}. */
+  readonly code: string;
   readonly summary: string;
   readonly detail: string;
   readonly address?: string;
@@ -52,9 +54,10 @@ export function validateJson(diagnostics: readonly Diagnostic[]): ValidateJson {
 }
 
 export function diagnosticJson(diagnostic: Diagnostic): DiagnosticJson {
-  const { severity, summary, detail, address, host, range } = withoutConcealed(diagnostic);
+  const { severity, code, summary, detail, address, host, range } = withoutConcealed(diagnostic);
   return {
     severity,
+    code,
     summary,
     detail,
     ...(address === undefined ? {} : { address }),

@@ -20,6 +20,7 @@ const byteOrderMark = [0xef, 0xbb, 0xbf];
 /** @param error what reading it or {@link sourceFrom} threw */
 export const unreadable = (name: string, error: unknown): Diagnostic =>
   errorDiagnostic(
+    "file-read-failed",
     `Cannot read ${name}`,
     error instanceof TypeError
       ? "It is not text in UTF-8."

@@ -40,8 +40,14 @@ const isTypeCall = (expression: Expression): expression is FunctionCall =>
 const misplaced = ({ args, nameRange }: FunctionCall): Diagnostic =>
   args.length === 1
     ? errorDiagnostic(
+        "invalid-type-function-use",
         "Invalid use of type function",
         "The console answers type(…) where that is the whole expression; it is not part of another one.",
         { range: nameRange },
       )
-    : errorDiagnostic("The function type takes one argument", "Write type(VALUE).", { range: nameRange });
+    : errorDiagnostic(
+        "invalid-type-function-use",
+        "The function type takes one argument",
+        "Write type(VALUE).",
+        { range: nameRange },
+      );

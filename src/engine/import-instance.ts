@@ -77,7 +77,7 @@ export function importTarget(
     ? ` The shell takes quotes away: write '${address.replace(/\[(.*?)\]/g, '["$1"]')}'.`
     : "";
   const detail = `${address} has not the form TYPE.NAME, TYPE.NAME["KEY"] or module.NAME.TYPE.NAME.${quotes}`;
-  problems.report(errorDiagnostic("That is no address of an instance", detail));
+  problems.report(errorDiagnostic("invalid-resource-address", "That is no address of an instance", detail));
   return undefined;
 }
 
@@ -127,6 +127,7 @@ async function readImported(
 
 const isThere = (address: string): Diagnostic =>
   errorDiagnostic(
+    "address-in-use",
     "There is something at this address",
     `${address} is in the state already. To import to it, forget that first: conn3x state rm '${address}'.`,
     { address },

@@ -18,6 +18,7 @@ export function refuseEndlessWaiting(loaded: Loaded, decided: Decided, problems:
   const resources = [...new Set(cycle.map((name) => name.split(" ")[1]!))];
   problems.report(
     errorDiagnostic(
+      "host-dependency-cycle",
       "Hosts would wait for each other",
       `${[...decided.fleets.keys()].join(", ")} does not go step after step over all hosts (rollout, or order = "host"), and ${resources.join(", ")} need it to: something outside of the circuit comes between its steps. Remove that dependency, or the rollout or order.`,
     ),
@@ -30,6 +31,7 @@ export function refuseForeign({ foreign }: StateFile, problems: Problems): void 
   if (managed.length === 0) return;
   problems.report(
     errorDiagnostic(
+      "state-requires-external-engine",
       "State holds resources that are not for the embedded engine",
       `${managed.join(", ")}: of another provider, of a provider alias, or of one that a module configured. Use -engine=tofu.`,
     ),

@@ -11,9 +11,14 @@ export function readJsonFile(path: string): { readonly json: unknown } | Diagnos
   try {
     return { json: JSON.parse(readRegularSync(path).toString("utf8")) };
   } catch (error) {
-    if (error instanceof SyntaxError) return errorDiagnostic(`Invalid ${basename(path)}`, "It is not JSON.");
+    if (error instanceof SyntaxError)
+      return errorDiagnostic("invalid-plugin-file", `Invalid ${basename(path)}`, "It is not JSON.");
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return { json: undefined };
-    return errorDiagnostic(`${basename(path)} cannot be read`, `${path}: ${systemErrorSentence(error)}`);
+    return errorDiagnostic(
+      "file-read-failed",
+      `${basename(path)} cannot be read`,
+      `${path}: ${systemErrorSentence(error)}`,
+    );
   }
 }
 

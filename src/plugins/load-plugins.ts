@@ -79,7 +79,13 @@ function loadPlugin(name: string, load: NodeJS.Require, set: PluginSet): readonl
   }
   const own = kindsOf(exported, new Set(kinds.keys()));
   if (typeof own === "string")
-    return [errorDiagnostic("Plug-in has no usable kinds", `The plug-in ${quoted(name)} ${own}.`)];
+    return [
+      errorDiagnostic(
+        "invalid-plugin-kinds",
+        "Plug-in has no usable kinds",
+        `The plug-in ${quoted(name)} ${own}.`,
+      ),
+    ];
   for (const kind of own) set.addKind(kind);
   return [];
 }
@@ -91,5 +97,9 @@ function cannotBeLoaded(name: string, error: unknown): Diagnostic {
   const why = missing
     ? "It, or something that it imports, was not found. Paths start with ./ and are relative to conn3x.json; packages have to be installed there."
     : `Loading it ended with ${error instanceof Error ? `a ${error.name}` : "an error"}. To see all of it: node -e 'require(${JSON.stringify(name)})'`;
-  return errorDiagnostic("Plug-in cannot be loaded", `The plug-in ${quoted(name)}: ${why}`);
+  return errorDiagnostic(
+    "plugin-load-failed",
+    "Plug-in cannot be loaded",
+    `The plug-in ${quoted(name)}: ${why}`,
+  );
 }

@@ -29,6 +29,7 @@ export function refusalOf(
       ? "If you trust it, set the environment variable CONN3X_PLUGINS=allow."
       : `It does not: ${refused}.`;
   return errorDiagnostic(
+    "plugins-not-allowed",
     "Plug-ins are not allowed",
     `The configuration names ${names.map(quoted).join(", ")}: code that would run here with your rights. ${advice}`,
   );

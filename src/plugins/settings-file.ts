@@ -37,7 +37,8 @@ export function readSettings(directory: string): Settings | Diagnostic {
   if (!("json" in read)) return read;
   const { json = {} } = read;
   const problem = settingsProblem(json);
-  if (problem !== undefined) return errorDiagnostic(`Invalid ${settingsFile}`, problem);
+  if (problem !== undefined)
+    return errorDiagnostic("invalid-plugin-settings", `Invalid ${settingsFile}`, problem);
   return { plugins: [], programs: {}, ...(json as Partial<Settings>) };
 }
 

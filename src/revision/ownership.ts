@@ -129,6 +129,7 @@ export function settingsOfOthers(
 
 const driftWarning = (name: string): Diagnostic =>
   warningDiagnostic(
+    "setting-changed-on-host",
     "Setting changed on the host",
     `${name} differs from what was applied and is left as it is, as drift { mode = "warn" } asks. Edit the configuration, or name it in ignore, or remove the mode to have it put back.`,
     { attribute: at(name) },
@@ -168,9 +169,14 @@ export function checkIgnored(schema: BlockSchema, drift: Value | undefined): rea
       const location = [...at("drift", "ignore"), { index }];
       return [
         {
-          ...errorDiagnostic("Setting cannot be left to somebody else", `"${name}" ${reason}`, {
-            attribute: location,
-          }),
+          ...errorDiagnostic(
+            "setting-cannot-be-ignored",
+            "Setting cannot be left to somebody else",
+            `"${name}" ${reason}`,
+            {
+              attribute: location,
+            },
+          ),
           withoutValues: `One of the names ${reason}`,
         },
       ];

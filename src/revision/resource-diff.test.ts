@@ -41,14 +41,16 @@ function planned(
 
 describe("plan logic", () => {
   test("P1: may refuse the plan, and names the attribute", () => {
-    const { diagnostics } = planned((diff) => diff.veto(at("labels", { key: "x" }), "No", "Not that."));
+    const { diagnostics } = planned((diff) =>
+      diff.veto(at("labels", { key: "x" }), "test-problem", "No", "Not that."),
+    );
     expect(diagnostics).toMatchObject([
       { severity: "error", summary: "No", detail: "Not that.", attribute: at("labels", { key: "x" }) },
     ]);
   });
 
   test("P1: may warn, and the plan stands", () => {
-    const { diagnostics, decision } = planned((diff) => diff.warn("content", "Hm", "Sure?"));
+    const { diagnostics, decision } = planned((diff) => diff.warn("content", "test-problem", "Hm", "Sure?"));
     expect([diagnostics[0]!.severity, decision.action]).toEqual(["warning", "update"]);
   });
 

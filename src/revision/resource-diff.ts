@@ -148,13 +148,13 @@ export class ResourceDiff {
   }
 
   /** Refuses the plan because of the value at `target`. */
-  veto(target: AttributePath, summary: string, detail: string): void {
-    this.#diagnostics.push(errorDiagnostic(summary, detail, { attribute: toPath(target) }));
+  veto(target: AttributePath, code: string, summary: string, detail: string): void {
+    this.#diagnostics.push(errorDiagnostic(code, summary, detail, { attribute: toPath(target) }));
   }
 
   /** Lets the plan stand, with a warning about the value at `target`. */
-  warn(target: AttributePath, summary: string, detail: string): void {
-    this.#diagnostics.push(warningDiagnostic(summary, detail, { attribute: toPath(target) }));
+  warn(target: AttributePath, code: string, summary: string, detail: string): void {
+    this.#diagnostics.push(warningDiagnostic(code, summary, detail, { attribute: toPath(target) }));
   }
 
   /** The result of the comparison. */

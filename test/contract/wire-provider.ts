@@ -145,6 +145,8 @@ const pathFrom = ({
 
 const fromWire = ({ severity, summary, detail, attribute }: WireDiagnostic): Diagnostic => ({
   severity: severity === wireSeverity.error ? "error" : "warning",
+  // The plug-in protocol has no field for a code.
+  code: "engine-diagnostic",
   summary,
   detail,
   ...(attribute === undefined ? {} : { attribute: pathFrom(attribute) }),

@@ -25,6 +25,7 @@ function diagnosticOf({
   const text = range === undefined || isQuotable ? message : withoutExcerpt(range, message);
   return {
     severity,
+    code: "analyzer-finding",
     summary: `${undecided ? "A rule cannot be checked" : rule.description} [${rule.id}]`,
     detail: others.length === 0 ? text : sameOn(text, others),
     ...(instances[0] !== undefined && { address: instances[0].address }),

@@ -37,7 +37,13 @@ export async function writeFindings(
     await replaceFile(file, text);
     return [];
   } catch (error) {
-    return [errorDiagnostic("Findings cannot be written", `${file}: ${systemErrorSentence(error)}`)];
+    return [
+      errorDiagnostic(
+        "findings-write-failed",
+        "Findings cannot be written",
+        `${file}: ${systemErrorSentence(error)}`,
+      ),
+    ];
   }
 }
 

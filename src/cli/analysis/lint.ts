@@ -40,6 +40,7 @@ export async function lint(source: ReadConfiguration, selection: AnalyzerSelecti
 function skippedBlocks(root: Configuration): readonly Diagnostic[] {
   const warn = (subject: string, range: SourceRange): Diagnostic =>
     warningDiagnostic(
+      "analysis-skipped",
       `${subject} was not analyzed`,
       "The embedded engine does not support this block, so lint cannot check it. Run conn3x plan -engine=tofu with the same -analyzer.",
       { range },

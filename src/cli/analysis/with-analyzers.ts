@@ -57,9 +57,14 @@ export async function withAnalyzers(
 const revealsSecret = (analysis: Analysis): boolean =>
   openFindings(analysis).some(({ rule }) => rule.id === "security/plain-secret");
 
-const noPlan = errorDiagnostic("Nothing was analyzed", "The run ended before there was a plan.");
+const noPlan = errorDiagnostic(
+  "analysis-skipped",
+  "Nothing was analyzed",
+  "The run ended before there was a plan.",
+);
 
 const noAnalyzer = errorDiagnostic(
+  "missing-analyzer",
   "-findings needs an analyzer",
   "Give -analyzer=NAME, or add an analyzer block to the configuration.",
 );
@@ -70,6 +75,7 @@ function refused({ names, allowsOverrides }: AnalyzerSelection): Diagnostic {
       ? " For an analyzer that -analyzer names, also pass -allow-analyzer-overrides."
       : "";
   return errorDiagnostic(
+    "plan-rejected-by-analyzers",
     "The plan did not pass its analyzers",
     `Nothing was changed or saved. To accept a finding, add to its step: allow_findings = { "ANALYZER/RULE" = "the reason" }.${enforced}`,
   );

@@ -25,18 +25,31 @@ export function problemOf(
     case "commander.unknownOption":
       return unknownOption(typed(option, argv), option, [...set.globals, ...(command?.options ?? [])], help);
     case "commander.optionMissingArgument":
-      return errorDiagnostic(`Option -${option} needs a value`, help);
+      return errorDiagnostic("missing-option-value", `Option -${option} needs a value`, help);
     case "commander.missingArgument":
-      return errorDiagnostic(`${quoted || "Something"} is missing`, `${calledAs(command)} ${help}`);
+      return errorDiagnostic(
+        "missing-command-argument",
+        `${quoted || "Something"} is missing`,
+        `${calledAs(command)} ${help}`,
+      );
     case "commander.invalidArgument":
       return errorDiagnostic(
+        "invalid-option-value",
         `Option -${option} cannot have this value`,
         error.message.replace(/^.*? is invalid\. /s, ""),
       );
     case "commander.excessArguments":
-      return errorDiagnostic("Too many arguments", `${excess(command)} ${help}`);
+      return errorDiagnostic(
+        "too-many-command-arguments",
+        "Too many arguments",
+        `${excess(command)} ${help}`,
+      );
     default:
-      return errorDiagnostic("Wrong command line", error.message.replace(/^error: /, ""));
+      return errorDiagnostic(
+        "invalid-command-line",
+        "Wrong command line",
+        error.message.replace(/^error: /, ""),
+      );
   }
 }
 
@@ -56,6 +69,7 @@ export function noCommand(argv: readonly string[], set: CommandSet): Diagnostic 
   const [option, value] = argv.slice(swallowed);
   if (swallowed === -1) return undefined;
   return errorDiagnostic(
+    "missing-subcommand",
     "There is no command",
     `${option} takes a value, so "${value}" was taken for it. Write ${option}=VALUE, then the command.`,
   );
@@ -69,11 +83,15 @@ function unknownOption(
 ): Diagnostic {
   const absent = absentOptions[option];
   if (absent !== undefined) {
-    return errorDiagnostic(`This version has no ${shown}`, `OpenTofu has it. ${absent} ${help}`);
+    return errorDiagnostic(
+      "unsupported-option",
+      `This version has no ${shown}`,
+      `OpenTofu has it. ${absent} ${help}`,
+    );
   }
   const instead = ansibleOptions.get(option);
   const advice = instead === undefined ? guess(option, known, "-") : `${instead} `;
-  return errorDiagnostic(`Unknown option ${shown}`, `${advice}${help}`);
+  return errorDiagnostic("unknown-option", `Unknown option ${shown}`, `${advice}${help}`);
 }
 
 /** The option as it was typed, without its value. */
@@ -90,6 +108,7 @@ function unknownCommand(name: string, normal: readonly string[], set: CommandSet
     : firstWords(set);
   const words = known.map((word) => ({ name: word }));
   return errorDiagnostic(
+    "unknown-command",
     `Unknown command "${inGroup ? `${group} ` : ""}${name}"`,
     `${guess(name, words)}Run conn3x help${inGroup ? ` ${group}` : ""} to see what there is.`,
   );

@@ -44,6 +44,7 @@ export function environmentArgumentsProblem(
     const name = options.map((match) => match[1]!).find((option) => !harmlessOptions.has(option));
     if (name !== undefined)
       return errorDiagnostic(
+        "unsupported-environment-option",
         `Unsupported option in ${variable}`,
         `${variable} contains -${name}, but the embedded engine takes options only from the command line. Move the option there and unset the variable, or use -engine=tofu.`,
       );

@@ -53,6 +53,7 @@ function refusal(names: readonly string[], path: string): Diagnostic | undefined
   const given = names.map((name) => `-${name}`).join(", ");
   const [says, them] = names.length === 1 ? ["says", "it"] : ["say", "them"];
   return errorDiagnostic(
+    "option-conflicts-with-saved-plan",
     `A saved plan takes no ${given}`,
     `${path} is applied as it was planned, and ${given} ${says} what is planned. Leave ${them} out, or give ${them} to conn3x plan -out. Nothing was done.`,
   );

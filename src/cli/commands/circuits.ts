@@ -57,6 +57,7 @@ export async function runCircuitsCopy({ terminal, args }: Context): Promise<Exit
 async function copy(from: string, to: string) {
   if (existsSync(to))
     return errorDiagnostic(
+      "destination-exists",
       `${to} exists already`,
       "Nothing was copied. Name another directory, or remove it.",
     );
@@ -66,6 +67,10 @@ async function copy(from: string, to: string) {
       await writeFile(join(to, file), await readRegular(join(from, file)), { flag: "wx" });
     return undefined;
   } catch (error) {
-    return errorDiagnostic("The circuit cannot be copied", `${to}: ${systemErrorSentence(error)}`);
+    return errorDiagnostic(
+      "circuit-copy-failed",
+      "The circuit cannot be copied",
+      `${to}: ${systemErrorSentence(error)}`,
+    );
   }
 }

@@ -110,6 +110,7 @@ async function putOutputs(
 
 const outside = (directory: string, base: string): Diagnostic =>
   errorDiagnostic(
+    "invalid-output-directory",
     `${directory} cannot be compiled into ${base}`,
     "The module is outside of this configuration's directory, and so would be its outputs. Compile without -out.",
   );

@@ -11,7 +11,11 @@ export async function runCompletion({ terminal, args }: Context): Promise<ExitCo
   const [shell = ""] = args;
   if (!isShell(shell)) {
     terminal.report([
-      errorDiagnostic("Unknown shell", `There is completion for bash, zsh and fish, not for "${shell}".`),
+      errorDiagnostic(
+        "unsupported-completion-shell",
+        "Unknown shell",
+        `There is completion for bash, zsh and fish, not for "${shell}".`,
+      ),
     ]);
     return 1;
   }

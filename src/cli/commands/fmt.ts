@@ -55,10 +55,11 @@ function isPermitted(path: string, { problems }: Work, check: () => void): boole
     problems.push(
       isBoundaryError(error)
         ? warningDiagnostic(
+            "symlink-skipped",
             "Skipped symbolic link",
             `${path}: ${systemErrorText(error)}. To format the link's target, pass it to conn3x fmt.`,
           )
-        : errorDiagnostic("File cannot be read", `${path}: ${systemErrorText(error)}.`),
+        : errorDiagnostic("file-read-failed", "File cannot be read", `${path}: ${systemErrorText(error)}.`),
     );
     return false;
   }
@@ -79,7 +80,9 @@ function filesOf(path: string, recursive: boolean, problems: Diagnostic[]): read
         return formatted.test(entry.name) && !entry.name.startsWith(".") ? [inner] : [];
       });
   } catch (error) {
-    problems.push(errorDiagnostic("Nothing to format", `${path}: ${systemErrorSentence(error)}`));
+    problems.push(
+      errorDiagnostic("no-files-to-format", "Nothing to format", `${path}: ${systemErrorSentence(error)}`),
+    );
     return [];
   }
 }
@@ -101,7 +104,13 @@ function formatFile(path: string, work: Work): void {
   try {
     writeFileSync(path, canonical);
   } catch (error) {
-    work.problems.push(errorDiagnostic("File cannot be written", `${path}: ${systemErrorSentence(error)}`));
+    work.problems.push(
+      errorDiagnostic(
+        "file-write-failed",
+        "File cannot be written",
+        `${path}: ${systemErrorSentence(error)}`,
+      ),
+    );
   }
 }
 
@@ -131,7 +140,13 @@ function read(path: string | 0, { problems }: Work): string | undefined {
     return strictUtf8.decode(path === 0 ? readFileSync(path) : readRegularSync(path));
   } catch (error) {
     const why = error instanceof TypeError ? "it is not text in UTF-8" : systemErrorText(error);
-    problems.push(errorDiagnostic("File cannot be read", `${path === 0 ? "standard input" : path}: ${why}.`));
+    problems.push(
+      errorDiagnostic(
+        "file-read-failed",
+        "File cannot be read",
+        `${path === 0 ? "standard input" : path}: ${why}.`,
+      ),
+    );
     return undefined;
   }
 }

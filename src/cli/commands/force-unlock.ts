@@ -52,6 +52,7 @@ async function isWanted({ terminal, options }: Context<UnlockOption>, name: stri
 }
 
 const ownBackendOnly: Diagnostic = errorDiagnostic(
+  "option-requires-embedded-engine",
   "-state is for the embedded engine",
   "Other engines end locks only where the configuration has the state. Leave -state out, or -engine.",
 );

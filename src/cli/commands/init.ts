@@ -106,14 +106,24 @@ const prepareIt = (
 function writeExample(terminal: Context["terminal"]): boolean {
   if (existsSync(example)) {
     terminal.report([
-      errorDiagnostic(`${example} is there already`, "It was left alone. Choose an empty directory."),
+      errorDiagnostic(
+        "destination-exists",
+        `${example} is there already`,
+        "It was left alone. Choose an empty directory.",
+      ),
     ]);
     return false;
   }
   try {
     writeFileSync(example, exampleText, { flag: "wx" });
   } catch (error) {
-    terminal.report([errorDiagnostic("File cannot be written", `${example}: ${systemErrorSentence(error)}`)]);
+    terminal.report([
+      errorDiagnostic(
+        "file-write-failed",
+        "File cannot be written",
+        `${example}: ${systemErrorSentence(error)}`,
+      ),
+    ]);
     return false;
   }
   terminal.out(`Wrote ${example}: put your hosts into it.\n\n`);

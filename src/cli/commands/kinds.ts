@@ -33,6 +33,7 @@ const namesOf = (kind: KindReference): readonly string[] => {
 
 const unknownKind = (name: string, all: readonly KindReference[]) =>
   errorDiagnostic(
+    "unknown-kind",
     "Unknown kind",
     `There is no kind ${JSON.stringify(name)}.${didYouMean(name, all.flatMap(namesOf))} conn3x kinds lists all of them.`,
   );

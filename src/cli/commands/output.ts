@@ -32,7 +32,7 @@ export async function runOutput(context: Context<OutputOption>): Promise<ExitCod
   const output = outputs.get(name);
   if (output !== undefined) return showOne(context, name, output);
   const detail = `The state has no output "${name}".${didYouMean(name, outputs.keys())} An apply stores those that are configured.`;
-  terminal.report([errorDiagnostic("There is no such output", detail)]);
+  terminal.report([errorDiagnostic("unknown-output", "There is no such output", detail)]);
   return 1;
 }
 
@@ -41,7 +41,9 @@ function showAll(
   outputs: ReadonlyMap<string, StateOutput>,
 ): ExitCode {
   if (options.flag("raw")) {
-    terminal.report([errorDiagnostic("-raw needs a name", "Only one output can be printed as it is.")]);
+    terminal.report([
+      errorDiagnostic("missing-output-name", "-raw needs a name", "Only one output can be printed as it is."),
+    ]);
     return 1;
   }
   if (options.flag("json")) terminal.json(`${outputsJson(outputs)}\n`);
@@ -59,7 +61,11 @@ function showOne({ terminal, options }: Context<OutputOption>, name: string, out
   const stored = outputValue(output);
   if (stored === undefined) {
     terminal.report([
-      errorDiagnostic(`Output "${name}" cannot be read`, "Another version of Conn3x wrote it."),
+      errorDiagnostic(
+        "output-read-failed",
+        `Output "${name}" cannot be read`,
+        "Another version of Conn3x wrote it.",
+      ),
     ]);
     return 1;
   }
@@ -72,6 +78,7 @@ function showOne({ terminal, options }: Context<OutputOption>, name: string, out
   if (isConversionError(text) || typeof text.value.data !== "string") {
     terminal.report([
       errorDiagnostic(
+        "output-not-a-string",
         `Output "${name}" is not a string`,
         "-raw prints strings, numbers and booleans. Use -json.",
       ),
@@ -83,6 +90,7 @@ function showOne({ terminal, options }: Context<OutputOption>, name: string, out
 }
 
 const noOutputs = warningDiagnostic(
+  "no-outputs",
   "No outputs found",
   "The state holds none: either the configuration declares none, or nothing was applied yet.",
 );

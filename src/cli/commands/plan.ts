@@ -56,7 +56,13 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
       try {
         await replaceFile(file, `${planJson(plan, configuration, urnsFor(options))}\n`, { mode: 0o600 });
       } catch (error) {
-        view.report([errorDiagnostic("Plan cannot be written", `${file}: ${systemErrorSentence(error)}`)]);
+        view.report([
+          errorDiagnostic(
+            "plan-write-failed",
+            "Plan cannot be written",
+            `${file}: ${systemErrorSentence(error)}`,
+          ),
+        ]);
         return 1;
       }
     }
@@ -79,6 +85,7 @@ export function modeOf(options: Options<PlanModeOption>): Plan["mode"] | undefin
 }
 
 export const bothModes = errorDiagnostic(
+  "conflicting-options",
   "-destroy and -refresh-only exclude each other",
   "A plan does one or the other. Give one of them.",
 );

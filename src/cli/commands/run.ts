@@ -145,7 +145,7 @@ function selected(
   const unknown = circuits.find((circuit) => !names.includes(circuit));
   if (hosts.length > 0 && unknown !== undefined) {
     const detail = `There is no circuit "${unknown}".${didYouMean(unknown, names)}`;
-    return { hosts: [], problem: errorDiagnostic("No such circuit", detail) };
+    return { hosts: [], problem: errorDiagnostic("unknown-circuit", "No such circuit", detail) };
   }
   const patterns = patternsIn(limits);
   const all = [...new Set(hosts.map(({ host }) => host))];
@@ -164,7 +164,10 @@ function selected(
     hosts.length === 0
       ? "The configuration has no circuit with hosts and steps."
       : `No host fits. There are: ${all.join(", ")}.`;
-  return { hosts: [], problem: errorDiagnostic("There is no host to run it on", detail) };
+  return {
+    hosts: [],
+    problem: errorDiagnostic("no-hosts-selected", "There is no host to run it on", detail),
+  };
 }
 
 const targetKey = (target: Target): string =>

@@ -53,6 +53,7 @@ export async function runShow(context: Context<ShowOption>): Promise<ExitCode> {
 }
 
 const onlyPlans = errorDiagnostic(
+  "format-requires-saved-plan",
   "Markdown and HTML are for saved plans",
   "Name a plan that conn3x plan -out saved, and leave -json out: conn3x show -format=html -out=plan.html PLANFILE.",
 );

@@ -69,7 +69,7 @@ export function planMoves(
   const taken = planned.moves.find(({ to }) => staying.has(to));
   return taken === undefined
     ? planned
-    : refused("There is something at that address", `${taken.to} is in the state already.`);
+    : refused("address-in-use", "There is something at that address", `${taken.to} is in the state already.`);
 }
 
 type Planned = ReturnType<typeof planMoves>;
@@ -78,14 +78,23 @@ function moveResource(selected: readonly StoredInstance[], source: string, desti
   const target = parseAddress(destination);
   const { type } = selected[0]!;
   if (target === undefined)
-    return refused("That is no address", `${destination} has not the form TYPE.NAME or TYPE.NAME["KEY"].`);
+    return refused(
+      "invalid-resource-address",
+      "That is no address",
+      `${destination} has not the form TYPE.NAME or TYPE.NAME["KEY"].`,
+    );
   if (target.type !== type) {
-    return refused("The type cannot change", `${source} is a ${type}, so it cannot become ${destination}.`);
+    return refused(
+      "resource-type-change",
+      "The type cannot change",
+      `${source} is a ${type}, so it cannot become ${destination}.`,
+    );
   }
   const whole = selected.some(({ resource }) => resource === source);
   const count = addressesOf(selected).length;
   if (whole && target.key !== undefined && count > 1) {
     return refused(
+      "multiple-instances-matched",
       "These are several instances",
       `${source} has ${count} of them; name one, or a resource to move all to.`,
     );
@@ -105,7 +114,11 @@ function moveModule(
 ): Planned {
   const target = parseModule(destination);
   if (target === undefined)
-    return refused("That is no module", `${destination} has not the form module.NAME or module.NAME["KEY"].`);
+    return refused(
+      "invalid-module-address",
+      "That is no module",
+      `${destination} has not the form module.NAME or module.NAME["KEY"].`,
+    );
   const [last, now] = [source.at(-1)!, target.at(-1)!];
   const keys = new Set(
     selected.map(({ resource }) => parseAddress(resource)!.modules[source.length - 1]!.key),
@@ -113,6 +126,7 @@ function moveModule(
   const whole = last.key === undefined && now.key === undefined;
   if (!whole && last.key === undefined && !(keys.size === 1 && keys.has(undefined))) {
     return refused(
+      "multiple-instances-matched",
       "These are several instances",
       `module.${last.name} has the keys ${[...keys].map((key) => JSON.stringify(key)).join(", ")}; name one, or a module to move all to.`,
     );
@@ -132,7 +146,7 @@ function move(from: StoredInstance, to: InstanceAddress): Move {
   return { from, resource: { module: moduleText(to), type, name }, key, to: formatAddress(to) };
 }
 
-const refused = (summary: string, detail: string) => ({
+const refused = (code: string, summary: string, detail: string) => ({
   moves: [],
-  problem: errorDiagnostic(summary, detail),
+  problem: errorDiagnostic(code, summary, detail),
 });

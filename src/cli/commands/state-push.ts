@@ -22,7 +22,9 @@ export async function runStatePush(
   try {
     text = path === "-" ? readFileSync(0, "utf8") : readRegularSync(path, { pipes: true }).toString("utf8");
   } catch (error) {
-    terminal.report([errorDiagnostic("State cannot be read", `${path}: ${systemErrorSentence(error)}`)]);
+    terminal.report([
+      errorDiagnostic("state-read-failed", "State cannot be read", `${path}: ${systemErrorSentence(error)}`),
+    ]);
     return 1;
   }
   const engine = stateEngineOf(options);

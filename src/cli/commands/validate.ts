@@ -88,6 +88,7 @@ async function problemsFrom(
 
 const notHere = ({ range, why }: ForeignBlock): Diagnostic =>
   warningDiagnostic(
+    "external-engine-required",
     "Not for the embedded engine",
     `${why} Use -engine=tofu or -engine=terraform: that engine checks what is in it, too.`,
     { range },

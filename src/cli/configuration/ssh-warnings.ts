@@ -2,17 +2,22 @@
  * @module What a person should know about logins, as warnings.
  */
 
-import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, type DiagnosticTitle, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { LoginWarning } from "../../host/ssh/index.ts";
 
 /** @returns for `createSessionPool` */
 export function sshWarnings(report: (diagnostics: readonly Diagnostic[]) => void): {
   readonly warn: (warning: LoginWarning) => void;
 } {
-  return { warn: ({ about, text }) => report([warningDiagnostic(summaries[about], text)]) };
+  return {
+    warn({ about, text }) {
+      const { code, summary } = titles[about];
+      report([warningDiagnostic(code, summary, text)]);
+    },
+  };
 }
 
-const summaries: Readonly<Record<LoginWarning["about"], string>> = {
-  ssh_config: "Setting of ssh_config is not honoured",
-  algorithms: "Weak algorithms are allowed",
+const titles: Readonly<Record<LoginWarning["about"], DiagnosticTitle>> = {
+  ssh_config: { code: "ssh-config-setting-ignored", summary: "Setting of ssh_config is not honoured" },
+  algorithms: { code: "weak-ssh-algorithms", summary: "Weak algorithms are allowed" },
 };

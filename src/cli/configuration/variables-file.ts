@@ -44,6 +44,7 @@ function fromNative(file: SourceFile): ReadVariables {
   const blocks = body.items.filter((item) => item.kind === "block");
   const misplaced = blocks.map((block) =>
     errorDiagnostic(
+      "block-in-variables-file",
       "Block in a variables file",
       `A variables file holds arguments only, such as ${block.type} = "value". Blocks belong into the configuration.`,
       { range: block.header },
@@ -68,7 +69,11 @@ function fromJson(file: SourceFile): ReadVariables {
   const { node } = parsed;
   if (node.kind !== "object") {
     const detail = "A variables file in JSON holds an object of names and values.";
-    return nothingRead(errorDiagnostic("Variables file is not a JSON object", detail, { range: node }));
+    return nothingRead(
+      errorDiagnostic("invalid-variables-file", "Variables file is not a JSON object", detail, {
+        range: node,
+      }),
+    );
   }
   const inputs = new Map<string, VariableInput>();
   const diagnostics: Diagnostic[] = [];

@@ -76,12 +76,13 @@ function fromOption(argument: string): ReadVariables {
   }
   // The argument may be a secret whose name was forgotten: it is not repeated.
   const detail = "-var takes NAME=VALUE: the variable's name, an equals sign, and its value.";
-  return nothingRead(errorDiagnostic("A -var option without a name", detail));
+  return nothingRead(errorDiagnostic("missing-var-option-name", "A -var option without a name", detail));
 }
 
 /** Who writes `-var 'name = value'` means no space at the start of the value, but would get one. */
 const spaceAround = (name: string): Diagnostic =>
   errorDiagnostic(
+    "invalid-var-option-name",
     "Space around the name of a -var option",
     `The value would begin after the equals sign, with its spaces. Write -var '${name}=…'.`,
   );

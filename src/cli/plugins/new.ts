@@ -31,7 +31,11 @@ export async function runPluginNew({
     terminal.report([
       error instanceof PluginError
         ? error.diagnostic
-        : errorDiagnostic("Plug-in cannot be written", `${program}: ${systemErrorSentence(error)}`),
+        : errorDiagnostic(
+            "plugin-write-failed",
+            "Plug-in cannot be written",
+            `${program}: ${systemErrorSentence(error)}`,
+          ),
     ]);
     return 1;
   }

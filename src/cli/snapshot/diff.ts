@@ -18,6 +18,7 @@ export function prepareDiff(
   const format = options.value("format");
   if (isDocument(format))
     return errorDiagnostic(
+      "conflicting-options",
       `-diff and -format=${format} exclude each other`,
       "A comparison is shown as text, or with -json.",
     );

@@ -25,7 +25,11 @@ export function readSnapshot(file: string): SnapshotFile | Diagnostic {
   try {
     return parseSnapshot(file, readRegularSync(file, { pipes: true }).toString("utf8"));
   } catch (error) {
-    return errorDiagnostic("Snapshot cannot be read", `${file}: ${systemErrorSentence(error)}`);
+    return errorDiagnostic(
+      "snapshot-read-failed",
+      "Snapshot cannot be read",
+      `${file}: ${systemErrorSentence(error)}`,
+    );
   }
 }
 
@@ -34,6 +38,7 @@ function parseSnapshot(file: string, text: string): SnapshotFile | Diagnostic {
   // Of an empty state OpenTofu prints the version of the format alone.
   if (!isPlan(json) || (fieldOf(json, "terraform_version") === undefined && Object.keys(json!).length > 1))
     return errorDiagnostic(
+      "invalid-snapshot",
       "This is not a snapshot",
       `${file} is not what show -json prints. Make one of the state with conn3x show -json, or of a plan with conn3x plan -plan-json=FILE.`,
     );

@@ -51,6 +51,7 @@ function noSuchAddress(address: string, known: Iterable<string>): Diagnostic {
     ? ` The shell takes quotes away: write '${address.replace(/\[(.*)\]$/, '["$1"]')}'.`
     : "";
   return errorDiagnostic(
+    "address-not-in-state",
     "There is nothing at this address",
     `${address} is not in the state.${near === undefined ? "" : ` Did you mean ${near}?`}${quotes} conn3x state list shows what is.`,
   );

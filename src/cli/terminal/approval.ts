@@ -36,6 +36,7 @@ export async function isApproved(
 
 export const nobodyToAsk = ({ command, unasked }: Pick<Question, "command" | "unasked">) =>
   errorDiagnostic(
+    "approval-required",
     `${command} needs somebody to approve it`,
     `It asks before it acts, and there is nobody to ask. Give ${unasked} to act without being asked.`,
   );

@@ -26,8 +26,9 @@ export const isUnanswered = (secrets: AskedSecrets | Diagnostic): secrets is Dia
 
 const notAsked = (mayAsk: boolean): Diagnostic =>
   mayAsk
-    ? errorDiagnostic("No become password was given", "Nothing was done.")
+    ? errorDiagnostic("missing-become-password", "No become password was given", "Nothing was done.")
     : errorDiagnostic(
+        "become-password-prompt-unavailable",
         "The become password cannot be asked for",
         "It is asked for on a terminal only, never read from a pipe, and not with -input=false. Set become_password in the ssh block, from a sensitive variable.",
       );

@@ -75,9 +75,14 @@ function failed(terminal: Terminal, problem: Diagnostic): ExitCode {
 function wrongOptions(options: DocumentOptions, file: string | undefined): Diagnostic | undefined {
   const format = options.value("format");
   if (isDocument(format) && options.flag("json"))
-    return errorDiagnostic(`-json and -format=${format} exclude each other`, "Give one of them.");
+    return errorDiagnostic(
+      "conflicting-options",
+      `-json and -format=${format} exclude each other`,
+      "Give one of them.",
+    );
   if (file === undefined || format === "html") return undefined;
   return errorDiagnostic(
+    "out-requires-html-format",
     "-out needs -format=html",
     "Here it names the file of the page. Other formats go to standard output, and conn3x plan -out saves a plan.",
   );
@@ -96,7 +101,7 @@ function unwritable(file: string): Diagnostic | undefined {
 }
 
 const notWritten = (file: string, why: string): Diagnostic =>
-  errorDiagnostic("Page cannot be written", `${file}: ${why}`);
+  errorDiagnostic("report-write-failed", "Page cannot be written", `${file}: ${why}`);
 
 const collecting = (terminal: Terminal, all: Diagnostic[]): Terminal => ({
   ...terminal,

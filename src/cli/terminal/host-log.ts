@@ -4,7 +4,7 @@
 
 import type { Configuration } from "../../compiler/index.ts";
 import { createProvider, version } from "../../core/index.ts";
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import {
   type CircuitHost,
@@ -43,15 +43,17 @@ export function openHostLog(options: Options<HostLogOption>, to: HostLogTo): Hos
   const speaks = options.flag("v");
   if (path === undefined && !speaks) return {};
   let directory: LogDirectory | undefined;
-  const notWritten = (error: unknown): readonly [string, string] => [
-    "Log cannot be written",
-    `-log=${path}: ${systemErrorSentence(error)}`,
-  ];
+  const notWritten = (error: unknown): Diagnostic =>
+    errorDiagnostic(
+      "log-write-failed",
+      "Log cannot be written",
+      `-log=${path}: ${systemErrorSentence(error)}`,
+    );
   try {
     const heading = `# Conn3x ${version}, process ${process.pid}, ${new Date().toISOString()}\n`;
     directory = path === undefined ? undefined : openLogDirectory(path, heading);
   } catch (error) {
-    return errorDiagnostic(...notWritten(error));
+    return notWritten(error);
   }
   return {
     tracing: {
@@ -64,7 +66,7 @@ export function openHostLog(options: Options<HostLogOption>, to: HostLogTo): Hos
         } catch (error) {
           // The run goes on: it is what matters.
           directory = undefined;
-          report([warningDiagnostic(...notWritten(error))]);
+          report([{ ...notWritten(error), severity: "warning" }]);
         }
       },
     },

@@ -52,6 +52,7 @@ export function openOutput(stdout: OutputStream, stderr: OutputStream): Output {
 
 const notWritten = (error: NodeJS.ErrnoException): Diagnostic =>
   errorDiagnostic(
+    "output-write-failed",
     "Output cannot be written",
     `Standard output: ${systemErrorSentence(error)} What was done until then is stored.`,
   );

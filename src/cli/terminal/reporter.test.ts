@@ -3,20 +3,24 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagn
 import { SourceFile } from "../../diagnostics/source.ts";
 import { createReporter, foldWarnings, type ReporterOptions } from "./reporter.ts";
 
-const away = (host: string) => warningDiagnostic("Host does not answer", `${host} refused.`, { host });
+const away = (host: string) =>
+  warningDiagnostic("host-unreachable", "Host does not answer", `${host} refused.`, { host });
 
 describe("createReporter", () => {
   it("shows each diagnostic once, however it comes", () => {
     const shown: Diagnostic[] = [];
     const report = createReporter({ report: (diagnostics) => void shown.push(...diagnostics) });
-    report([errorDiagnostic("E", "x", { host: "a" })]);
-    report([errorDiagnostic("E", "x", { host: "a" }), errorDiagnostic("E", "x", { host: "b" })]);
+    report([errorDiagnostic("test-problem", "E", "x", { host: "a" })]);
+    report([
+      errorDiagnostic("test-problem", "E", "x", { host: "a" }),
+      errorDiagnostic("test-problem", "E", "x", { host: "b" }),
+    ]);
     expect(shown.map(({ host }) => host)).toEqual(["a", "b"]);
   });
 
   it("says once what several instances of a host fail of; to programs for each of them", () => {
     const lost = (address: string) =>
-      errorDiagnostic("Host lost", "web1 is gone.", { address, host: "web1" });
+      errorDiagnostic("test-problem", "Host lost", "web1 is gone.", { address, host: "web1" });
     const all = [lost("a"), lost("b"), { ...lost("c"), attribute: [{ attribute: "path" }] }];
     const reportedOf = (options: ReporterOptions): readonly unknown[] => {
       const shown: Diagnostic[] = [];
@@ -34,10 +38,10 @@ describe("createReporter", () => {
       { compact: true },
     );
     const range = { file: new SourceFile("main.tf", "a = b"), start: 0, end: 5 };
-    report([{ ...away("a"), range }, away("b"), errorDiagnostic("E", "x", { range })]);
+    report([{ ...away("a"), range }, away("b"), errorDiagnostic("test-problem", "E", "x", { range })]);
     expect(shown).toEqual([
       { ...away("a"), detail: "The same on 1 more host: b." },
-      errorDiagnostic("E", "x", { range }),
+      errorDiagnostic("test-problem", "E", "x", { range }),
     ]);
   });
 });
@@ -45,7 +49,7 @@ describe("createReporter", () => {
 describe("foldWarnings", () => {
   it("tells of each other host what is the matter there", () => {
     const settings = (host: string, detail: string) =>
-      warningDiagnostic("Login settings cannot be used", detail, { host });
+      warningDiagnostic("test-problem", "Login settings cannot be used", detail, { host });
     const [folded, ...more] = foldWarnings([
       settings("c", "192.0.2.3: ./ssh_config line 3: no such keyword.\nMore about it."),
       settings("b", "192.0.2.2: the key /k cannot be read.\nMore about it."),
@@ -70,9 +74,11 @@ On other hosts:
   });
 
   it("says of many hosts at once what is the same", () => {
-    expect(foldWarnings([away("a"), warningDiagnostic("Other", ""), away("b"), away("c")])).toEqual([
+    expect(
+      foldWarnings([away("a"), warningDiagnostic("test-problem", "Other", ""), away("b"), away("c")]),
+    ).toEqual([
       { ...away("a"), detail: "a refused.\n\nThe same on 2 more hosts: b, c." },
-      warningDiagnostic("Other", ""),
+      warningDiagnostic("test-problem", "Other", ""),
     ]);
   });
 
@@ -91,7 +97,9 @@ On other hosts:
 
   it("never says of a host what was found on another", () => {
     const unread = (host: string, path: string) =>
-      warningDiagnostic("Cannot be read on the host", `${path} is below a file.`, { host });
+      warningDiagnostic("host-read-failed", "Cannot be read on the host", `${path} is below a file.`, {
+        host,
+      });
     const warnings = [unread("a", "/x"), unread("b", "/y")];
     expect(foldWarnings(warnings)).toEqual(warnings);
     expect(foldWarnings([unread("a", "/x"), unread("b", "/x")])).toEqual([
@@ -100,7 +108,10 @@ On other hosts:
   });
 
   it("leaves errors apart, and a warning that a host has twice", () => {
-    const errors = [errorDiagnostic("E", "", { host: "a" }), errorDiagnostic("E", "", { host: "b" })];
+    const errors = [
+      errorDiagnostic("test-problem", "E", "", { host: "a" }),
+      errorDiagnostic("test-problem", "E", "", { host: "b" }),
+    ];
     expect(foldWarnings(errors)).toEqual(errors);
     expect(foldWarnings([away("a"), away("a")])).toEqual([away("a")]);
   });

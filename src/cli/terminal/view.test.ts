@@ -54,7 +54,7 @@ test("what is said between two lines of progress stands apart from both", () => 
   const done = (at: number) =>
     view.events({ kind: "apply_complete", subject, action: "create", at, elapsed: 0 });
   done(1);
-  view.events({ kind: "diagnostic", diagnostic: errorDiagnostic("Bad", ""), at: 2 });
+  view.events({ kind: "diagnostic", diagnostic: errorDiagnostic("test-problem", "Bad", ""), at: 2 });
   done(3);
   done(4);
   const line = `${subject.address}: Created after 0.0s\n`;

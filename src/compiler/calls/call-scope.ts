@@ -60,6 +60,7 @@ export function resolveForAllHosts(
 
 const noEach = (range: Expression): Diagnostic =>
   errorDiagnostic(
+    "reference-not-allowed",
     '"each" cannot be used here',
     "It has a meaning in the variables of a module with for_each.",
     {
@@ -75,6 +76,7 @@ function differsByHost(
 ): Diagnostic | undefined {
   const problem = (what: string, advice: string) =>
     errorDiagnostic(
+      "reference-not-allowed",
       `"${what}" cannot be used in ${argument === "for_each" ? "the for_each" : "a variable"} of a module`,
       `A module is called once for all hosts. ${argument === "for_each" ? "List the keys of all hosts, and choose among them with when, which has both host and each." : advice}`,
       { range: node },

@@ -27,8 +27,8 @@ export const callArguments: readonly string[] = [
 /** Reports why a circuit cannot call the directory. What is not local, or was not understood, passes. */
 export function mayBeCalled({ name, source, configuration, range }: ModuleCall, report: Report): boolean {
   if (configuration === undefined || !isUnderstood(configuration)) return true;
-  const fail = (summary: string, detail: string, at: SourceRange): boolean => {
-    report(errorDiagnostic(summary, detail, { range: at }));
+  const fail = (code: string, summary: string, detail: string, at: SourceRange): boolean => {
+    report(errorDiagnostic(code, summary, detail, { range: at }));
     return false;
   };
   const called = `Module "${name}" is called in a circuit (${fileAndLine(range)})`;
@@ -36,11 +36,16 @@ export function mayBeCalled({ name, source, configuration, range }: ModuleCall, 
   const hosted = directories.flatMap(({ circuits }) => circuits).find(({ isCalled }) => !isCalled);
   if (hosted !== undefined) {
     const detail = `${called}, and runs on the hosts of that. Remove hosts here, or move the module block out of the circuit.`;
-    return fail(`Circuit "${hosted.name}" has hosts of its own`, detail, hosted.hosts);
+    return fail(
+      "called-circuit-has-hosts",
+      `Circuit "${hosted.name}" has hosts of its own`,
+      detail,
+      hosted.hosts,
+    );
   }
   if (configuration.circuits.length === 0) {
     const detail = `A module in a circuit runs the circuit without hosts in its directory, and ${source} has none. Add one, or move the module block out of the circuit.`;
-    return fail(`Module "${name}" has no circuit`, detail, range);
+    return fail("module-without-circuit", `Module "${name}" has no circuit`, detail, range);
   }
   const plain = directories.flatMap(({ resources }) => resources).find(({ origin }) => origin === undefined);
   if (plain !== undefined) {
@@ -49,12 +54,22 @@ export function mayBeCalled({ name, source, configuration, range }: ModuleCall, 
         ? "Read it in the caller and pass it in a variable, or use a custom_facts step."
         : "Write it as a step, with run_once and run_on if need be.";
     const detail = `${called}, which takes each host through all of it, and this belongs to no host. ${advice}`;
-    return fail(`${plain.address} is outside of the module's circuit`, detail, plain.range);
+    return fail(
+      "resource-outside-module-circuit",
+      `${plain.address} is outside of the module's circuit`,
+      detail,
+      plain.range,
+    );
   }
   const hidden = [...configuration.variables.values()].find((one) => callArguments.includes(one.name));
   if (hidden === undefined) return true;
   const detail = `${called}, where "${hidden.name}" has a meaning of its own. Choose another name.`;
-  return fail(`"${hidden.name}" cannot name a variable of this module`, detail, hidden.range);
+  return fail(
+    "reserved-variable-name",
+    `"${hidden.name}" cannot name a variable of this module`,
+    detail,
+    hidden.range,
+  );
 }
 
 const isUnderstood = ({ incomplete, gaps, lost }: Configuration): boolean =>
@@ -79,11 +94,13 @@ export function calledCircuit(
   report(
     chosen === undefined
       ? errorDiagnostic(
+          "ambiguous-module-circuit",
           `Module "${name}" has several circuits`,
           `Choose one: ${names.map((one) => `circuit = "${one}"`).join(" or ")}.`,
           { range },
         )
       : errorDiagnostic(
+          "unknown-circuit",
           `Module "${name}" has no circuit ${quoted(chosen)}`,
           `Nothing in its directory declares it. ${suggestion(chosen, names)}`,
           { range: choice!.expression },
@@ -102,13 +119,28 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report)
     const namesake = members.get(name);
     if (called !== undefined) {
       const detail = `Its circuit "${called.name}" (${fileAndLine(called.range)}) has no hosts: it runs on those of the circuit that calls it. Move this block among the steps of one: circuit "NAME" { hosts = …  module "${name}" { source = "${source}" } }.`;
-      report(errorDiagnostic(`Module "${name}" must be called in a circuit`, detail, { range }));
+      report(
+        errorDiagnostic(
+          "module-call-outside-circuit",
+          `Module "${name}" must be called in a circuit`,
+          detail,
+          { range },
+        ),
+      );
     } else if (circuits.length > 0 && name.includes("__")) {
       const detail = `CIRCUIT__NAME is what a module in a circuit compiles to. Use a single underscore, and add moved { from = module.${name}  to = module.${name.replace(/__+/g, "_")} }.`;
-      report(errorDiagnostic(`${quoted(name)} cannot name a module with circuits`, detail, { range }));
+      report(
+        errorDiagnostic("invalid-name", `${quoted(name)} cannot name a module with circuits`, detail, {
+          range,
+        }),
+      );
     } else if (namesake !== undefined) {
       const detail = `The other is at ${fileAndLine(range)}, and module.${name} in this circuit could mean both. Rename one of them.`;
-      report(errorDiagnostic(`Second module "${name}"`, detail, { range: namesake.range }));
+      report(
+        errorDiagnostic("duplicate-declaration", `Second module "${name}"`, detail, {
+          range: namesake.range,
+        }),
+      );
     }
   }
 }
@@ -132,6 +164,7 @@ export function warnOfUncalled(root: Pick<Configuration, "circuits" | "modules">
       : `Choose it in a module block with circuit = "${circuit.name}".`;
     report(
       warningDiagnostic(
+        "circuit-without-hosts",
         `Circuit "${circuit.name}" has no hosts`,
         `Nothing calls it, so it runs nowhere. ${advice}`,
         {

@@ -85,7 +85,11 @@ function plainCall(
     const [name, range] = item.kind === "block" ? [item.type, item.typeRange] : [item.name, item.nameRange];
     const advice = item.kind === "attribute" && isInput(name) ? undefined : notForCalls.get(name);
     if (advice !== undefined)
-      report(errorDiagnostic(`A module in a circuit takes no "${name}"`, advice, { range }));
+      report(
+        errorDiagnostic("unsupported-module-argument", `A module in a circuit takes no "${name}"`, advice, {
+          range,
+        }),
+      );
     return advice === undefined && (item.kind === "block" || !callArguments.includes(name));
   });
   return declareModule({ ...block, body: { ...block.body, items } }, known, report)!;

@@ -55,5 +55,5 @@ function reportCycle(names: readonly string[], range: Expression, report: Report
     names.length === 2
       ? `Circuit "${names[0]}" cannot wait for itself.`
       : `They wait for each other: ${names.join(" → ")}. Remove one of these dependencies.`;
-  report(errorDiagnostic("Circuits depend on each other in a circle", detail, { range }));
+  report(errorDiagnostic("dependency-cycle", "Circuits depend on each other in a circle", detail, { range }));
 }

@@ -74,8 +74,14 @@ const sources: readonly Edge["source"][] = ["depends_on", "expression", "order"]
 function cycleError(nodes: readonly string[], edges: readonly Edge[]): Diagnostic {
   const { range } = sources.flatMap((source) => edges.find((edge) => edge.source === source) ?? [])[0]!;
   return nodes.length === 1
-    ? errorDiagnostic(`${nodes[0]} refers to itself`, "It cannot be known before it is known.", { range })
+    ? errorDiagnostic(
+        "self-reference",
+        `${nodes[0]} refers to itself`,
+        "It cannot be known before it is known.",
+        { range },
+      )
     : errorDiagnostic(
+        "dependency-cycle",
         "These need each other in a circle",
         `${[...nodes, nodes[0]].join(" needs ")}. A step needs the step before it; remove one of the other references.`,
         { range },

@@ -27,6 +27,7 @@ export function checkInputAttributes(input: Expression, variable: Variable, repo
     else
       report(
         errorDiagnostic(
+          "unsupported-attribute",
           `Unknown attribute ${quoted(name)} in "${variable.name}"`,
           `The module would ignore it. ${suggestion(name, Object.keys(attributes))}`,
           { range: key },

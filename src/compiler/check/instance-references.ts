@@ -71,6 +71,7 @@ function unknownAttribute(node: AttributeAccess, { resource, kind }: Target): Di
   const facts = resource.origin?.kind === "facts";
   const offered = facts ? factNames(kind) : names;
   return errorDiagnostic(
+    "unsupported-attribute",
     `Unknown attribute "${node.name}" of ${facts ? "host.facts" : resource.address}`,
     `${facts ? "Facts have" : `"${resource.origin?.kind ?? resource.type}" has`} no attribute of that name. ${suggestion(node.name, offered)}`,
     { range: node.nameRange },
@@ -88,6 +89,7 @@ function missingKey(node: AttributeAccess, { address, origin }: Resource): Diagn
   const what = origin === undefined ? "several instances" : "an instance for each host";
   const key = origin === undefined ? "KEY" : origin.ownKeys ? '"HOST/KEY"' : "host.name";
   return errorDiagnostic(
+    "missing-instance-key",
     `${address} needs an instance's key`,
     `It has ${what}: write ${address}[${key}].${node.name}.`,
     { range: node },
@@ -97,6 +99,7 @@ function missingKey(node: AttributeAccess, { address, origin }: Resource): Diagn
 function checkIndex(node: IndexAccess, target: Target | undefined): Diagnostic | undefined {
   if (target === undefined || isKeyed(target.resource)) return undefined;
   return errorDiagnostic(
+    "unexpected-instance-key",
     `${target.resource.address} has no instances to choose from`,
     "It has neither for_each nor count. Remove the brackets.",
     { range: node.key },

@@ -48,26 +48,26 @@ function checkHosts(hosts: Expression, values: NamedValues, report: Report): voi
   if (collection !== undefined) {
     const advice =
       'Each host has a name: hosts = { web1 = "10.0.1.5" }, or { for address in [ … ] : address => address }.';
-    report(errorDiagnostic(`"hosts" is a ${collection}`, advice, { range: hosts }));
+    report(errorDiagnostic("invalid-hosts", `"hosts" is a ${collection}`, advice, { range: hosts }));
   } else if (kind !== undefined) {
     const advice = 'It has names and addresses: hosts = { web1 = "10.0.1.5" }.';
-    report(errorDiagnostic('"hosts" is not a map', advice, { range: hosts }));
+    report(errorDiagnostic("invalid-hosts", '"hosts" is not a map', advice, { range: hosts }));
   }
 }
 
 function checkForEach(forEach: Expression, values: NamedValues, report: Report): void {
   const takes = "It takes a map or a set of strings, whose keys name the instances.";
-  const fail = (summary: string, detail: string, range: Expression): void =>
-    report(errorDiagnostic(summary, detail, { range }));
+  const fail = (code: string, summary: string, detail: string, range: Expression): void =>
+    report(errorDiagnostic(code, summary, detail, { range }));
   const kind = scalarKind(forEach);
-  if (kind !== undefined) fail(`"for_each" is ${kind}`, takes, forEach);
+  if (kind !== undefined) fail("invalid-for-each", `"for_each" is ${kind}`, takes, forEach);
   else if (collectionOf(forEach, values) === "list") {
-    fail('"for_each" is a list', `${takes} Write toset(…) around it.`, forEach);
+    fail("invalid-for-each", '"for_each" is a list', `${takes} Write toset(…) around it.`, forEach);
   }
   for (const item of setItems(forEach)) {
     const wrong = literalKind(item);
     if (wrong === "null" || wrong === "a list" || wrong === "an object") {
-      fail('"for_each" has a key that is not a string', `It is ${wrong}. ${takes}`, item);
+      fail("invalid-for-each", '"for_each" has a key that is not a string', `It is ${wrong}. ${takes}`, item);
     }
   }
 }

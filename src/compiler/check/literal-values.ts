@@ -3,7 +3,7 @@
  * to the evaluation.
  */
 
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Report } from "../../diagnostics/report.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { isNullLiteral, literalString } from "../hosts/literal.ts";
@@ -34,12 +34,13 @@ export function literalKind(expression: Expression): string | undefined {
 function checkLiteral(
   expression: Expression | undefined,
   fits: (text: string) => boolean,
-  [summary, detail]: readonly [summary: string, detail: string],
+  { code, summary, detail }: Pick<Diagnostic, "code" | "summary" | "detail">,
   report: Report,
 ): void {
   if (expression === undefined || literalKind(expression) === undefined) return;
   const text = literalText(expression);
-  if (text === undefined || !fits(text)) report(errorDiagnostic(summary, detail, { range: expression }));
+  if (text === undefined || !fits(text))
+    report(errorDiagnostic(code, summary, detail, { range: expression }));
 }
 
 /** The text of a string, a number, true or false. */
@@ -55,7 +56,11 @@ function literalText(expression: Expression): string | undefined {
 export function checkFlag(name: string, expression: Expression | undefined, report: Report): void {
   const kind = expression && literalKind(expression);
   if (expression === undefined || kind === undefined || kind === "true or false") return;
-  report(errorDiagnostic(`"${name}" is not true or false`, `It is ${kind}.`, { range: expression }));
+  report(
+    errorDiagnostic("invalid-boolean", `"${name}" is not true or false`, `It is ${kind}.`, {
+      range: expression,
+    }),
+  );
 }
 
 const isCount = (least: number) => (text: string) =>
@@ -66,7 +71,11 @@ export const checkAttempts = (expression: Expression | undefined, report: Report
   checkLiteral(
     expression,
     isCount(1),
-    ["This is not a number of attempts", "It must be a whole number, at least 1."],
+    {
+      code: "invalid-retry-attempts",
+      summary: "This is not a number of attempts",
+      detail: "It must be a whole number, at least 1.",
+    },
     report,
   );
 
@@ -75,7 +84,11 @@ export const checkDuration = (expression: Expression | undefined, report: Report
   checkLiteral(
     expression,
     (text) => /^\d+(?:\.\d+)?(?:ms|s|m|h|)$/.test(text),
-    ["This is not a time", 'It must be a time such as "500ms", "30s", "5m" or "1h".'],
+    {
+      code: "invalid-duration",
+      summary: "This is not a time",
+      detail: 'It must be a time such as "500ms", "30s", "5m" or "1h".',
+    },
     report,
   );
 
@@ -84,10 +97,11 @@ export const checkAmount = (expression: Expression | undefined, least: number, r
   checkLiteral(
     expression,
     (text) => isCount(least)(text) || isShare(text),
-    [
-      "This cannot be how a circuit goes through its hosts",
-      'It must be a number of hosts, or a share of them such as "25%".',
-    ],
+    {
+      code: "invalid-rollout-setting",
+      summary: "This cannot be how a circuit goes through its hosts",
+      detail: 'It must be a number of hosts, or a share of them such as "25%".',
+    },
     report,
   );
 

@@ -29,6 +29,7 @@ function problemOf(node: AttributeAccess, modules: ReadonlyMap<string, ModuleCal
   const whole = callOf(node.object, modules);
   if (whole !== undefined && (whole.forEach ?? whole.count) !== undefined) {
     return errorDiagnostic(
+      "missing-instance-key",
       `module.${writtenName(whole)} needs an instance's key`,
       `It has several instances: write module.${writtenName(whole)}[KEY].${node.name}.`,
       { range: node },
@@ -39,6 +40,7 @@ function problemOf(node: AttributeAccess, modules: ReadonlyMap<string, ModuleCal
   if (lost?.blocks.has("anything")) return undefined;
   if (call === undefined || outputs === undefined || outputs.has(node.name)) return undefined;
   return errorDiagnostic(
+    "unknown-output",
     `Module "${writtenName(call)}" has no output "${node.name}"`,
     `Nothing in its directory declares it. ${suggestion(node.name, [...outputs.keys()].filter((name) => !isGenerated(name)).sort())}`,
     { range: node.nameRange },

@@ -41,20 +41,29 @@ const textOf = ({ modules, resource }: Address): string =>
 
 function mayBecome({ from, to }: Moved, named: Named, report: Report): boolean {
   const { range } = named;
-  const fail = (summary: string, detail: string): boolean => {
-    report(errorDiagnostic(summary, detail, { range }));
+  const fail = (code: string, summary: string, detail: string): boolean => {
+    report(errorDiagnostic(code, summary, detail, { range }));
     return false;
   };
   if ((from.resource === undefined) !== (to.resource === undefined)) {
     return fail(
+      "move-kind-mismatch",
       from.resource === undefined ? "A module cannot become a resource" : "A resource cannot become a module",
       "One of the two is a module, the other is not. Name two modules, two resources or two instances.",
     );
   }
   if (from.resource?.type !== to.resource?.type && isOurs(from) && isOurs(to))
-    return fail("Resources of different types", `${named.from} cannot become ${named.to}.`);
+    return fail(
+      "resource-type-change",
+      "Resources of different types",
+      `${named.from} cannot become ${named.to}.`,
+    );
   if (named.from === named.to)
-    return fail("Moved to where it is", `Both addresses are ${named.from}. Remove the block.`);
+    return fail(
+      "redundant-move",
+      "Moved to where it is",
+      `Both addresses are ${named.from}. Remove the block.`,
+    );
   return true;
 }
 
@@ -69,13 +78,13 @@ function isNew(
 ): boolean {
   if (sameFrom?.to === to) {
     const detail = `${fileAndLine(sameFrom.range)} says the same. Once is enough.`;
-    report(warningDiagnostic(`${from} is moved twice`, detail, { range }));
+    report(warningDiagnostic("duplicate-move", `${from} is moved twice`, detail, { range }));
   } else if (sameFrom !== undefined) {
     const detail = `At ${fileAndLine(sameFrom.range)} it becomes ${sameFrom.to}, here it becomes ${to}. It can become one of them only.`;
-    report(errorDiagnostic(`${from} is moved to two places`, detail, { range }));
+    report(errorDiagnostic("ambiguous-move-source", `${from} is moved to two places`, detail, { range }));
   } else if (sameTo !== undefined) {
     const detail = `At ${fileAndLine(sameTo.range)} ${sameTo.from} becomes it, here ${from} does. Where it had both names one after the other, move the first to the second.`;
-    report(errorDiagnostic(`Two things are moved to ${to}`, detail, { range }));
+    report(errorDiagnostic("ambiguous-move-destination", `Two things are moved to ${to}`, detail, { range }));
   }
   return sameFrom === undefined && sameTo === undefined;
 }
@@ -90,7 +99,7 @@ function checkCircles(moves: ReadonlyMap<string, Named>, report: Report): void {
       names.push(at);
       if (moves.get(at)?.to === start) {
         const detail = `They become each other: ${[...names, start].join(" → ")}. Remove one of these blocks.`;
-        report(errorDiagnostic("Moves in a circle", detail, { range }));
+        report(errorDiagnostic("move-cycle", "Moves in a circle", detail, { range }));
       }
     }
   }

@@ -29,7 +29,11 @@ export function checkNumberStrings(
   const detail = isSecret
     ? "This setting takes a string, and the number loses its leading or trailing zeros. Write it in quotes."
     : `This setting takes a string, and the number ${text} becomes the string "${BigFloat.parse(text)}". Write "${text}" in quotes to keep every digit.`;
-  report(warningDiagnostic("Number loses digits as a string", detail, { range: expression }));
+  report(
+    warningDiagnostic("number-loses-digits", "Number loses digits as a string", detail, {
+      range: expression,
+    }),
+  );
 }
 
 function elements(expression: Expression): readonly Expression[] {

@@ -81,11 +81,16 @@ const isRoot = (name: string): boolean =>
 function unknownRoot({ name, ...range }: Variable): Diagnostic {
   if (ofCircuits.includes(name)) {
     const detail = "It has one in the steps and handlers of circuits only.";
-    return errorDiagnostic(`"${name}" has no meaning here`, detail, { range });
+    return errorDiagnostic("reference-not-allowed", `"${name}" has no meaning here`, detail, { range });
   }
   const near = nearest(name, [...roots, "each", "host", "step"]);
   const advice = near === undefined ? `For the text itself write "${name}".` : `Did you mean "${near}"?`;
-  return errorDiagnostic("Unknown variable", `There is no variable named "${name}". ${advice}`, { range });
+  return errorDiagnostic(
+    "undeclared-reference",
+    "Unknown variable",
+    `There is no variable named "${name}". ${advice}`,
+    { range },
+  );
 }
 
 /** The root name: `var` for `var.x`, `data` for `data.aws_ami.x`; undefined for accesses further from the root. */
@@ -171,6 +176,7 @@ function undeclaredModule(
   const call = byShortName.get(name);
   if (call?.member === undefined) return undeclaredName(name, "module", byShortName, range);
   return errorDiagnostic(
+    "module-in-other-circuit",
     `Module "${name}" is in circuit "${call.member.circuit}"`,
     `Outside of that circuit's steps, modules and handlers, write module.${call.name}.`,
     { range },
@@ -180,6 +186,7 @@ function undeclaredModule(
 function undeclaredType(node: AttributeAccess, type: string, types: readonly string[]): Diagnostic {
   const near = nearest(type, types);
   return errorDiagnostic(
+    "undeclared-reference",
     `There is no ${type} ${quoted(node.name)}`,
     near === undefined
       ? "Nothing in this directory declares one."
@@ -206,6 +213,7 @@ function undeclaredName(
   const all = [...names.keys()].filter((one) => !isGenerated(one));
   const written = what === "local value" ? all.filter((one) => !isHostsLocalName(one)) : all;
   return errorDiagnostic(
+    "undeclared-reference",
     `There is no ${what} ${quoted(name)}`,
     `Nothing in this directory declares it. ${suggestion(name, written)}`,
     { range },

@@ -56,9 +56,14 @@ export function checkSettings(
     if (context.elsewhere?.[name] !== undefined) continue;
     items.push(build.attribute(name, build.broken()));
     report(
-      errorDiagnostic(`${inQuotes(context.what)} needs ${quoted(name)}`, attribute.describe, {
-        range: context.block.header,
-      }),
+      errorDiagnostic(
+        "missing-argument",
+        `${inQuotes(context.what)} needs ${quoted(name)}`,
+        attribute.describe,
+        {
+          range: context.block.header,
+        },
+      ),
     );
   }
   const excluded = checkGroups(body, schema, report);
@@ -78,23 +83,30 @@ function checkAttribute(
   report: Report,
 ): Attribute | undefined {
   const { name, nameRange: range } = item;
-  const fail = (summary: string, detail: string): undefined => {
-    report(errorDiagnostic(summary, detail, { range }));
+  const fail = (code: string, summary: string, detail: string): undefined => {
+    report(errorDiagnostic(code, summary, detail, { range }));
     return undefined;
   };
   const elsewhere = ownValue(context.elsewhere, name);
-  if (elsewhere !== undefined) return fail(`${quoted(name)} does not go here`, elsewhere);
+  if (elsewhere !== undefined)
+    return fail("misplaced-setting", `${quoted(name)} does not go here`, elsewhere);
   const attribute = ownValue(schema.attributes, name);
   if (attribute === undefined) {
     return ownValue(schema.blocks, name) === undefined
       ? fail(
+          "unsupported-argument",
           `Unknown setting ${quoted(name)}`,
           `${inQuotes(context.what)} has no setting of that name. ${suggestion(name, offered(schema, context))}`,
         )
-      : fail(`${quoted(name)} is a block`, `Write it without an equals sign: ${name} { … }.`);
+      : fail(
+          "block-written-as-argument",
+          `${quoted(name)} is a block`,
+          `Write it without an equals sign: ${name} { … }.`,
+        );
   }
   if (!isConfigurable(attribute)) {
     return fail(
+      "read-only-attribute",
       `${quoted(name)} cannot be set`,
       "It is found by Conn3x, for other places to refer to. Remove it.",
     );
@@ -112,12 +124,13 @@ function checkBlock(
   report: Report,
 ): Block | undefined {
   const { type, typeRange: range } = item;
-  const fail = (summary: string, detail: string): undefined => {
-    report(errorDiagnostic(summary, detail, { range }));
+  const fail = (code: string, summary: string, detail: string): undefined => {
+    report(errorDiagnostic(code, summary, detail, { range }));
     return undefined;
   };
   const elsewhere = ownValue(context.elsewhere, type);
-  if (elsewhere !== undefined) return fail(`${quoted(type)} does not go here`, elsewhere);
+  if (elsewhere !== undefined)
+    return fail("misplaced-setting", `${quoted(type)} does not go here`, elsewhere);
   const made = type === "dynamic" ? ownValue(schema.blocks, typeOfBlocks(item)) : undefined;
   if (made?.repeated) {
     const content = readDynamic(item, report)?.content;
@@ -129,14 +142,20 @@ function checkBlock(
   if (block === undefined) {
     return ownValue(schema.attributes, type) === undefined
       ? fail(
+          "unsupported-block",
           `Unknown block ${quoted(type)}`,
           `${inQuotes(context.what)} has no block of that type. ${suggestion(type, offered(schema, context))}`,
         )
-      : fail(`${quoted(type)} is an argument`, `Write it with an equals sign: ${type} = ….`);
+      : fail(
+          "argument-written-as-block",
+          `${quoted(type)} is an argument`,
+          `Write it with an equals sign: ${type} = ….`,
+        );
   }
   if (present.has(type) && !block.repeated)
-    return fail(`Second ${quoted(type)} block`, "There can be only one. Merge them.");
-  if (item.labels.length > 0) return fail(`${quoted(type)} takes no name`, `Write ${type} { … }.`);
+    return fail("duplicate-block", `Second ${quoted(type)} block`, "There can be only one. Merge them.");
+  if (item.labels.length > 0)
+    return fail("unexpected-block-label", `${quoted(type)} takes no name`, `Write ${type} { … }.`);
   const body = checkSettings(item.body, block, { what: type, block: item }, report);
   return body === item.body ? item : { ...item, body };
 }
@@ -165,6 +184,7 @@ function checkGroups(body: Body, schema: BlockSchema, report: Report): ReadonlyS
       excluded.add(item);
       report(
         errorDiagnostic(
+          "conflicting-settings",
           `${quoted(name)} and ${quoted(other.name)} exclude each other`,
           "Set only one of them.",
           {

@@ -21,11 +21,12 @@ export function wrongKey(step: StepDeclaration, node: AttributeAccess | IndexAcc
     // An attribute may be in brackets; without brackets it is checked with the resource's attributes.
     if (isName || isAttribute) return undefined;
     const detail = `It has no for_each, and so one instance on each host: write step.${step.name}.NAME.`;
-    return errorDiagnostic(`Step "${step.name}" has no keys`, detail, { range });
+    return errorDiagnostic("unexpected-instance-key", `Step "${step.name}" has no keys`, detail, { range });
   }
   const keys = literalKeys(step.forEach);
   if (keys === undefined || keys.includes(key)) return undefined;
   return errorDiagnostic(
+    "unknown-instance-key",
     `Step "${step.name}" has no key ${quoted(key)}`,
     isName && isAttribute
       ? `It has a for_each, and so an instance for each of its keys: write step.${step.name}[${quoted(keys[0] ?? "KEY")}].${key}.`

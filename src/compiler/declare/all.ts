@@ -204,7 +204,9 @@ function hasItsLabels(block: Block, report: Report): boolean {
   if (wanted === undefined || labels.length === wanted.length) return true;
   const form = [type, ...wanted.map(quoted), "{ … }"].join(" ");
   const range = labels[wanted.length] ?? header;
-  report(errorDiagnostic(`This ${type} is not named right`, `Write ${form}.`, { range }));
+  report(
+    errorDiagnostic("invalid-block-labels", `This ${type} is not named right`, `Write ${form}.`, { range }),
+  );
   return false;
 }
 
@@ -239,6 +241,7 @@ function checkAllowedHere(block: Block, what: string, report: Report): void {
   if (sourceForm(block.file.name) === "circuit") return;
   report(
     errorDiagnostic(
+      "extension-in-opentofu-file",
       `${what} in a file of OpenTofu`,
       "OpenTofu would not understand it. Move it into a file whose name ends in .circuit.hcl.",
       { range: block.header },
@@ -251,6 +254,7 @@ function topLevelBlocks(body: Body, report: Report): readonly Block[] {
     if (item.kind === "attribute") {
       report(
         errorDiagnostic(
+          "top-level-argument",
           `Argument ${quoted(item.name)} outside of a block`,
           "A file holds blocks only. A value that others refer to goes into locals { … }.",
           { range: item.nameRange },
@@ -261,6 +265,7 @@ function topLevelBlocks(body: Body, report: Report): readonly Block[] {
     if (topLevelTypes.includes(item.type)) return true;
     report(
       errorDiagnostic(
+        "unsupported-block",
         `Unknown block ${quoted(item.type)}`,
         `There is no block of this type at the top of a file. ${suggestion(item.type, topLevelTypes)}`,
         { range: item.typeRange },

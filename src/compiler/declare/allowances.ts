@@ -18,16 +18,19 @@ export function declareAllowances(
   report: Report,
 ): readonly Allowance[] | undefined {
   if (attribute === undefined || isBroken(attribute.expression)) return undefined;
-  const fail = (summary: string, range: SourceRange): readonly Allowance[] => {
-    report(errorDiagnostic(summary, advice, { range }));
+  const fail = (code: string, summary: string, range: SourceRange): readonly Allowance[] => {
+    report(errorDiagnostic(code, summary, advice, { range }));
     return [];
   };
   const { expression } = attribute;
-  if (expression.kind !== "object") return fail('"allow_findings" must be written out as a map', expression);
+  if (expression.kind !== "object")
+    return fail("literal-required", '"allow_findings" must be written out as a map', expression);
   return expression.items.flatMap(({ key, value }) => {
     const [rule = "", reason = ""] = [literalKey(key), literalString(value)?.trim()];
-    if (!/^[^\s/*]+\/[^\s/*]+$/.test(rule)) return fail("This is not the identifier of a rule", key);
-    if (reason === "") return fail("An allowed finding needs a reason that is written out", value);
+    if (!/^[^\s/*]+\/[^\s/*]+$/.test(rule))
+      return fail("invalid-rule-id", "This is not the identifier of a rule", key);
+    if (reason === "")
+      return fail("missing-allowance-reason", "An allowed finding needs a reason that is written out", value);
     return [{ rule, reason, range: key }];
   });
 }

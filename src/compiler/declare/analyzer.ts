@@ -30,7 +30,11 @@ function sourceOf(expression: Expression | undefined, report: Report): string | 
   const source = literalString(expression);
   if (source) return source;
   const detail = 'Analyzers are loaded before anything is evaluated. Write source = "./policy/house.ts".';
-  report(errorDiagnostic('"source" must be a path that is written out', detail, { range: expression }));
+  report(
+    errorDiagnostic("literal-required", '"source" must be a path that is written out', detail, {
+      range: expression,
+    }),
+  );
   return undefined;
 }
 
@@ -38,5 +42,7 @@ function sourceOf(expression: Expression | undefined, report: Report): string | 
 export function warnOfAnalyzersInModule(analyzers: readonly AnalyzerBlock[], report: Report): void {
   const detail = "The root module chooses the analyzers, which check its modules too. Move the block there.";
   for (const { range } of analyzers)
-    report(warningDiagnostic("An analyzer in a module has no effect", detail, { range }));
+    report(
+      warningDiagnostic("analyzer-in-module", "An analyzer in a module has no effect", detail, { range }),
+    );
 }

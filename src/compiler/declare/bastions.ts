@@ -29,7 +29,11 @@ export function jumpHostsOfBlocks(blocks: readonly Block[], report: Report): Exp
     } else {
       if (block.labels.length > 0) {
         const detail = "A jump host is identified by its address. Write bastion { … }.";
-        report(errorDiagnostic('"bastion" takes no name', detail, { range: block.header }));
+        report(
+          errorDiagnostic("unexpected-block-label", '"bastion" takes no name', detail, {
+            range: block.header,
+          }),
+        );
       }
       written.push(jumpHostOfBody(block, report));
     }

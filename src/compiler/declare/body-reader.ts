@@ -60,12 +60,14 @@ function strayAttribute(attribute: Attribute, rules: BodyRules): Diagnostic {
   const { name, nameRange: range } = attribute;
   if (rules.blocks.includes(name)) {
     return errorDiagnostic(
+      "block-written-as-argument",
       `${quoted(name)} is a block`,
       `In ${rules.where} it is written without an equals sign: ${name} { … }.`,
       { range },
     );
   }
   return errorDiagnostic(
+    "unsupported-argument",
     `Unknown argument ${quoted(name)}`,
     unknownDetail(name, rules, `There is no argument of that name in ${rules.where}.`),
     { range },
@@ -76,12 +78,14 @@ function strayBlock(block: Block, rules: BodyRules): Diagnostic {
   const { type, typeRange: range } = block;
   if (rules.attributes.includes(type)) {
     return errorDiagnostic(
+      "argument-written-as-block",
       `${quoted(type)} is an argument`,
       `In ${rules.where} it is written with an equals sign: ${type} = ….`,
       { range },
     );
   }
   return errorDiagnostic(
+    "unsupported-block",
     `Unknown block ${quoted(type)}`,
     unknownDetail(type, rules, `There is no block of that type in ${rules.where}.`),
     { range },
@@ -101,9 +105,14 @@ export function onlyOne(blocks: readonly Block[], where: string, report: Report)
   for (const block of blocks) checkNoLabels(block, report);
   for (const extra of blocks.slice(1)) {
     report(
-      errorDiagnostic(`Second "${extra.type}" block`, `There can be only one in ${where}. Merge them.`, {
-        range: extra.header,
-      }),
+      errorDiagnostic(
+        "duplicate-block",
+        `Second "${extra.type}" block`,
+        `There can be only one in ${where}. Merge them.`,
+        {
+          range: extra.header,
+        },
+      ),
     );
   }
   return blocks[0];

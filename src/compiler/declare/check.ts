@@ -23,6 +23,7 @@ export function declareCheck(block: Block, report: Report): Check | undefined {
   if (assertions.length === 0) {
     report(
       errorDiagnostic(
+        "check-without-assertion",
         `Check "${name}" asserts nothing`,
         "Add assert { condition = …, error_message = … } to it.",
         {

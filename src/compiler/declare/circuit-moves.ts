@@ -32,7 +32,9 @@ export function declareCircuitMove(block: Block, report: Report): CircuitMove | 
   for (const name of ["from", "to"]) {
     if (attributes.has(name)) continue;
     report(
-      errorDiagnostic(`"moved" needs "${name}"`, `Add ${name} = step.NAME to it.`, { range: block.header }),
+      errorDiagnostic("missing-argument", `"moved" needs "${name}"`, `Add ${name} = step.NAME to it.`, {
+        range: block.header,
+      }),
     );
   }
   const [from, to] = ["from", "to"].map((name) => namedBy(attributes.get(name), report));
@@ -40,6 +42,7 @@ export function declareCircuitMove(block: Block, report: Report): CircuitMove | 
   if (from.what !== to.what) {
     report(
       errorDiagnostic(
+        "move-kind-mismatch",
         `A ${from.what} cannot become a ${to.what}`,
         "Both names must be of steps, of handlers, of modules, of hosts or of circuits.",
         { range: to.range },
@@ -65,6 +68,7 @@ function namedBy(attribute: Attribute | undefined, report: Report): Named | unde
   if (name !== undefined && what !== undefined) return { what, name, range: expression };
   report(
     errorDiagnostic(
+      "invalid-move-address",
       `"${attribute.name}" does not name what a circuit has`,
       "In a circuit it is step.NAME, handler.NAME, module.NAME, host.NAME or circuit.NAME. Other addresses go into a moved block outside of it.",
       { range: expression },
@@ -114,6 +118,7 @@ function movedTwice(from: string, to: string, before: string, first: Block, seco
   const range = second.header;
   return to === before
     ? warningDiagnostic(
+        "duplicate-move",
         `${from} is moved twice`,
         `${fileAndLine(first.header)} says the same. Once is enough.`,
         {
@@ -121,6 +126,7 @@ function movedTwice(from: string, to: string, before: string, first: Block, seco
         },
       )
     : errorDiagnostic(
+        "ambiguous-move-source",
         `${from} is moved to two places`,
         `At ${fileAndLine(first.header)} it becomes ${before}, here it becomes ${to}. It can become one of them only.`,
         { range },
@@ -134,6 +140,7 @@ function isMemberMove({ from, to }: MemberMove, circuit: CircuitDeclaration, rep
   if (!known.includes(to.name)) {
     report(
       errorDiagnostic(
+        "unknown-move-destination",
         `Unknown ${to.role} "${to.name}"`,
         `Circuit "${circuit.name}" has no ${to.role} of that name. ${suggestion(to.name, known)}`,
         { range: to.range },
@@ -157,6 +164,7 @@ function isNameMove(
   if (to !== circuit.name) {
     report(
       errorDiagnostic(
+        "move-to-other-circuit",
         `"${to}" is another circuit`,
         `The block stands in the circuit that had another name: to = circuit.${circuit.name}.`,
         { range: toRange },
@@ -171,6 +179,7 @@ function isNameMove(
 
 const stillThere = (what: string, name: string, range: Named["range"] | NameMove["fromRange"]) =>
   errorDiagnostic(
+    "moved-object-still-declared",
     `${what} "${name}" is still there`,
     "What is moved from has the name no longer. Remove the block, or the one of the old name.",
     { range },

@@ -77,6 +77,8 @@ function refuseFleet(circuit: string, { attributes, blocks }: BodyContent, repor
   ];
   for (const { name, nameRange: range } of written) {
     const detail = `Circuit "${circuit}" runs where a module block calls it, and the outermost circuit decides this for all of its modules. Move it there, or give this circuit hosts.`;
-    report(errorDiagnostic(`"${name}" in a circuit without hosts`, detail, { range }));
+    report(
+      errorDiagnostic("setting-requires-hosts", `"${name}" in a circuit without hosts`, detail, { range }),
+    );
   }
 }

@@ -32,6 +32,7 @@ export function declareCondition(block: Block, where: string, report: Report): C
 /** What is the same whatever is configured and found checks nothing: OpenTofu takes it for a mistake. */
 const aboutNothing = (range: SourceRange) =>
   errorDiagnostic(
+    "condition-without-reference",
     "The condition is about nothing",
     "It must refer to something, such as a variable, an attribute or a host: else it would check nothing.",
     { range },
@@ -47,7 +48,9 @@ export function required(
   const found = content.attributes.get(name)?.expression;
   if (found === undefined) {
     report(
-      errorDiagnostic(`"${block.type}" needs "${name}"`, `Add ${name} = … to it.`, { range: block.header }),
+      errorDiagnostic("missing-argument", `"${block.type}" needs "${name}"`, `Add ${name} = … to it.`, {
+        range: block.header,
+      }),
     );
   }
   return found;

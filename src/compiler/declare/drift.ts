@@ -23,6 +23,7 @@ export function checkDrift(drift: Block, kind: KindDeclaration, report: Report):
   if (schema === undefined) {
     report(
       errorDiagnostic(
+        "unsupported-drift-setting",
         `"drift" means nothing for "${kind.name}"`,
         "Nothing that it sets is read from the host, so nothing of it can be seen to change there. Remove the block.",
         { range: drift.header },
@@ -42,7 +43,14 @@ function checkIgnored(drift: Block, kind: KindDeclaration, report: Report): void
     const name = literalString(item);
     const problem = name === undefined ? undefined : whyNotIgnored(name, kind.schema);
     if (name === undefined || problem === undefined) continue;
-    report(errorDiagnostic(`${quoted(name)} cannot be left to somebody else`, problem, { range: item }));
+    report(
+      errorDiagnostic(
+        "setting-cannot-be-ignored",
+        `${quoted(name)} cannot be left to somebody else`,
+        problem,
+        { range: item },
+      ),
+    );
   }
 }
 

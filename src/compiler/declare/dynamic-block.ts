@@ -35,19 +35,27 @@ export function readDynamic(block: Block, report: Report): DynamicBlock | undefi
   const [label, extra] = block.labels;
   if (label === undefined || extra !== undefined) {
     const detail = "It has one, the type of the blocks that it makes.";
-    fail(errorDiagnostic('A "dynamic" block has one name', detail, { range: extra ?? block.header }));
+    fail(
+      errorDiagnostic("invalid-block-labels", 'A "dynamic" block has one name', detail, {
+        range: extra ?? block.header,
+      }),
+    );
   }
   const { attributes, blocks } = readBody(block.body, rules, fail);
   const forEach = attributes.get("for_each")?.expression;
   const [content, second] = blocks;
   if (forEach === undefined) {
     const detail = "It says for which elements there is a block: for_each = [ … ].";
-    fail(errorDiagnostic('This "dynamic" block has no "for_each"', detail, { range: block.header }));
+    fail(
+      errorDiagnostic("missing-argument", 'This "dynamic" block has no "for_each"', detail, {
+        range: block.header,
+      }),
+    );
   }
   if (content === undefined || second !== undefined) {
     const detail = "It has one, with what each of the blocks holds: content { … }.";
     fail(
-      errorDiagnostic('A "dynamic" block has one "content" block', detail, {
+      errorDiagnostic("invalid-dynamic-content", 'A "dynamic" block has one "content" block', detail, {
         range: (second ?? block).header,
       }),
     );
@@ -57,7 +65,11 @@ export function readDynamic(block: Block, report: Report): DynamicBlock | undefi
   const iterator = given === undefined ? label?.value : iteratorName(given);
   if (given !== undefined && iterator === undefined) {
     const detail = "It names the variable that stands for an element, without quotes: iterator = hop.";
-    fail(errorDiagnostic("The iterator is not a single name", detail, { range: given }));
+    fail(
+      errorDiagnostic("invalid-dynamic-iterator", "The iterator is not a single name", detail, {
+        range: given,
+      }),
+    );
   }
   return isWhole
     ? { type: label!.value, forEach: forEach!, iterator: iterator!, content: content! }

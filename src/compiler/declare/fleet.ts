@@ -59,6 +59,7 @@ function oneWord<W extends string>(
   if (word === undefined) {
     report(
       errorDiagnostic(
+        "invalid-keyword",
         `"${attribute.name}" must be one of a few words`,
         `Write ${words.map((one) => `"${one}"`).join(" or ")}.`,
         { range: attribute.expression },

@@ -50,6 +50,7 @@ const ofSteps: readonly string[] = ["drift", "retries", "lifecycle"];
 const reportOfSteps = ({ type, typeRange }: Block, report: Report): void =>
   report(
     errorDiagnostic(
+      "misplaced-setting",
       `"${type}" does not go here`,
       "It is for steps only: a handler is nothing but an action.",
       {

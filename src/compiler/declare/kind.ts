@@ -44,6 +44,7 @@ export function declareKind(
   if (second !== undefined) {
     report(
       errorDiagnostic(
+        "multiple-kinds",
         `This ${role} has two kinds`,
         `"${first!.type}" comes first. ${role === "step" ? "Give each a step of its own: they run in the order they are written." : "Give each a handler of its own."}`,
         { range: second.header },
@@ -64,6 +65,7 @@ export function declareKind(
 function reportUnknown(block: Block, role: string, known: readonly string[], report: Report): void {
   report(
     errorDiagnostic(
+      "unknown-kind",
       `Unknown kind of ${role} ${quoted(block.type)}`,
       `There is no kind of ${role} of that name. ${block.type === "facts" ? "What is found on a host is host.facts, without a step." : suggestion(block.type, known)}`,
       { range: block.typeRange },
@@ -74,6 +76,7 @@ function reportUnknown(block: Block, role: string, known: readonly string[], rep
 function reportLabel(block: Block, report: Report): void {
   report(
     errorDiagnostic(
+      "unexpected-block-label",
       `${quoted(block.type)} takes no name`,
       "The step or handler around it has the name. Remove what stands between the word and the brace.",
       { range: block.labels[0]! },
@@ -84,6 +87,7 @@ function reportLabel(block: Block, report: Report): void {
 function reportNone(member: Block, role: string, known: readonly string[], report: Report): void {
   report(
     errorDiagnostic(
+      "missing-kind",
       `This ${role} has no kind`,
       `Say what it does with one block: ${known.map((name) => `${name} { … }`).join(", ")}.`,
       { range: member.header },

@@ -20,9 +20,14 @@ export function nameLabel(
   if (label === undefined || extra !== undefined) {
     const summary = label === undefined ? `This ${role} has no name` : `This ${role} has more than one name`;
     report(
-      errorDiagnostic(summary, `Write one name in quotes: ${role} ${quoted(label?.value ?? "name")} { … }.`, {
-        range: extra ?? block.header,
-      }),
+      errorDiagnostic(
+        "invalid-block-labels",
+        summary,
+        `Write one name in quotes: ${role} ${quoted(label?.value ?? "name")} { … }.`,
+        {
+          range: extra ?? block.header,
+        },
+      ),
     );
     return undefined;
   }
@@ -38,6 +43,7 @@ export function singleName(block: Block, report: Report): string | undefined {
   if (label !== undefined && extra === undefined && isIdentifier(label.value)) return label.value;
   report(
     errorDiagnostic(
+      "invalid-block-labels",
       `This ${block.type} is not named right`,
       `Write ${block.type} "name" { … }. A name has letters, digits, underscores and dashes, and does not start with a digit.`,
       { range: extra ?? label ?? block.header },
@@ -50,7 +56,11 @@ export function singleName(block: Block, report: Report): string | undefined {
 export function checkNoLabels(block: Block, report: Report): void {
   const [label] = block.labels;
   if (label === undefined) return;
-  report(errorDiagnostic(`"${block.type}" takes no name`, `Write ${block.type} { … }.`, { range: label }));
+  report(
+    errorDiagnostic("unexpected-block-label", `"${block.type}" takes no name`, `Write ${block.type} { … }.`, {
+      range: label,
+    }),
+  );
 }
 
 /** Reports and drops every member with the name of an earlier one. */
@@ -66,6 +76,7 @@ export function withoutRepeats<D extends { readonly name: string; readonly nameR
     else {
       report(
         errorDiagnostic(
+          "duplicate-declaration",
           `Second ${role} "${member.name}"`,
           `The first is at ${fileAndLine(first.nameRange)}. Give this one a name of its own.`,
           { range: member.nameRange },

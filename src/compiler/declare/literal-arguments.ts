@@ -39,6 +39,7 @@ export function literalBool(
 const reportNotLiteral = (attribute: Attribute, what: string, report: Report): void =>
   report(
     errorDiagnostic(
+      "literal-required",
       `"${attribute.name}" must be written out`,
       `It is needed before anything is evaluated: write ${what}.`,
       {

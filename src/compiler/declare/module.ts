@@ -41,9 +41,14 @@ export function declareModule(
   }
   if (!attributes.has("source")) {
     report(
-      errorDiagnostic(`Module "${name}" has no source`, 'Say where it is: source = "./modules/web".', {
-        range: block.header,
-      }),
+      errorDiagnostic(
+        "missing-module-source",
+        `Module "${name}" has no source`,
+        'Say where it is: source = "./modules/web".',
+        {
+          range: block.header,
+        },
+      ),
     );
   }
   checkSource(attributes.get("source")?.expression, report);
@@ -73,6 +78,7 @@ function checkSource(source: Expression | undefined, report: Report): void {
   if (problem === undefined) return;
   report(
     errorDiagnostic(
+      "invalid-module-source",
       "This is not a module's source",
       `${problem} Say where the module is: source = "./modules/web".`,
       { range: source },
@@ -83,6 +89,7 @@ function checkSource(source: Expression | undefined, report: Report): void {
 const reportBlock = (block: Block, report: Report): void =>
   report(
     errorDiagnostic(
+      "unsupported-block",
       `Block ${quoted(block.type)} in a module`,
       `A module's inputs are arguments: ${block.type} = ….`,
       {
@@ -110,6 +117,7 @@ function checkInputs(
     }
     report(
       errorDiagnostic(
+        "undeclared-variable",
         `Module "${name}" has no variable ${quoted(input.name)}`,
         `Nothing in its directory declares it. ${suggestion(input.name, declared)}`,
         { range: input.nameRange },
@@ -119,9 +127,14 @@ function checkInputs(
   for (const variable of variables.values()) {
     if (variable.default !== undefined || inputs.some((input) => input.name === variable.name)) continue;
     report(
-      errorDiagnostic(`Module "${name}" needs "${variable.name}"`, `Add ${variable.name} = … to it.`, {
-        range: block.header,
-      }),
+      errorDiagnostic(
+        "missing-variable-value",
+        `Module "${name}" needs "${variable.name}"`,
+        `Add ${variable.name} = … to it.`,
+        {
+          range: block.header,
+        },
+      ),
     );
   }
 }

@@ -44,9 +44,14 @@ function readDestroy(lifecycle: Block, report: Report): boolean {
   if (destroy === undefined) return true;
   if (destroy.kind === "keyword" && destroy.value !== null) return destroy.value;
   report(
-    errorDiagnostic('"destroy" must be written out', "Write true or false: nothing is evaluated for it.", {
-      range: destroy,
-    }),
+    errorDiagnostic(
+      "literal-required",
+      '"destroy" must be written out',
+      "Write true or false: nothing is evaluated for it.",
+      {
+        range: destroy,
+      },
+    ),
   );
   return true;
 }
@@ -72,6 +77,7 @@ function addressIn(content: BodyContent, name: string, block: Block, report: Rep
   if (address === undefined) {
     report(
       errorDiagnostic(
+        "invalid-resource-address",
         `"${name}" is not an address`,
         'Write the address of a resource, an instance or a module, without quotes: conn3x_file.web__config, conn3x_file.web__config["web1"], module.web.',
         { range: expression },
@@ -85,7 +91,9 @@ function needed(content: BodyContent, name: string, block: Block, report: Report
   const found = content.attributes.get(name)?.expression;
   if (found === undefined) {
     report(
-      errorDiagnostic(`"${block.type}" needs "${name}"`, `Add ${name} = … to it.`, { range: block.header }),
+      errorDiagnostic("missing-argument", `"${block.type}" needs "${name}"`, `Add ${name} = … to it.`, {
+        range: block.header,
+      }),
     );
   }
   return found;

@@ -14,9 +14,14 @@ export function referenceList(attribute: Attribute, report: Report): readonly Ex
   const { name, expression } = attribute;
   if (expression.kind !== "tuple") {
     report(
-      errorDiagnostic(`"${name}" is not a list`, `Write the references in brackets: ${name} = [ … ].`, {
-        range: expression,
-      }),
+      errorDiagnostic(
+        "invalid-reference-list",
+        `"${name}" is not a list`,
+        `Write the references in brackets: ${name} = [ … ].`,
+        {
+          range: expression,
+        },
+      ),
     );
     return [];
   }
@@ -24,6 +29,7 @@ export function referenceList(attribute: Attribute, report: Report): readonly Ex
     if (referencePath(item) !== undefined) return true;
     report(
       errorDiagnostic(
+        "invalid-reference-list",
         `"${name}" holds something that is not a reference`,
         "Name what is to be waited for, without quotes: circuit.base, aws_instance.web, module.network.",
         { range: item },

@@ -31,6 +31,7 @@ export function declareResource(block: Block, kinds: KindRegistry, report: Repor
   if (kind === undefined) {
     report(
       errorDiagnostic(
+        "unknown-resource-type",
         `Unknown ${what} type ${quoted(type.value)}`,
         `Conn3x has no ${what} of this type. ${suggestion(type.value, [...known.keys()].sort())}`,
         { range: type },
@@ -67,6 +68,7 @@ function resourceLabels({ labels, header }: Block, report: Report): readonly [La
     return [type, name];
   report(
     errorDiagnostic(
+      "invalid-block-labels",
       "This resource is not named right",
       'Write resource "type" "name" { … }. A name has letters, digits, underscores and dashes, and does not start with a digit.',
       { range: header },
@@ -98,6 +100,7 @@ function reportCircuitNames({ expression }: Attribute, report: Report): void {
     if (root !== "circuit" && root !== "step" && root !== "handler") continue;
     report(
       errorDiagnostic(
+        "reference-not-allowed",
         `"${root}" means nothing outside of circuits`,
         "Name the resources that they become, such as conn3x_file.web__config: CIRCUIT__STEP.",
         { range: item },

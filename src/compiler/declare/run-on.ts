@@ -33,6 +33,7 @@ export function runOnLogin(
   if (kind !== undefined && kind !== "a string" && kind !== "an object") {
     report(
       errorDiagnostic(
+        "invalid-run-on",
         `"run_on" is ${kind}`,
         'Name a host of the circuit, or write { address = "10.0.1.9" }. Without it the step is done on its own host.',
         { range: runOn },
@@ -44,6 +45,7 @@ export function runOnLogin(
   if (text !== undefined && hosts.names !== undefined && !hosts.names.includes(text)) {
     report(
       errorDiagnostic(
+        "unknown-host",
         `Unknown host ${quoted(text)}`,
         `Circuit "${scope.circuit.name}" has no host of that name. ${suggestion(text, hosts.names)} A host that is not in the circuit is written as { address = "10.0.1.9" }.`,
         { range: runOn },
@@ -84,6 +86,7 @@ function ownLogin(object: Expression & { readonly kind: "object" }, scope: Scope
     if (range === undefined) continue;
     report(
       errorDiagnostic(
+        "unsupported-run-on-setting",
         `"${name}" mean nothing in run_on`,
         "The step is about its own host: so are host and each.",
         { range },

@@ -35,9 +35,14 @@ export function declareSsh(
   const block = onlyOne(blocks, where, report);
   if (attribute !== undefined && block !== undefined) {
     report(
-      errorDiagnostic('"ssh" is given twice', `Use either a block or an argument in ${where}, not both.`, {
-        range: block.header,
-      }),
+      errorDiagnostic(
+        "duplicate-setting",
+        '"ssh" is given twice',
+        `Use either a block or an argument in ${where}, not both.`,
+        {
+          range: block.header,
+        },
+      ),
     );
   }
   if (block !== undefined) return fromBlock(block, report);
@@ -97,6 +102,7 @@ function checkJumpPath(settings: ReadonlyMap<string, Expression>, report: Report
 
 const bastionTwice = (range: Expression) =>
   errorDiagnostic(
+    "duplicate-setting",
     '"bastion" is given twice',
     "Write blocks, one for each hop, or a list of them, not both.",
     {

@@ -107,6 +107,7 @@ export function runsOnce(attribute: Attribute | undefined, report: Report): bool
   if (expression.kind === "keyword" && expression.value !== null) return expression.value;
   report(
     errorDiagnostic(
+      "literal-required",
       '"run_once" must be written out',
       "Write true or false: it decides what instances there are.",
       {
@@ -134,6 +135,7 @@ export function notifications(notify: Attribute, report: Report): readonly Notif
   if (expression.kind !== "tuple") {
     report(
       errorDiagnostic(
+        "invalid-notify",
         '"notify" is not a list',
         "Write the handlers in brackets: notify = [handler.reload].",
         { range: expression },
@@ -148,6 +150,7 @@ export function notifications(notify: Attribute, report: Report): readonly Notif
     if (handler === undefined) {
       report(
         errorDiagnostic(
+          "invalid-notify",
           '"notify" holds something that is not a handler',
           'Name handlers of this circuit: handler.reload, or "reload".',
           { range: item },

@@ -11,12 +11,13 @@ import { literalString } from "../hosts/literal.ts";
 /** The tags of a step or module, each once; none without the argument. Wrong ones are reported and left out. */
 export function declareTags(attribute: Attribute | undefined, report: Report): readonly string[] {
   if (attribute === undefined || isBroken(attribute.expression)) return [];
-  const fail = (summary: string, detail: string, range: Expression): readonly string[] => {
-    report(errorDiagnostic(summary, detail, { range }));
+  const fail = (code: string, summary: string, detail: string, range: Expression): readonly string[] => {
+    report(errorDiagnostic(code, summary, detail, { range }));
     return [];
   };
   const notLiteral = (range: Expression) =>
     fail(
+      "literal-required",
       '"tags" must be written out',
       'Steps are chosen before anything is evaluated. Write a list of texts without ${…}: tags = ["app", "config"].',
       range,
@@ -27,7 +28,9 @@ export function declareTags(attribute: Attribute | undefined, report: Report): r
     const tag = literalString(item);
     if (tag === undefined) return notLiteral(item);
     const problem = tagProblem(tag);
-    return problem === undefined ? [tag] : fail(`${quoted(tag)} cannot be a tag`, problem, item);
+    return problem === undefined
+      ? [tag]
+      : fail("invalid-tag", `${quoted(tag)} cannot be a tag`, problem, item);
   });
   return [...new Set(tags)];
 }

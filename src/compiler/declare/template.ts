@@ -33,6 +33,6 @@ function isSecret(attribute: Attribute | undefined, report: Report): boolean {
   const { expression } = attribute;
   if (expression.kind === "keyword") return expression.value === true;
   const detail = "Write true or false: it decides which setting of the file gets the text.";
-  report(errorDiagnostic('"secret" must be written out', detail, { range: expression }));
+  report(errorDiagnostic("literal-required", '"secret" must be written out', detail, { range: expression }));
   return true;
 }

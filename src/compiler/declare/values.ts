@@ -21,9 +21,14 @@ export function declareLocals(block: Block, report: Report): readonly NamedExpre
       locals.push({ name: item.name, expression: item.expression, range: item.nameRange });
     } else {
       report(
-        errorDiagnostic(`Block ${quoted(item.type)} in locals`, `Locals are arguments: ${item.type} = ….`, {
-          range: item.header,
-        }),
+        errorDiagnostic(
+          "unsupported-block",
+          `Block ${quoted(item.type)} in locals`,
+          `Locals are arguments: ${item.type} = ….`,
+          {
+            range: item.header,
+          },
+        ),
       );
     }
   }

@@ -46,6 +46,7 @@ function declareValidation(block: Block, variable: string, report: Report): Cond
   if (declared !== undefined && !refersTo(variable, declared.condition)) {
     report(
       errorDiagnostic(
+        "validation-without-variable",
         "The condition is not about its variable",
         `It must refer to var.${variable}: a value that is given is tested by it.`,
         { range: declared.condition },
@@ -81,6 +82,7 @@ const reservedNames: readonly string[] = [
 
 const reservedName = (name: string, range: SourceRange) =>
   errorDiagnostic(
+    "reserved-variable-name",
     `"${name}" cannot name a variable`,
     "In a module block it has a meaning of its own. Choose another name.",
     { range },
@@ -88,16 +90,19 @@ const reservedName = (name: string, range: SourceRange) =>
 
 /** Reports references and calls: a default is needed before either can be evaluated. */
 function checkDefault(written: Expression, report: Report): void {
-  const fail = (summary: string, range: SourceRange): void =>
+  const fail = (code: string, summary: string, range: SourceRange): void =>
     report(
       errorDiagnostic(
+        code,
         summary,
         "A default stands for itself. What is made of other values goes into locals { … }.",
         { range },
       ),
     );
   visitExpression(written, (node, hidden) => {
-    if (node.kind === "variable" && !hidden.has(node.name)) fail("A default cannot refer to anything", node);
-    else if (node.kind === "call") fail("A default cannot call functions", node.nameRange);
+    if (node.kind === "variable" && !hidden.has(node.name))
+      fail("reference-in-constant", "A default cannot refer to anything", node);
+    else if (node.kind === "call")
+      fail("function-call-in-constant", "A default cannot call functions", node.nameRange);
   });
 }

@@ -62,9 +62,14 @@ export function checkNames(hosts: ObjectExpression, report: Report): void {
     if (!isHostName(name)) report(badHostName(name, { range: key }));
     else if (seen.has(name)) {
       report(
-        errorDiagnostic(`Second host ${quoted(name)}`, "A host can be listed only once in a circuit.", {
-          range: key,
-        }),
+        errorDiagnostic(
+          "duplicate-host",
+          `Second host ${quoted(name)}`,
+          "A host can be listed only once in a circuit.",
+          {
+            range: key,
+          },
+        ),
       );
     }
     seen.add(name);

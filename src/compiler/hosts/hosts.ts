@@ -239,6 +239,7 @@ export function checkHostsScope(hosts: Expression, report: Report): void {
     if (node.kind !== "variable" || hidden.has(node.name) || !roots.has(node.name)) return;
     report(
       errorDiagnostic(
+        "reference-not-allowed",
         `"${node.name}" cannot be used in hosts`,
         "It has a meaning only inside the steps and handlers, which are made for each of the hosts.",
         { range: node },

@@ -261,6 +261,7 @@ function checkWritten(context: SecretsContext): void {
 
 const fromOurs = (secret: Expression): Diagnostic =>
   errorDiagnostic(
+    "login-secret-from-provider",
     "A login secret cannot come from a Conn3x resource or function",
     "All of these log in with the provider's configuration, which the secret becomes a part of: they would wait for each other. Take it from a variable, a file, or another provider's resource.",
     { range: secret },
@@ -268,6 +269,7 @@ const fromOurs = (secret: Expression): Diagnostic =>
 
 const forOurs = (secret: Expression): Diagnostic =>
   errorDiagnostic(
+    "login-secret-for-computed-hosts",
     "Hosts that come from a Conn3x resource or function cannot have login secrets of their own",
     "The secrets become a part of the provider's configuration, by the hosts' names, and the resource that the hosts come from waits for it. Set one secret for the whole circuit, or name the hosts without that resource.",
     { range: secret },

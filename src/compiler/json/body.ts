@@ -68,9 +68,14 @@ function itemsOf(node: JsonNode, owner: BlockContext, context: Context): readonl
 
 /** @param key of the later one */
 export const setTwice = (key: JsonString): Diagnostic =>
-  errorDiagnostic("Attribute set twice", `${quoted(key.value)} is set before. Delete one of them.`, {
-    range: key,
-  });
+  errorDiagnostic(
+    "duplicate-attribute",
+    "Attribute set twice",
+    `${quoted(key.value)} is set before. Delete one of them.`,
+    {
+      range: key,
+    },
+  );
 
 /** The members of an object, or of all objects in an array. */
 function membersOf(node: JsonNode, { report }: Context): readonly JsonMember[] {
@@ -78,9 +83,14 @@ function membersOf(node: JsonNode, { report }: Context): readonly JsonMember[] {
   return objects.flatMap((object) => {
     if (object.kind === "object") return object.members;
     report(
-      errorDiagnostic("Here there must be an object", "The content of a block is written as a JSON object.", {
-        range: object,
-      }),
+      errorDiagnostic(
+        "json-object-required",
+        "Here there must be an object",
+        "The content of a block is written as a JSON object.",
+        {
+          range: object,
+        },
+      ),
     );
     return [];
   });

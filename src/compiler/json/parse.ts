@@ -39,7 +39,7 @@ const advice: Readonly<Record<JsonExpected, string>> = {
 function notJson(file: SourceFile, { expected, at, start: from }: JsonSyntaxError): Diagnostic {
   const end = Math.min(Math.max(at, from + 1), file.text.length);
   const range = { file, start: Math.min(from, end), end };
-  return errorDiagnostic("This is not JSON", advice[expected], { range });
+  return errorDiagnostic("invalid-json", "This is not JSON", advice[expected], { range });
 }
 
 interface Reading {

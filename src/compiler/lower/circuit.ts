@@ -211,6 +211,7 @@ function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
     if (mayHave(circuit, "handler", handler)) continue;
     report(
       errorDiagnostic(
+        "unknown-handler",
         `Unknown handler ${quoted(handler)}`,
         `Circuit "${circuit.name}" has no handler of that name. ${suggestion(handler, names)}${circuit.isCalled ? ofCaller : ""}`,
         { range },
@@ -221,9 +222,14 @@ function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
   for (const { handler, again } of known) {
     for (const range of again) {
       report(
-        warningDiagnostic(`Handler "${handler}" is notified twice`, "Once is enough: it runs once.", {
-          range,
-        }),
+        warningDiagnostic(
+          "duplicate-notification",
+          `Handler "${handler}" is notified twice`,
+          "Once is enough: it runs once.",
+          {
+            range,
+          },
+        ),
       );
     }
   }
@@ -233,6 +239,7 @@ function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
     if (steps.some((step) => notifies(step, handler))) continue;
     report(
       warningDiagnostic(
+        "unused-handler",
         `Nothing notifies handler "${handler.name}"`,
         `It runs once, when it is first applied, and never again. Add notify = [handler.${handler.name}] to the steps that need it, or remove it.`,
         { range: handler.nameRange },

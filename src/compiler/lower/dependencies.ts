@@ -67,12 +67,13 @@ function dependency(
   report: Report,
 ): readonly string[] {
   const [root, name] = referencePath(item)!;
-  const fail = (summary: string, detail: string): readonly string[] => {
-    report(errorDiagnostic(summary, detail, { range: item }));
+  const fail = (code: string, summary: string, detail: string): readonly string[] => {
+    report(errorDiagnostic(code, summary, detail, { range: item }));
     return [];
   };
   if (name === undefined || valuesOnly.includes(root!)) {
     return fail(
+      "invalid-dependency",
       `"${root}" is not something to depend on`,
       "Name what is to be waited for: circuit.base, aws_instance.web, module.network.",
     );
@@ -81,6 +82,7 @@ function dependency(
     const other = circuits.get(name);
     return other === undefined
       ? fail(
+          "unknown-circuit",
           `${unknownCircuit}${quoted(name)}`,
           `There is no circuit of that name. ${suggestion(name, [...circuits.keys()])}`,
         )
@@ -92,8 +94,13 @@ function dependency(
     const exists = circuit.steps.some((one) => one.name === name);
     if (!exists && mayHave(circuit, "step", name)) return [];
     return exists
-      ? fail(`"step.${name}" cannot be waited for here`, "A step waits for earlier steps only.")
+      ? fail(
+          "invalid-dependency",
+          `"step.${name}" cannot be waited for here`,
+          "A step waits for earlier steps only.",
+        )
       : fail(
+          "unknown-step",
           `Unknown step "${name}"`,
           `Circuit "${circuit.name}" has no step of that name. ${suggestion(name, [...steps.keys()])}`,
         );
@@ -103,6 +110,7 @@ function dependency(
     return modules.has(name)
       ? addressOf(circuit, call)
       : fail(
+          "invalid-dependency",
           `"module.${name}" cannot be waited for here`,
           "Only what comes after it in its circuit can wait for it.",
         );
@@ -114,10 +122,11 @@ function handlerDependency(
   item: Expression,
   name: string,
   circuit: CircuitDeclaration,
-  fail: (summary: string, detail: string) => readonly string[],
+  fail: (code: string, summary: string, detail: string) => readonly string[],
 ): readonly string[] {
   if (circuit.dependsOn.includes(item)) {
     return fail(
+      "invalid-dependency",
       "A circuit cannot wait for a handler",
       "Name it in the depends_on of the step that needs it. For a handler of another circuit, wait for that: circuit.NAME.",
     );
@@ -127,6 +136,7 @@ function handlerDependency(
   if (mayHave(circuit, "handler", name)) return [];
   const names = circuit.handlers.map((one) => one.name);
   return fail(
+    "unknown-handler",
     `Unknown handler ${quoted(name)}`,
     `Circuit "${circuit.name}" has no handler of that name. ${suggestion(name, names)}`,
   );

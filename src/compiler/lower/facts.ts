@@ -27,6 +27,7 @@ export function declareFacts(circuit: CircuitDeclaration, kinds: KindRegistry): 
     return {
       range: undefined,
       meaning: {
+        code: "unsupported-feature",
         summary: '"host.facts" is not supported by this version',
         detail: "It belongs to the language, but there is no kind of resource here that finds facts.",
       },

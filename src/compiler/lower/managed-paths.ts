@@ -215,6 +215,7 @@ const reportedOf =
     if (own.length > 0) return;
     report(
       errorDiagnostic(
+        "unknown-managed-paths",
         `Step "${step.name}" cannot know what step "${other.name}" puts there`,
         `Its path refers to a step that is not before "${step.name}", which ${possible(step, "purge") === undefined ? "sets what is in a directory" : "purges a directory"} and has to spare what other steps put into it. Move "${step.name}" behind the steps that the path refers to.`,
         { range: searchOf(step)! },

@@ -60,11 +60,13 @@ export function checkLateNotifications(circuit: CircuitDeclaration, report: Repo
       report(
         step === waiting
           ? errorDiagnostic(
+              "dependency-cycle",
               `"${step.name}" and handler "${name}" wait for each other`,
               "A handler runs after what notifies it, and before what names it in depends_on. Remove one of the two, or declare a second handler to notify.",
               { range },
             )
           : errorDiagnostic(
+              "handler-notified-too-late",
               `Handler "${name}" is notified after it has run`,
               `It runs once, before "${waiting.name}", which waits for it. Move "${step.name}" before "${waiting.name}", or declare a second handler for it to notify.`,
               { range },

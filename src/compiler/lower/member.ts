@@ -258,12 +258,18 @@ function withLogin(
 
 const nothingToRemove = (onRemove: Attribute, kind: KindDeclaration): Diagnostic =>
   errorDiagnostic(
+    "unsupported-on-remove",
     `"on_remove" means nothing for "${kind.name}"`,
     "Removing a step of this kind changes nothing on the host. Remove the argument.",
     { range: onRemove.nameRange },
   );
 
 const givenTwice = (second: Attribute): Diagnostic =>
-  errorDiagnostic('"on_remove" is given twice', "It is set in the step already. Remove it here.", {
-    range: second.nameRange,
-  });
+  errorDiagnostic(
+    "duplicate-setting",
+    '"on_remove" is given twice',
+    "It is set in the step already. Remove it here.",
+    {
+      range: second.nameRange,
+    },
+  );

@@ -27,6 +27,7 @@ export function withCircuitLogins(
   if (own !== undefined) {
     report(
       errorDiagnostic(
+        "circuit-logins-conflict",
         '"circuit_logins" would be replaced',
         "The compiler writes it for circuits that have login secrets. Put these into the circuit's ssh block, or its hosts, and remove it here.",
         { range: own.nameRange },

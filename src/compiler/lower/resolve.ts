@@ -71,7 +71,11 @@ function resolveRoot(
 ): Expression | undefined {
   if (name === "host") return scope.host(build);
   if (name === "step") {
-    report(errorDiagnostic('"step" alone means nothing', "Name one: step.config.", { range }));
+    report(
+      errorDiagnostic("incomplete-reference", '"step" alone means nothing', "Name one: step.config.", {
+        range,
+      }),
+    );
     return build.broken();
   }
   if (name === "handler" || name === "circuit") {
@@ -119,7 +123,7 @@ function resolveModule(
   if (modules === undefined) {
     const detail = "It runs after logging in. Take the value from a variable or a local value.";
     return meaningless(
-      { summary: `Module "${name}" cannot be used to log in`, detail },
+      { code: "reference-not-allowed", summary: `Module "${name}" cannot be used to log in`, detail },
       range,
       build,
       report,
@@ -129,8 +133,13 @@ function resolveModule(
   const rule = "The outputs of a module in a circuit are there for what comes after it.";
   report(
     where === `module "${name}"`
-      ? errorDiagnostic(`Module "${name}" refers to itself`, rule, { range })
-      : errorDiagnostic(`Module "${name}" comes later`, `${rule} Move it before ${where}.`, { range }),
+      ? errorDiagnostic("self-reference", `Module "${name}" refers to itself`, rule, { range })
+      : errorDiagnostic(
+          "forward-reference",
+          `Module "${name}" comes later`,
+          `${rule} Move it before ${where}.`,
+          { range },
+        ),
   );
   return build.broken();
 }
@@ -156,6 +165,7 @@ function resolveHost(node: AttributeAccess, scope: Scope, build: Builder, report
   if (hostAttributes.includes(node.name)) return build.attributeOf(scope.host(build), node.name);
   report(
     errorDiagnostic(
+      "unsupported-attribute",
       `Unknown attribute "${node.name}" of host`,
       `A host has no such attribute. ${suggestion(node.name, hostAttributes)} What else is known of it goes into its vars.`,
       { range: node.nameRange },
@@ -169,12 +179,12 @@ const groupsOf = (host: Expression, build: Builder): Expression =>
   build.call("try", build.attributeOf(host, "groups"), build.tuple([]));
 
 function meaningless(
-  { summary, detail }: Meaningless,
+  { code, summary, detail }: Meaningless,
   range: SourceRange,
   build: Builder,
   report: Report,
 ): Expression {
-  report(errorDiagnostic(summary, detail, { range }));
+  report(errorDiagnostic(code, summary, detail, { range }));
   return build.broken();
 }
 
@@ -215,6 +225,7 @@ function earlierStep(node: AttributeAccess, scope: Scope, report: Report): StepD
   if (!exists) {
     report(
       errorDiagnostic(
+        "unknown-step",
         `Unknown step "${node.name}"`,
         `Circuit "${scope.circuit.name}" has no step of that name. ${suggestion(node.name, [...scope.steps.keys()])}`,
         { range },
@@ -222,13 +233,19 @@ function earlierStep(node: AttributeAccess, scope: Scope, report: Report): StepD
     );
   } else if (scope.where === `step "${node.name}"`) {
     report(
-      errorDiagnostic(`Step "${node.name}" refers to itself`, "A step may refer to earlier steps only.", {
-        range,
-      }),
+      errorDiagnostic(
+        "self-reference",
+        `Step "${node.name}" refers to itself`,
+        "A step may refer to earlier steps only.",
+        {
+          range,
+        },
+      ),
     );
   } else {
     report(
       errorDiagnostic(
+        "forward-reference",
         `Step "${node.name}" comes later`,
         `${scope.where.replace(/^\w/, (first) => first.toUpperCase())} may refer to earlier steps only. Move the step "${node.name}" before it.`,
         { range },
@@ -241,11 +258,13 @@ function earlierStep(node: AttributeAccess, scope: Scope, report: Report): StepD
 const misplaced = (root: "handler" | "circuit", range: SourceRange): Diagnostic =>
   root === "handler"
     ? errorDiagnostic(
+        "reference-not-allowed",
         '"handler" is only for notify',
         "A handler has no values to refer to. Write notify = [handler.reload] in the step.",
         { range },
       )
     : errorDiagnostic(
+        "reference-not-allowed",
         '"circuit" is only for depends_on',
         "A circuit has no values to refer to. Refer to one of its resources: conn3x_file.web__config[host.name].",
         { range },
@@ -256,6 +275,7 @@ const hiddenCarrier = (
   carrier: string,
 ): Diagnostic =>
   errorDiagnostic(
+    "reference-not-allowed",
     `"${root.name}" cannot be used here`,
     `A for expression around it has a variable named "${carrier}", which hides what it is made of. Rename that variable.`,
     { range: root.range },

@@ -12,6 +12,7 @@ import type { Builder } from "./build.ts";
 
 /** The error for a name without a meaning where it is written. */
 export interface Meaningless {
+  readonly code: string;
   readonly summary: string;
   readonly detail: string;
 }
@@ -87,6 +88,7 @@ export const forEachScope = (base: ScopeBase): Scope => ({
   ...base,
   ...hostVariable,
   each: {
+    code: "reference-not-allowed",
     summary: '"each" cannot be used in for_each',
     detail: "for_each makes what each stands for. The host it is made for is host.",
   },
@@ -102,12 +104,14 @@ export const secretScope = (base: Pick<ScopeBase, "circuit" | "where">, ownKeys:
   steps: new Map(),
   each: ownKeys
     ? {
+        code: "reference-not-allowed",
         summary: '"each" cannot be used in a login secret here',
         detail:
           "A step logs in to a host in one way, whatever its for_each says. The host it is made for is host.",
       }
     : { key: hostVariable.hostName, value: hostVariable.host },
   facts: {
+    code: "reference-not-allowed",
     summary: '"host.facts" cannot be used to log in',
     detail: "Facts are found after logging in. What is known of a host beforehand goes into its vars.",
   },
@@ -121,6 +125,7 @@ export const circuitScope = (member: Scope): Scope => ({
   modules: undefined,
   each: { key: member.hostName, value: member.host },
   facts: {
+    code: "reference-not-allowed",
     summary: '"host.facts" cannot be used to log in',
     detail: "Facts are found after logging in. What is known of a host beforehand goes into its vars.",
   },

@@ -50,6 +50,7 @@ function whyNotOurs(name: string, text: string): Diagnostic | undefined {
   const header = readHeader(text);
   if (header === undefined) {
     return errorDiagnostic(
+      "output-file-conflict",
       `${name} is in the way`,
       "The compiler would write a file of this name, and the one that is there was not written by it. Rename it, or the circuit file.",
     );
@@ -59,6 +60,7 @@ function whyNotOurs(name: string, text: string): Diagnostic | undefined {
 
 const editedByHand = (name: string, source: string, fate: string): Diagnostic =>
   errorDiagnostic(
+    "generated-file-modified",
     `${name} was changed by hand`,
     `It is generated from ${source}, and would be ${fate}. Move the change to the circuit file, then delete ${name} and compile again.`,
   );

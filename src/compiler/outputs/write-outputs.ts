@@ -44,6 +44,7 @@ export async function writeOutputs(
     makeDirectory(directory);
   } catch (error) {
     const problem = errorDiagnostic(
+      "directory-create-failed",
       "Directory cannot be made",
       `${directory}: ${systemErrorSentence(error)}`,
     );
@@ -71,6 +72,10 @@ export async function carryOut(directory: string, plan: OutputPlan): Promise<Out
 }
 
 const cannot = (what: string, path: string, error: unknown): Diagnostic =>
-  errorDiagnostic(`Cannot ${what} ${path}`, sentence(systemErrorSentence(error)));
+  errorDiagnostic(
+    "generated-file-update-failed",
+    `Cannot ${what} ${path}`,
+    sentence(systemErrorSentence(error)),
+  );
 
 const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;

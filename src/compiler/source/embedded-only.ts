@@ -59,6 +59,7 @@ const ofMoves = ({ moved }: Circuit): readonly Diagnostic[] =>
     const instance =
       resource === undefined ? `${what}["KEY"].TYPE.NAME["${hosts.from}"]` : `${what}["${hosts.from}/KEY"]`;
     return warningDiagnostic(
+      "host-move-requires-embedded-engine",
       "OpenTofu moves a part of a renamed host only",
       `What ${what} made on ${hosts.from} has keys that are known only when its for_each is evaluated: plain OpenTofu and Terraform destroy it and make it again. Add a moved block for each: from = ${instance}.`,
       { range },
@@ -69,11 +70,19 @@ function ofRemoved({ from: { modules, resource }, range }: Removed): readonly Di
   if (resource?.key === undefined && modules.every(({ key }) => key === undefined)) return [];
   const detail =
     "Plain OpenTofu and Terraform remove whole resources and modules so, and take this block for an error. An instance is removed by taking it out of its for_each or count.";
-  return [warningDiagnostic("OpenTofu removes no single instances", detail, { range })];
+  return [
+    warningDiagnostic(
+      "instance-removal-requires-embedded-engine",
+      "OpenTofu removes no single instances",
+      detail,
+      { range },
+    ),
+  ];
 }
 
 const ofAnalyzer = ({ name, range }: AnalyzerBlock): Diagnostic =>
   warningDiagnostic(
+    "analyzers-require-embedded-engine",
     "OpenTofu runs no analyzers",
     `Plain OpenTofu and Terraform plan without analyzer "${name}". conn3x plan -engine=tofu runs it.`,
     { range },
@@ -96,6 +105,7 @@ const noEffect = (
     ? []
     : [
         warningDiagnostic(
+          "setting-requires-embedded-engine",
           `${settings.join(" and ")} ${settings.length === 1 ? "has" : "have"} no effect with OpenTofu`,
           `${what} sets ${settings.join(" and ")}, which the embedded engine acts on. Plain OpenTofu and Terraform do not know of it.`,
           { range },

@@ -102,11 +102,13 @@ async function loadModule(
   const path = await realpath(directory).catch(() => undefined);
   if (path === undefined || !(await stat(path)).isDirectory()) {
     const detail = `There is no directory ${directory}. A module's source is relative to the directory that calls it.`;
-    return { problem: errorDiagnostic("The module is not there", detail, { range }) };
+    return { problem: errorDiagnostic("module-not-found", "The module is not there", detail, { range }) };
   }
   if (trail.includes(path)) {
     const detail = `${directory} calls it, directly or through other modules. Remove one of these calls.`;
-    return { problem: errorDiagnostic("A module cannot contain itself", detail, { range }) };
+    return {
+      problem: errorDiagnostic("recursive-module", "A module cannot contain itself", detail, { range }),
+    };
   }
   const loading = loader.modules.get(path) ?? loadDirectory(directory, trail, loader);
   loader.modules.set(path, loading);
@@ -177,12 +179,14 @@ function checkSource(name: string, file: SourceFile): Diagnostic | undefined {
     return header.intact
       ? undefined
       : warningDiagnostic(
+          "generated-file-modified",
           `${file.name} was changed by hand`,
           `It is generated from ${header.source}, which is what counts here: the change has no effect. Make it there.`,
         );
   }
   if (isOverride(name)) {
     return errorDiagnostic(
+      "unsupported-feature",
       "Override files are not supported by this version",
       `OpenTofu merges ${file.name} into the other files. Put its settings there.`,
       { range: { file, start: 0, end: 0 } },
@@ -196,6 +200,7 @@ function noConfiguration(directory: string, compiled: readonly string[]): Diagno
   const where = isWorkedIn ? "this directory" : directory;
   const advice = isWorkedIn ? " `conn3x init -example` writes one to start from." : "";
   return errorDiagnostic(
+    "no-configuration",
     "No configuration here",
     compiled.length === 0
       ? `There is no file in ${where} that ends in .circuit.hcl, .tf or .tofu (or one of these and .json).${advice}`
@@ -205,6 +210,7 @@ function noConfiguration(directory: string, compiled: readonly string[]): Diagno
 
 const sameOutput = (name: string, directory: string): Diagnostic =>
   errorDiagnostic(
+    "output-file-collision",
     `${name} and ${name}.json compile to the same file`,
     `Rename one of the two in ${directory}, or merge them.`,
   );

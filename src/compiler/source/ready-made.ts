@@ -39,5 +39,10 @@ export async function checkReadyMade(name: string, range?: SourceRange): Promise
     names.length === 0
       ? `${readyMadeDirectory(".")} is missing or empty. Install Conn3x again.`
       : `There is no ${quoted(name)}.${didYouMean(name, names)} conn3x circuits list shows all of them.`;
-  return errorDiagnostic("Unknown ready-made circuit", detail, range && { range });
+  return errorDiagnostic(
+    "unknown-ready-made-circuit",
+    "Unknown ready-made circuit",
+    detail,
+    range && { range },
+  );
 }

@@ -26,7 +26,7 @@ export async function renewWhere(
     } catch (error) {
       if (!(error instanceof HostError) || error.code === "closed") throw error;
       const detail = `After this step a new login on ${login.host} fails: ${error.message}\nThis run continues over its open connection, but a step that needs sudo again can fail. Unless a later step restores the login, the next run needs other ssh settings.`;
-      note?.(warningDiagnostic("The login of this run no longer works", detail));
+      note?.(warningDiagnostic("login-renewal-failed", "The login of this run no longer works", detail));
     }
   };
   await Promise.all(access.all().filter(isAffected).map(renew));

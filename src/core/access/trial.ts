@@ -31,12 +31,12 @@ export async function runTrial(
   if (refusal !== undefined) {
     const outcome = await abort(session, id, seconds);
     const detail = `${login.host}: could not ${purpose}, because a new login failed afterwards: ${refusal}\n${outcome}`;
-    throw new Failure(errorDiagnostic("The change would lock this run out", detail));
+    throw new Failure(errorDiagnostic("login-lockout", "The change would lock this run out", detail));
   }
   const port = access.current()?.port ?? ownPort;
   if (port !== ownPort) {
     const detail = `${login.host} now answers on port ${port}, and this run goes on there. Set port = ${port} in its ssh block before the next run.`;
-    note?.(warningDiagnostic("The host's SSH port has changed", detail));
+    note?.(warningDiagnostic("ssh-port-changed", "The host's SSH port has changed", detail));
   }
   await renewWhere(session, (other) => other !== access, note);
 }

@@ -83,6 +83,7 @@ export function hostChanged(object: string, names: readonly string[], isUntouche
   const what = names.length === 0 ? "it is gone" : `${names.join(", ")} changed`;
   const done = isUntouched ? "Nothing was done" : "Nothing more is done";
   return errorDiagnostic(
+    "host-changed-since-plan",
     "Host has changed since the plan",
     `${object}: ${what}. ${done} on this host, so that nothing happens which the plan did not show. Plan again, with a refresh.`,
   );

@@ -73,18 +73,21 @@ const whose: Readonly<Record<Runner, { readonly run: string; readonly it: string
 
 const waited = ({ login }: Session, runner: Runner, purposes: string, seconds: number): Diagnostic =>
   warningDiagnostic(
+    "waited-for-earlier-command",
     `Waited for ${whose[runner].run}`,
     `${login.host}: ${whose[runner].it} was still running (${purposes}). It was waited for, ${Math.ceil(seconds)} s, and nothing was begun beside it.`,
   );
 
 const stopped = ({ login }: Session, runner: Runner, purposes: string): Diagnostic =>
   errorDiagnostic(
+    "interrupted",
     "Stopped",
     `${login.host}: the run was asked to stop while it waited for ${whose[runner].it} (${purposes}).`,
   );
 
 const endless = ({ login }: Session, runner: Runner, purposes: string, seconds: number): Diagnostic =>
   errorDiagnostic(
+    "earlier-command-still-running",
     runner === "ours" ? "An interrupted run's command still runs" : "Another project's command still runs",
     `${login.host}: ${whose[runner].it} (${purposes}) still runs after ${Math.ceil(seconds)} s, beyond its time limit. Nothing was begun beside it. End it on the host, then apply again.`,
   );

@@ -15,6 +15,7 @@ export async function localContent({ localPath, sha256 }: LocalContent): Promise
   if (now !== sha256) {
     throw new Failure(
       errorDiagnostic(
+        "local-file-changed-since-plan",
         "Local file has changed since the plan",
         `${localPath} on this machine is not the file that was planned with. Plan again.`,
       ),
@@ -51,5 +52,9 @@ async function look(path: string): Promise<{ readonly size: number; readonly now
 
 const unreadable = (path: string, error: unknown): Failure =>
   new Failure(
-    errorDiagnostic("Local file cannot be read", `${path} on this machine: ${systemErrorSentence(error)}`),
+    errorDiagnostic(
+      "local-file-read-failed",
+      "Local file cannot be read",
+      `${path} on this machine: ${systemErrorSentence(error)}`,
+    ),
   );

@@ -67,7 +67,7 @@ describe("perform", () => {
 
   test("nothing is done after a refusal", async () => {
     const session = scriptedSession();
-    const refusal: Operation = { do: "refuse", summary: "No", detail: "It cannot be." };
+    const refusal: Operation = { do: "refuse", code: "test-problem", summary: "No", detail: "It cannot be." };
     expect(await detailOf(perform(session, [refusal, operation()], { done: 0 }))).toBe("It cannot be.");
     expect(session.log).toEqual([]);
   });

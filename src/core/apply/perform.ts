@@ -133,7 +133,7 @@ async function performOne(
       await renewLogins(session, operation, progress.note);
       return undefined;
     case "refuse":
-      throw new Failure(errorDiagnostic(operation.summary, operation.detail));
+      throw new Failure(errorDiagnostic(operation.code, operation.summary, operation.detail));
   }
 }
 
@@ -147,7 +147,7 @@ function noting(
   const complaint = answer.stderr.toString("utf8").trim();
   if (warns !== undefined && complaint !== "") {
     const reported = shownLines(shownUnless(isQuiet, complaint));
-    note?.(warningDiagnostic(warns, [`${login.host}: it said:`, ...reported].join("\n")));
+    note?.(warningDiagnostic("command-warning", warns, [`${login.host}: it said:`, ...reported].join("\n")));
   }
   return answer;
 }
@@ -259,5 +259,5 @@ function failed(
     ...(advice === undefined ? [] : [advice]),
     ...(shown.some(isNotPermitted) ? [notPermitted] : []),
   ];
-  return new Failure(errorDiagnostic(operationFailed, detail.join("\n")));
+  return new Failure(errorDiagnostic("operation-failed", operationFailed, detail.join("\n")));
 }

@@ -110,12 +110,14 @@ async function remove(
 
 const writtenByAnother = ({ login }: Session, kind: AnyStep, prior: PlainObject): Diagnostic =>
   warningDiagnostic(
+    "object-not-deleted",
     "Object on the host is not deleted",
     `${kind.id.of(prior)} on ${login.host} was written in this run for another instance, or for another object of the same one. It belongs to that, and is only forgotten here.`,
   );
 
 const leftBehind = (kind: AnyStep, prior: PlainObject): Diagnostic =>
   warningDiagnostic(
+    "incomplete-removal",
     "Something was left on the host",
     `${kind.id.of(prior)} holds what Conn3x did not make, and was kept with it. It is not managed any more.`,
   );

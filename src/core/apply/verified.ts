@@ -40,5 +40,5 @@ const mismatchOf =
   (problem: string): Failure => {
     const cause = kind.explainMismatch?.(want, after, show) ?? "Somebody else may be changing it.";
     const detail = `${kind.id.of(want)}: everything was done, and when it was read again ${problem}. ${cause}`;
-    return new Failure(errorDiagnostic("Host does not show what was done", detail));
+    return new Failure(errorDiagnostic("verification-failed", "Host does not show what was done", detail));
   };

@@ -104,10 +104,15 @@ const mayPass = ({ code }: HostError): boolean =>
   ["unreachable", "login_refused", "become_refused", "no_shell", "lost", "timeout"].includes(code);
 
 const stopped = ({ login }: Session, { purpose }: WaitOperation): Diagnostic =>
-  errorDiagnostic("Stopped", `${login.host}: the run was asked to stop while it waited for ${purpose}.`);
+  errorDiagnostic(
+    "interrupted",
+    "Stopped",
+    `${login.host}: the run was asked to stop while it waited for ${purpose}.`,
+  );
 
 const inVain = ({ login }: Session, { purpose }: WaitOperation, { stderr }: CommandAnswer): Diagnostic =>
   errorDiagnostic(
+    "missing-wait-condition",
     "Nothing to wait for",
     `${login.host}: cannot wait for ${purpose}: ${stderr.toString("utf8").trim()}.`,
   );
@@ -139,6 +144,7 @@ function tooLong(
 ) {
   const reported = lastSeen(last, question.ask === "command");
   return errorDiagnostic(
+    "wait-timeout",
     "Waited in vain",
     [
       `${login.host}: waited ${timeout} s for ${purpose}.`,

@@ -1,26 +1,31 @@
 /**
  * @module Diagnostics about what could not be done on a host.
  */
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  type DiagnosticTitle,
+  errorDiagnostic,
+  warningDiagnostic,
+} from "../../diagnostics/diagnostic.ts";
 import type { HostError, HostErrorCode } from "../../host/ssh/index.ts";
 import { isNotPermitted, notPermitted } from "./not-permitted.ts";
 
-const summaries: Readonly<Record<HostErrorCode, string>> = {
-  unreachable: "Host does not answer",
-  login_refused: "Host refused the login",
-  host_key_changed: "Host key has changed",
-  host_key_unknown: "Host key is not known",
-  algorithms: "Algorithms of the host are not allowed",
-  become_refused: "Host refused to become another user",
-  no_shell: "Host ran something else than a shell",
-  timeout: "Command took too long",
-  too_much: "Host sent too much",
-  lost: "Connection to the host was lost",
-  write: "Host refused to write the file",
-  invalid: "New content did not pass its validation",
-  login_settings: "Login settings cannot be used",
-  program_refused: "Login needs a program of this machine",
-  closed: "Connection was closed",
+const titles: Readonly<Record<HostErrorCode, DiagnosticTitle>> = {
+  unreachable: { code: "host-unreachable", summary: "Host does not answer" },
+  login_refused: { code: "login-refused", summary: "Host refused the login" },
+  host_key_changed: { code: "host-key-changed", summary: "Host key has changed" },
+  host_key_unknown: { code: "host-key-unknown", summary: "Host key is not known" },
+  algorithms: { code: "ssh-algorithms-not-allowed", summary: "Algorithms of the host are not allowed" },
+  become_refused: { code: "privilege-escalation-refused", summary: "Host refused to become another user" },
+  no_shell: { code: "shell-unavailable", summary: "Host ran something else than a shell" },
+  timeout: { code: "command-timeout", summary: "Command took too long" },
+  too_much: { code: "host-output-too-large", summary: "Host sent too much" },
+  lost: { code: "connection-lost", summary: "Connection to the host was lost" },
+  write: { code: "host-write-failed", summary: "Host refused to write the file" },
+  invalid: { code: "content-validation-failed", summary: "New content did not pass its validation" },
+  login_settings: { code: "invalid-login-settings", summary: "Login settings cannot be used" },
+  program_refused: { code: "login-program-not-allowed", summary: "Login needs a program of this machine" },
+  closed: { code: "connection-closed", summary: "Connection was closed" },
 };
 
 /**
@@ -34,7 +39,8 @@ export function hostError(error: HostError, isOnce = false): Diagnostic {
       : "";
   const immutable = error.code === "write" && isNotPermitted(error.message) ? notPermitted : "";
   return errorDiagnostic(
-    summaries[error.code],
+    titles[error.code].code,
+    titles[error.code].summary,
     sentences(withHost(error), error.advice, interrupted, immutable),
   );
 }
@@ -45,7 +51,8 @@ export function hostError(error: HostError, isOnce = false): Diagnostic {
  */
 export const hostWarning = (error: HostError): Diagnostic =>
   warningDiagnostic(
-    summaries[error.code],
+    titles[error.code].code,
+    titles[error.code].summary,
     sentences(
       withHost(error),
       error.advice,
@@ -53,7 +60,7 @@ export const hostWarning = (error: HostError): Diagnostic =>
     ),
   );
 
-const wholeHosts: ReadonlySet<string> = new Set(Object.values(summaries));
+const wholeHosts: ReadonlySet<string> = new Set(Object.values(titles).map(({ summary }) => summary));
 
 /** Whether a diagnostic is about a host as a whole, and not about one request. */
 export const isAboutWholeHost = ({ summary }: Pick<Diagnostic, "summary">): boolean =>

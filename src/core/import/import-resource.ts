@@ -54,6 +54,7 @@ async function importOne(
   const kind = context.kinds.get(type)!;
   if (kind.role === "action" || kind.imported === undefined) {
     throw refusal(
+      "import-not-supported",
       `${type} cannot be imported`,
       "It has no object on the host that an id could name. Apply it instead: what is as wanted already stays as it is.",
     );
@@ -68,11 +69,19 @@ async function importOne(
   const session = sessionFor(context, ssh);
   const found = await context.facts.read(session, kind, object, "refresh");
   if (found.state === "unreadable")
-    throw refusal("Cannot be read on the host", `${kind.id.of(object)} ${found.why}. ${form}`);
+    throw refusal(
+      "host-read-failed",
+      "Cannot be read on the host",
+      `${kind.id.of(object)} ${found.why}. ${form}`,
+    );
   const isThere =
     found.state === "present" && isOurs(kind, found.facts, object) && (kind.isThere?.(found.facts) ?? true);
   if (!isThere)
-    throw refusal("Nothing to import", `The host has no ${kind.name} ${kind.id.of(object)}. ${form}`);
+    throw refusal(
+      "import-object-not-found",
+      "Nothing to import",
+      `The host has no ${kind.name} ${kind.id.of(object)}. ${form}`,
+    );
   const observed = kind.observe(found.facts, object);
   const secrets = await hashesOfFound(context.hashes, kind, observed, found.facts);
   const state = { ...observed, id: kind.id.of(observed), revision: context.mint() };
@@ -105,12 +114,14 @@ function targetOf(
   const target = addressedTarget(id);
   if (target === undefined) {
     throw refusal(
+      "invalid-import-id",
       "Import id cannot be read",
       `"${id}" is not of the form ssh://USER@ADDRESS:PORT/IDENTITY, such as ssh://deploy@10.0.1.5/etc/motd for a file, or ssh://deploy@10.0.1.5/nginx for a service, and not of the form CIRCUIT/HOST:IDENTITY either. ${form}`,
     );
   }
   if (String(target.ssh.user ?? "").includes(":")) {
     throw refusal(
+      "invalid-import-id",
       "Import id cannot be used",
       "It has a password, and ids are shown. Put passwords into the ssh block of the circuit or the provider.",
     );
@@ -126,6 +137,7 @@ function loginNamed({ configured }: Context, circuit: string, host: string): Val
   const entry = circuitLogin(configured.now.circuitLogins, ssh);
   if (entry === undefined || "problem" in entry || getPath(entry, [{ key: "address" }]) === undefined) {
     throw refusal(
+      "invalid-import-id",
       "Import id cannot be used",
       `How ${login} is reached is not known here: no circuit ${circuit} has a host ${host} whose login is known before an apply, or OpenTofu or Terraform works without conn3x, and then nobody tells of circuits. Name the host by its address: ssh://USER@ADDRESS:PORT/IDENTITY.`,
     );
@@ -145,12 +157,17 @@ function loginAt(target: PlainObject, configured: Value | undefined): Value {
 const withSsh = (state: Value, ssh: Value): Value =>
   isEntries(state.data) ? objectValue(new Map([...state.data, ["ssh", ssh]])) : state;
 
-const refusal = (summary: string, detail: string): Failure => new Failure(errorDiagnostic(summary, detail));
+const refusal = (code: string, summary: string, detail: string): Failure =>
+  new Failure(errorDiagnostic(code, summary, detail));
 
 function checkSettings({ attributes }: BlockSchema, settings: PlainObject, id: string, form = ""): void {
   for (const [name, value] of Object.entries(settings)) {
     const problem = attributes[name]?.check?.(value, showValues);
     if (problem !== undefined)
-      throw refusal("Import id cannot be used", `${name} of "${id}" ${problem}. ${form}`.trimEnd());
+      throw refusal(
+        "invalid-import-id",
+        "Import id cannot be used",
+        `${name} of "${id}" ${problem}. ${form}`.trimEnd(),
+      );
   }
 }

@@ -29,6 +29,7 @@ export function adjustmentConflicts(claims: readonly Claim[]): readonly Diagnost
 function conflict(maker: Claim, adjuster: Claim, name: string): Diagnostic {
   const path = [maker, adjuster].some(hidesPath) ? "one path" : spelled(adjuster, maker);
   return errorDiagnostic(
+    "conflicting-path-attributes",
     `One path has two ${name}s`,
     `On ${endpointText(adjuster.endpoint)}, ${named(maker.holder)} and ${named(adjuster.holder)} disagree about the ${name} of ${path}: each undoes in every run what the other has done. Leave it to one of them.`,
     { ...pointing(adjuster.holder), attribute: at(name) },

@@ -116,6 +116,7 @@ const isBelow = (path: string, directory: string): boolean => path.startsWith(`$
 
 const wouldEmpty = ({ claim, setting }: Purged, rival: Claim): Diagnostic =>
   errorDiagnostic(
+    "purge-removes-managed-path",
     "Purging would remove what another instance manages",
     `On ${endpointText(claim.endpoint)}, ${named(claim.holder)} purges the directory that ${named(rival.holder)} fills, and does not know what that puts there. Name it in ${setting}, or give each a directory of its own.`,
     { ...pointing(claim.holder), attribute: at("purge") },
@@ -126,17 +127,20 @@ function wouldLose({ claim: directory, by, setting }: Purged, lost: Claim): Diag
   const [from, what, name] = isSecret
     ? ["its directory", "something", "it"]
     : [directory.written, lost.written, `"${lost.path.slice(directory.path.length + 1)}"`];
-  const [summary, does] =
+  const { code, summary, does } =
     by === "purge"
-      ? [
-          "Purging would remove what another instance manages",
-          `removes from ${from} what no step put there, and would remove ${what}`,
-        ]
-      : [
-          "Recursion would change what another instance manages",
-          `sets owner, group or mode of what is in ${from}, and would set those of ${what}`,
-        ];
+      ? {
+          code: "purge-removes-managed-path",
+          summary: "Purging would remove what another instance manages",
+          does: `removes from ${from} what no step put there, and would remove ${what}`,
+        }
+      : {
+          code: "recursion-changes-managed-path",
+          summary: "Recursion would change what another instance manages",
+          does: `sets owner, group or mode of what is in ${from}, and would set those of ${what}`,
+        };
   return errorDiagnostic(
+    code,
     summary,
     `On ${endpointText(directory.endpoint)}, ${named(directory.holder)} ${does}, which ${named(lost.holder)} puts there: a circuit does not know what modules and resource blocks put on its hosts. Name ${name} in ${setting}.`,
     { ...pointing(directory.holder), attribute: at(by) },

@@ -215,6 +215,7 @@ function twice({ first, others, name }: Fight): Diagnostic {
     .join(" and ");
   const more = others.length < mostNamed ? "both" : `and ${all.length - mostNamed} more`;
   return errorDiagnostic(
+    "duplicate-managed-object",
     "Two instances manage one object",
     `${both} ${more} manage ${id} on ${endpoint}, and want another ${name}: each would undo what the other did. Leave it to one of them.`,
     pointing(others[0]!.holder),

@@ -80,6 +80,7 @@ export const contentConflicts = (claims: readonly Claim[]): readonly Diagnostic[
 function twoWriters(first: Claim, second: Claim): Diagnostic {
   const path = [first, second].some(hidesPath) ? "one file" : spelled(second, first);
   return errorDiagnostic(
+    "conflicting-file-contents",
     "One file has two contents",
     `On ${endpointText(second.endpoint)}, ${named(first.holder)} and ${named(second.holder)} both write the whole of ${path}: each undoes in every run what the other has done. Leave it to one of them.`,
     { ...pointing(second.holder), attribute: at(second.setting) },
@@ -89,6 +90,7 @@ function twoWriters(first: Claim, second: Claim): Diagnostic {
 function undone(writer: Claim, editor: Claim): Diagnostic {
   const path = [writer, editor].some(hidesPath) ? "one file" : spelled(editor, writer);
   return errorDiagnostic(
+    "conflicting-file-contents",
     "One file has two contents",
     `On ${endpointText(editor.endpoint)}, ${named(writer.holder)} writes the whole of ${path}, and ${named(editor.holder)} changes a part of it: each undoes in every run what the other has done. Put the line into the content, or leave the content to whoever changes it, with drift { ignore = ["content"] } (or "source").`,
     { ...pointing(editor.holder), attribute: at(editor.setting) },
@@ -191,6 +193,7 @@ const words: Record<Occupant["what"], string> = {
 function twoThings(first: Claim, second: Claim): Diagnostic {
   const path = [first, second].some(hidesPath) ? "one path" : spelled(second, first);
   return errorDiagnostic(
+    "conflicting-path-types",
     "One path cannot be two things",
     `On ${endpointText(second.endpoint)}, ${named(first.holder)} wants ${path} to be ${words[first.what]}, and ${named(second.holder)} wants it to be ${words[second.what]}. Give one of them another path, or leave it out.`,
     { ...pointing(second.holder), attribute: at(second.setting) },

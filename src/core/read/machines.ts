@@ -105,6 +105,7 @@ const isLoopback = (address: string): boolean =>
 
 const sameMachine = (a: Session, b: Session): Diagnostic =>
   warningDiagnostic(
+    "duplicate-machine",
     "Two hosts are one machine",
     `${hostOf(a)} and ${hostOf(b)} lead to the same machine. What is planned for both is done twice there: steps may undo each other's work, and handlers run once for each. Give it one name and one address.`,
   );

@@ -30,7 +30,13 @@ export async function readData(
     const found = await context.facts.read(session, readable, settings, "refresh");
     if (found.state !== "present") {
       const why = found.state === "absent" ? "is not there" : found.why;
-      throw new Failure(errorDiagnostic("Cannot be read on the host", `What the data source reads ${why}.`));
+      throw new Failure(
+        errorDiagnostic(
+          "host-read-failed",
+          "Cannot be read on the host",
+          `What the data source reads ${why}.`,
+        ),
+      );
     }
     const progress = { done: 0, stopping: context.stopping, isQuiet: sensitive };
     const answers = await perform(session, source.run?.(settings, found.facts) ?? [], progress);

@@ -76,6 +76,7 @@ function whyUnread(error: unknown): Diagnostic {
   if (!(error instanceof NotKnownYet)) return diagnosticOf(error);
   const { detail } = error.diagnostic;
   return warningDiagnostic(
+    "host-not-yet-known",
     "Host is not known yet",
     `${detail} Nothing was looked at there: what is stored about it stands until it is known.`,
   );
@@ -88,6 +89,7 @@ const rebuilt = ({ current }: ReadRequest, { login }: Session): ReadResponse => 
   rebuilt: true,
   diagnostics: [
     warningDiagnostic(
+      "machine-changed",
       "Host is another machine",
       `${login.host} is not the machine that was worked on before: its /etc/machine-id is another. Nothing that was made there counts as being there: all of it is made again, and commands and reboots run again.`,
     ),
@@ -105,11 +107,13 @@ const unreadable = ({ private: kept }: ReadRequest): Diagnostic | undefined =>
   isReadablePrivate(kept)
     ? undefined
     : warningDiagnostic(
+        "private-state-unreadable",
         "Part of the state cannot be read",
         'Its "private" is not what Conn3x writes: the state was edited, or damaged. It counts as empty, so that it is not known any more whether the object was on the host before Conn3x (it is kept when it is removed), and what has drifted since the last apply.',
       );
 
 const onTrial = warningDiagnostic(
+  "unconfirmed-change",
   "A change is on trial on the host",
   "Another run has changed sshd or the firewall, and the host undoes that unless it is confirmed. Until then what is stored about them stands. To see their drift, plan again in a minute.",
 );
@@ -150,6 +154,7 @@ async function observed(
     return unread(
       request,
       warningDiagnostic(
+        "host-read-failed",
         "Cannot be read on the host",
         `${kind.id.of(object)} ${found.why}. What is stored about it was left as it is.`,
       ),

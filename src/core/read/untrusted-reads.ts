@@ -22,6 +22,7 @@ const interpretingKinds = ["conn3x_git", "conn3x_sshd", "conn3x_ssh_config_optio
 export const untrustedFailure = (reason: string): Failure =>
   new Failure(
     errorDiagnostic(
+      "untrusted-read",
       "Not allowed with -untrusted",
       `${reason}. Review the checkout, then plan without -untrusted.`,
     ),

@@ -63,7 +63,7 @@ function asImported(schema: ResourceSchema): ResourceSchema {
 }
 
 const unusable = (type: string, detail: string): Upgraded => ({
-  diagnostics: [errorDiagnostic(`Stored object of ${type} cannot be used`, detail)],
+  diagnostics: [errorDiagnostic("invalid-stored-object", `Stored object of ${type} cannot be used`, detail)],
 });
 
 function knownSettings(schema: BlockSchema, json: Json): Json {

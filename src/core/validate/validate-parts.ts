@@ -91,4 +91,4 @@ function firstOf<T>(parts: Iterable<T>, find: (part: T) => Diagnostic | undefine
 }
 
 const invalid = (attribute: Path, what: string): Diagnostic =>
-  errorDiagnostic("Invalid value", `${formatPath(attribute)} ${what}.`, { attribute });
+  errorDiagnostic("invalid-value", "Invalid value", `${formatPath(attribute)} ${what}.`, { attribute });

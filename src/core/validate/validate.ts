@@ -81,7 +81,7 @@ export function validateBlock(schema: BlockSchema, block: Value, path: Path): re
     const unreported = check(plain, hideValues);
     const attribute = [...path, { attribute: name }];
     const detail = `${formatPath(attribute)} ${reported}.`;
-    const wrong = errorDiagnostic("Invalid value", detail, { attribute });
+    const wrong = errorDiagnostic("invalid-value", "Invalid value", detail, { attribute });
     return [
       reported === unreported
         ? wrong
@@ -118,8 +118,13 @@ function oneOfEach(
   const set = names.filter((name) => !isAbsent(fields.get(name)!));
   if (set.length < 2) return [];
   return [
-    errorDiagnostic("Settings exclude each other", `Only one of ${set.join(" and ")} may be set.`, {
-      attribute: [...path, ...at(set[1]!)],
-    }),
+    errorDiagnostic(
+      "conflicting-settings",
+      "Settings exclude each other",
+      `Only one of ${set.join(" and ")} may be set.`,
+      {
+        attribute: [...path, ...at(set[1]!)],
+      },
+    ),
   ];
 }

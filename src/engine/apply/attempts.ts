@@ -76,10 +76,16 @@ function countOf({ data }: Value): number | undefined {
 }
 
 const notACount = (range: Expression): Diagnostic =>
-  errorDiagnostic("This is not a number of attempts", "It must be a whole number, at least 1.", { range });
+  errorDiagnostic(
+    "invalid-retry-attempts",
+    "This is not a number of attempts",
+    "It must be a whole number, at least 1.",
+    { range },
+  );
 
 const notAFlag = (range: Expression): Diagnostic =>
   errorDiagnostic(
+    "invalid-boolean",
     '"ignore_errors" is neither true nor false',
     "It must be one of these, and known when the step is done.",
     {

@@ -72,7 +72,11 @@ const deleted = (
   });
 
 const hostIsGone = ({ subject }: PlannedInstance): Diagnostic =>
-  errorDiagnostic("What was made on a host cannot be removed", goneHostAdvice(subject));
+  errorDiagnostic(
+    "host-object-removal-failed",
+    "What was made on a host cannot be removed",
+    goneHostAdvice(subject),
+  );
 
 /** The object belongs to another instance: it is only removed from the state. */
 const forgotten = ({ type }: PlannedInstance): ApplyResponse => ({

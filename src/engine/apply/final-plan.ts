@@ -157,18 +157,21 @@ function unlisted(
 
 const stillUnknown = (address: string): Diagnostic =>
   errorDiagnostic(
+    "unknown-value-at-apply",
     "Something that it refers to is not known",
     `${address} was not done: what it refers to did not get a value in this run.`,
   );
 
 const mustBeReplaced = (address: string): Diagnostic =>
   errorDiagnostic(
+    "inconsistent-final-plan",
     "Plan does not hold any more",
     `${address} was to be updated. Now that all it refers to is known, it must be replaced. Plan again.`,
   );
 
 const contradicted = (address: string, found: string): Diagnostic =>
   errorDiagnostic(
+    "inconsistent-final-plan",
     "Plan does not hold any more",
     `${address}: now that all it refers to is known, ${found === "" ? "it" : found} is not what the plan said. Plan again.`,
   );

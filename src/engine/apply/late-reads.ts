@@ -40,6 +40,7 @@ export async function withLateReads(
 
 const differs = (address: string): Diagnostic =>
   warningDiagnostic(
+    "drift-detected-at-apply",
     "Drift that the plan could not see",
     `${address} could be read only after the apply, and has changed on the host. Apply again.`,
   );

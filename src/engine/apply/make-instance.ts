@@ -224,6 +224,7 @@ function misbehaviour(
   if (hasErrors(diagnostics) || (!isNull(state) && isWhollyKnown(state))) return [];
   return [
     errorDiagnostic(
+      "incomplete-provider-result",
       "Provider returned no complete object",
       `${subject.address} was applied, but what it is now was not said. This is a bug in Conn3x; please report it.`,
     ),

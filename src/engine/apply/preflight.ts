@@ -85,6 +85,7 @@ async function lookForOthers(instance: PlannedInstance, provider: Provider): Pro
 
 const somethingThere = (address: string): Diagnostic =>
   errorDiagnostic(
+    "host-changed-since-plan",
     "Host has changed since the plan",
     `${address}: there is something else in its place now. Nothing was done on this host, so that nothing happens which the plan did not show. Plan again.`,
   );

@@ -33,5 +33,7 @@ export function foreignBlocks(
 /** Such blocks as errors: nothing is planned with them. */
 export const foreignProblems = (configuration: Configuration, isCalled: boolean): readonly Diagnostic[] =>
   foreignBlocks(configuration, isCalled).map(({ range, why }) =>
-    errorDiagnostic("Not for the embedded engine", `${why} Use -engine=tofu.`, { range }),
+    errorDiagnostic("external-engine-required", "Not for the embedded engine", `${why} Use -engine=tofu.`, {
+      range,
+    }),
   );

@@ -271,17 +271,23 @@ function unknownType({ type, range }: Resource, types: Iterable<string>) {
   const near = nearest(type, types);
   const hint =
     near === undefined ? "Other providers' resources need -engine=tofu." : `Did you mean "${near}"?`;
-  return errorDiagnostic(`There is no resource type "${type}"`, hint, { range });
+  return errorDiagnostic("unknown-resource-type", `There is no resource type "${type}"`, hint, { range });
 }
 
 function inCycle(cycle: readonly string[], resources: ReadonlyMap<string, { readonly resource: Resource }>) {
   const { range } = resources.get(cycle[0]!)!.resource;
   if (cycle.length === 1) {
-    return errorDiagnostic(`${cycle[0]} refers to itself`, "An instance cannot depend on its own resource.", {
-      range,
-    });
+    return errorDiagnostic(
+      "self-reference",
+      `${cycle[0]} refers to itself`,
+      "An instance cannot depend on its own resource.",
+      {
+        range,
+      },
+    );
   }
   return errorDiagnostic(
+    "dependency-cycle",
     "Resources depend on each other in a cycle",
     `${[...cycle, cycle[0]].join(" → ")}: each needs the next one first.`,
     { range },

@@ -10,7 +10,11 @@ test("the same problem of many hosts is said once, with their names", () => {
   const problems = new Problems();
   for (const host of ["h1", "h2", "h1", "h3", "h4", "h5"]) {
     problems.report(
-      errorDiagnostic("No such package", "It is not there.", { range, host, address: `x["${host}"]` }),
+      errorDiagnostic("test-problem", "No such package", "It is not there.", {
+        range,
+        host,
+        address: `x["${host}"]`,
+      }),
     );
   }
   expect(problems.all).toHaveLength(1);
@@ -23,19 +27,27 @@ test("the same problem of many hosts is said once, with their names", () => {
 test("hosts are named in order, whichever answered first", () => {
   const problems = new Problems();
   for (const host of ["h3", "h1", "h4", "h2"]) {
-    problems.report(warningDiagnostic("No such package", "It is not there.", { range, host }));
+    problems.report(
+      warningDiagnostic("test-problem", "No such package", "It is not there.", { range, host }),
+    );
   }
   expect(problems.all).toEqual([
-    warningDiagnostic("No such package", "It is not there.\n\nThe same on 3 more hosts: h2, h3, h4.", {
-      range,
-      host: "h1",
-    }),
+    warningDiagnostic(
+      "test-problem",
+      "No such package",
+      "It is not there.\n\nThe same on 3 more hosts: h2, h3, h4.",
+      {
+        range,
+        host: "h1",
+      },
+    ),
   ]);
 });
 
 test("problems without a place in the configuration are told apart by host and address", () => {
   const problems = new Problems();
-  for (const host of ["h1", "h2", "h1"]) problems.report(warningDiagnostic("Down", "It is down.", { host }));
+  for (const host of ["h1", "h2", "h1"])
+    problems.report(warningDiagnostic("test-problem", "Down", "It is down.", { host }));
   expect(problems.all.map(({ host }) => host)).toEqual(["h1", "h2"]);
   expect(problems.failed).toBe(false);
 });
@@ -45,7 +57,7 @@ test("what is the matter with a host is said once, for whatever instances", () =
   for (const start of [0, 2, 4]) {
     for (const host of ["h1", "h2"]) {
       problems.report(
-        warningDiagnostic("Down", `${host} is down.`, {
+        warningDiagnostic("test-problem", "Down", `${host} is down.`, {
           range: { ...range, start },
           host,
           address: `x${start}`,
@@ -61,7 +73,7 @@ test("the same mistake in two places is said for both", () => {
   for (const start of [0, 2]) {
     for (const host of ["h1", "h2"]) {
       problems.report(
-        errorDiagnostic("Bad path", "Not absolute.", {
+        errorDiagnostic("test-problem", "Bad path", "Not absolute.", {
           range: { ...range, start },
           host,
           attribute: at("path"),
@@ -77,10 +89,12 @@ test("the same mistake in two places is said for both", () => {
 
 test("another place, text or severity is another problem", () => {
   const problems = new Problems();
-  problems.report(errorDiagnostic("A", "B", { range }));
-  expect(problems.report(errorDiagnostic("A", "B", { range }))).toBe(false);
-  expect(problems.report(errorDiagnostic("A", "B", { range: { ...range, end: 4 } }))).toBe(true);
-  expect(problems.report(errorDiagnostic("A", "C", { range }))).toBe(true);
-  expect(problems.report(warningDiagnostic("A", "B", { range }))).toBe(true);
+  problems.report(errorDiagnostic("test-problem", "A", "B", { range }));
+  expect(problems.report(errorDiagnostic("test-problem", "A", "B", { range }))).toBe(false);
+  expect(problems.report(errorDiagnostic("test-problem", "A", "B", { range: { ...range, end: 4 } }))).toBe(
+    true,
+  );
+  expect(problems.report(errorDiagnostic("test-problem", "A", "C", { range }))).toBe(true);
+  expect(problems.report(warningDiagnostic("test-problem", "A", "B", { range }))).toBe(true);
   expect(problems.failed).toBe(true);
 });

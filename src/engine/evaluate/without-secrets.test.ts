@@ -10,7 +10,7 @@ test.each([
 ])("the nearest name is left out only where it is near a secret: %s", (detail, shown) => {
   const object = objectValue({ owner: stringValue("wwww-data"), group: stringValue("admm") });
   const marks = [{ path: at("owner"), marks: new Set(["sensitive"] as const) }];
-  expect(withoutSecrets([errorDiagnostic("Unknown", detail)], object, marks)).toMatchObject([
+  expect(withoutSecrets([errorDiagnostic("test-problem", "Unknown", detail)], object, marks)).toMatchObject([
     { detail: shown },
   ]);
 });

@@ -61,6 +61,7 @@ export const isProblem = (value: Value | Diagnostic): value is Diagnostic => "se
 
 const notOurs = (address: string): Diagnostic =>
   errorDiagnostic(
+    "instance-not-displayable",
     `${address} cannot be shown`,
     "The state holds it in a form that this version of Conn3x does not know. It was written by another version.",
     { address },

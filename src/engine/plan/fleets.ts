@@ -55,6 +55,7 @@ function referencesAcross(own: readonly PlannedInstance[]): readonly Diagnostic[
     reported.add(resource);
     const range = loaded?.resource.range;
     return errorDiagnostic(
+      "cross-host-reference",
       "A step refers to other hosts",
       `${subject.address} refers to ${across.resource} of other hosts than its own, and with order = "host" nobody waits for those. Remove order, or refer to the own host only.`,
       range === undefined ? { address: subject.address } : { range },

@@ -38,6 +38,7 @@ export class Unapplied {
       const [user, used] = [subject.member ?? loaded.resource.address, needed.subject.member ?? address];
       const where = isForAll ? ` It runs once, on ${needed.subject.host}.` : "";
       return errorDiagnostic(
+        "dependency-excluded",
         `"${user}" needs "${used}", which is left out`,
         `"${used}" was never applied, so it has no values to refer to.${where} Choose it as well, or leave out what refers to it too: -exclude=${used}.`,
         { range: loaded.resource.range },
@@ -91,7 +92,8 @@ export function lostNotifications(
       if (removal === undefined) continue;
       const summary = `Handler "${member}" would miss a removal of "${removal.member}"`;
       const detail = `${removal.address} is no longer configured, and its removal, which notifies the handler, is not chosen. Apply that first (-step=${removal.member}), or leave the handler for a later run (-exclude=${member}).`;
-      if (!errors.has(summary)) errors.set(summary, errorDiagnostic(summary, detail));
+      if (!errors.has(summary))
+        errors.set(summary, errorDiagnostic("handler-would-miss-removal", summary, detail));
     }
   }
   return [...errors.values()];

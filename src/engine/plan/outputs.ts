@@ -85,6 +85,7 @@ export function evaluateOutputs(
     if (!sensitive && containsMark(value, "sensitive")) {
       problems.report(
         errorDiagnostic(
+          "sensitive-output",
           `Output "${name}" would show something sensitive`,
           "Set sensitive = true in the output, or use nonsensitive() on what may be shown.",
           { range: expression },
@@ -95,6 +96,7 @@ export function evaluateOutputs(
     if (!isWhollyFinite(value)) {
       problems.report(
         errorDiagnostic(
+          "infinite-output",
           `Output "${name}" is an infinity`,
           "An infinity, which a division by zero gives, can be reckoned with and cannot be stored.",
           { range: expression },

@@ -16,6 +16,7 @@ export function unknownReplacements(
       const near = nearest(address, known);
       const hint = near === undefined ? "See conn3x state list." : `Did you mean ${near}?`;
       return errorDiagnostic(
+        "replace-address-not-found",
         "There is nothing to be replaced at this address",
         `${address} is not in the state. ${hint}`,
       );

@@ -85,6 +85,7 @@ function keyOf(
 
 const noInstance = (address: string, range: ReplaceTrigger["expression"]): Diagnostic =>
   errorDiagnostic(
+    "unknown-instance-key",
     "There is no such instance",
     `replace_triggered_by names ${address}, which is not in this plan. Where the resource has several instances, name one of them by its key.`,
     { range },
@@ -92,6 +93,7 @@ const noInstance = (address: string, range: ReplaceTrigger["expression"]): Diagn
 
 const noKey = (range: ReplaceTrigger["expression"]): Diagnostic =>
   errorDiagnostic(
+    "instance-key-not-yet-known",
     "The instance is not known",
     "The key in replace_triggered_by must be a text or a number that is known when a plan is made.",
     { range },

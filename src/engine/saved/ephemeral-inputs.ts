@@ -57,6 +57,7 @@ const about = (name: string, { variables }: Declared) => ({ range: variables.get
 
 const notGivenAgain = (name: string, declared: Declared): Diagnostic =>
   errorDiagnostic(
+    "missing-variable-value",
     `No value for variable "${name}"`,
     `It is ephemeral, so that the plan does not have the value that it was made with. Give it again, as when it was planned: with -var '${name}=…', in a -var-file, or as TF_VAR_${name}.`,
     about(name, declared),
@@ -64,6 +65,7 @@ const notGivenAgain = (name: string, declared: Declared): Diagnostic =>
 
 const notGivenBefore = (name: string, declared: Declared): Diagnostic =>
   errorDiagnostic(
+    "variable-differs-from-plan",
     `Variable "${name}" had its default when the plan was made`,
     "It is given another value now, which is not what was planned. Leave it out, or plan again.",
     about(name, declared),

@@ -11,6 +11,7 @@ import type {
   ReadRequest,
   ReadResponse,
 } from "../../core/index.ts";
+import { withStoredCode } from "../../diagnostics/diagnostic.ts";
 import { withoutWriteOnly } from "../../values/schema/write-only.ts";
 import { decisionText, textDecision, textValue, valueText } from "./decision-text.ts";
 import { stale } from "./stale.ts";
@@ -86,7 +87,9 @@ function recorded(provider: Provider, one: Call): RecordedAnswer {
 
 /** The provider with recorded answers in place of reads, plans and imports. What was not recorded is a sign of change. */
 export function replaying(provider: Provider, answers: readonly RecordedAnswer[]): Provider {
-  const known = new Map(answers.map(({ call, request, answer }) => [`${call} ${request}`, answer]));
+  const known = new Map(
+    answers.map(({ call, request, answer }) => [`${call} ${request}`, withStoredCodes(answer)]),
+  );
   return {
     ...provider,
     async readResource(request) {
@@ -120,6 +123,12 @@ export function replaying(provider: Provider, answers: readonly RecordedAnswer[]
       return { imported: [], diagnostics: [changedInput] };
     },
   };
+}
+
+function withStoredCodes(answer: unknown): unknown {
+  // Every kind of recorded response has diagnostics.
+  const response = answer as Pick<ReadResponse, "diagnostics">;
+  return { ...response, diagnostics: response.diagnostics.map(withStoredCode) };
 }
 
 const changedInput = stale(

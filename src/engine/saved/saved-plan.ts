@@ -68,7 +68,9 @@ export async function writeSavedPlan(path: string, plan: SavedPlan): Promise<rea
     await replaceFile(path, await promisify(gzip)(text), { mode: 0o600 });
     return [];
   } catch (error) {
-    return [errorDiagnostic("Plan cannot be saved", `${path}: ${systemErrorSentence(error)}`)];
+    return [
+      errorDiagnostic("plan-write-failed", "Plan cannot be saved", `${path}: ${systemErrorSentence(error)}`),
+    ];
   }
 }
 
@@ -83,6 +85,7 @@ export async function readSavedPlan(path: string): Promise<ReadSavedPlan> {
   } catch (error) {
     return {
       problem: errorDiagnostic(
+        "plan-read-failed",
         "Plan cannot be read",
         `${path}: ${systemErrorText(error)}. conn3x plan -out=FILE saves one.`,
       ),
@@ -124,7 +127,8 @@ async function unpacked(bytes: Buffer): Promise<PlanFile | "too large" | undefin
   }
 }
 
-const noPlan = (path: string, why: string): Diagnostic => errorDiagnostic(`${path} is no plan to apply`, why);
+const noPlan = (path: string, why: string): Diagnostic =>
+  errorDiagnostic("invalid-saved-plan", `${path} is no plan to apply`, why);
 
 /** Why a saved plan must not be applied; nothing when everything is as it was. */
 export function staleness(

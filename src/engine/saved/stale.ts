@@ -5,4 +5,4 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 
 /** @param why a sentence: what it rests on and how that is another by now */
 export const stale = (why: string): Diagnostic =>
-  errorDiagnostic("Saved plan is stale", `${why} Nothing was done. Plan again.`);
+  errorDiagnostic("stale-saved-plan", "Saved plan is stale", `${why} Nothing was done. Plan again.`);

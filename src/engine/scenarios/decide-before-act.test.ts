@@ -19,7 +19,7 @@ const three = `${file("a", "/a")}${file("b", "/b", "a")}${file("c", "/c", "b")}`
 const edited = three.replaceAll('"x"', '"y"');
 
 const pathOf = (object: Value): unknown => (object.data as ReadonlyMap<string, Value>).get("path")!.data;
-const no = [errorDiagnostic("No", "It failed.")];
+const no = [errorDiagnostic("test-problem", "No", "It failed.")];
 
 /** Each fails for one instance; the others are well. */
 const failing: readonly (readonly [string, (provider: Provider) => Partial<Provider>])[] = [

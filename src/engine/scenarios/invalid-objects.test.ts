@@ -30,7 +30,7 @@ function watching(refused: string): {
       validateResourceConfig: (...[type, config]: Parameters<Provider["validateResourceConfig"]>) => {
         const path = String(fieldsOf(config)!.get("path")!.data);
         if (!watch.asked) watch.first.push(path);
-        const bad = path === refused ? [errorDiagnostic("Bad path", path)] : [];
+        const bad = path === refused ? [errorDiagnostic("test-problem", "Bad path", path)] : [];
         return [...provider.validateResourceConfig(type, config), ...bad];
       },
       planResource: (request) => {

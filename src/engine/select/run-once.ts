@@ -42,7 +42,9 @@ export function runOnceWarnings(
     const { circuit, member, host } = subjectOf(resource, resource.address, key, expansion);
     if (host === undefined || !changing.has(circuit)) return [];
     const warning = (why: string, detail: string) =>
-      warningDiagnostic(`"${member}" runs once, on ${host}, ${why}`, detail, { range: resource.range });
+      warningDiagnostic("run-once-host-excluded", `"${member}" runs once, on ${host}, ${why}`, detail, {
+        range: resource.range,
+      });
     if (!planned.has(instanceAddress(resource.address, key))) {
       return mayLeaveGaps(names) || isLeft(names.limit ?? [], host, inventoryOf(loaded).groupsOf(host))
         ? []

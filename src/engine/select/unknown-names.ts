@@ -74,5 +74,5 @@ export function limitProblems(
   if (patterns.length === 0 || problems.length > 0) return problems;
   if (hosts.some((host) => isLeft(patterns, host, inventory.groupsOf(host)))) return [];
   const detail = "A host must fit one of the plain patterns, each one with &, and none with !.";
-  return [errorDiagnostic(`-limit ${patterns.join(",")} leaves no host`, detail)];
+  return [errorDiagnostic("no-hosts-selected", `-limit ${patterns.join(",")} leaves no host`, detail)];
 }

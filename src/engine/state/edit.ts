@@ -61,12 +61,14 @@ export function pushState(
 function whyNot(stored: StateFile, pushed: StateFile): Diagnostic | undefined {
   if (stored.lineage !== "" && stored.lineage !== pushed.lineage) {
     return errorDiagnostic(
+      "state-lineage-mismatch",
       "The given state is another one's",
       `Its lineage is ${pushed.lineage}, that of the stored state ${stored.lineage}. With -force it takes its place all the same.`,
     );
   }
   if (pushed.serial >= stored.serial) return undefined;
   return errorDiagnostic(
+    "state-serial-older",
     "The given state is older",
     `Its serial is ${pushed.serial}, that of the stored state ${stored.serial}. With -force it takes its place all the same.`,
   );
@@ -97,6 +99,6 @@ async function inPlace(
   try {
     return await work(backend);
   } catch (error) {
-    return [backendProblem(error, "State cannot be written", backend.name)];
+    return [backendProblem(error, "state-write-failed", "State cannot be written", backend.name)];
   }
 }

@@ -32,6 +32,7 @@ export async function neededNoMore({ lineage, serial }: StateIdentity): Promise<
   if (state === undefined || state.lineage !== lineage || state.serial !== serial) return [];
   return [
     warningDiagnostic(
+      "errored-state-recovered",
       "State of an earlier run is stored now",
       `What that run could not store was taken in from its journal. ${path} is not needed any more: remove it. It may hold secrets, and storing it later would take back what is done from now on.`,
     ),

@@ -9,6 +9,7 @@ import { oneLine } from "./write-state.ts";
 export class StateError extends Error {
   override readonly name = "StateError";
   constructor(
+    readonly code: string,
     summary: string,
     readonly detail: string,
   ) {
@@ -18,6 +19,7 @@ export class StateError extends Error {
 
 export const corrupt = (why: string): StateError =>
   new StateError(
+    "state-corrupt",
     "State file is damaged",
     `${why} Restore it from the .backup file beside it or from your own copy.`,
   );

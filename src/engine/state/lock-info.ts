@@ -61,6 +61,7 @@ const operationText = (operation: unknown): string =>
 /** @param remedy a sentence: what to do about a lock whose holder has ended */
 export const lockedProblem = (lines: readonly string[], remedy: string): Diagnostic =>
   errorDiagnostic(
+    "state-locked",
     "Error acquiring the state lock",
     `${lines.join("\n")}\nWait for it to end (-lock-timeout). ${remedy}`,
   );

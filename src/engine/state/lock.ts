@@ -213,21 +213,30 @@ export async function forceUnlockFile(statePath: string, id: string): Promise<Di
     await rm(path);
     return undefined;
   } catch (error) {
-    return errorDiagnostic("The state cannot be unlocked", `${path}: ${systemErrorSentence(error)}`);
+    return errorDiagnostic(
+      "state-unlock-failed",
+      "The state cannot be unlocked",
+      `${path}: ${systemErrorSentence(error)}`,
+    );
   }
 }
 
 const notLocked = (name: string): Diagnostic =>
-  errorDiagnostic("The state is not locked", `Nobody holds the lock of ${name}.`);
+  errorDiagnostic("state-not-locked", "The state is not locked", `Nobody holds the lock of ${name}.`);
 
 const otherLock = (id: string): Diagnostic =>
   errorDiagnostic(
+    "lock-id-mismatch",
     "That is another lock",
     `The id of the lock that the state has is ${id}. Nothing was unlocked.`,
   );
 
 const cannotLock = (path: string, error: Error): Diagnostic =>
-  errorDiagnostic("Cannot lock the state", `${path} cannot be made: ${systemErrorSentence(error)}`);
+  errorDiagnostic(
+    "state-lock-failed",
+    "Cannot lock the state",
+    `${path} cannot be made: ${systemErrorSentence(error)}`,
+  );
 
 function heldLock(path: string, info: Partial<LockInfo> | undefined): Diagnostic {
   return lockedProblem(

@@ -30,7 +30,7 @@ export async function openStore(location: StateLocation): Promise<OpenedStore> {
   try {
     return await open(backend);
   } catch (error) {
-    return { problem: backendProblem(error, "State cannot be read", backend.name) };
+    return { problem: backendProblem(error, "state-read-failed", "State cannot be read", backend.name) };
   }
 }
 
@@ -75,6 +75,7 @@ function withoutStored(begun: Begun, state: State): Begun {
 
 const misfit = ({ journal, name }: StateBackend, file: StateFile, base: JournalBase): Diagnostic =>
   errorDiagnostic(
+    "state-journal-mismatch",
     "State journal does not fit the state",
     `${journal} holds what an interrupted run did on top of serial ${base.serial} of lineage ${base.lineage}. ` +
       `${name} is at serial ${file.serial} of lineage ${file.lineage === "" ? "none" : file.lineage} and was written by another program meanwhile. ` +

@@ -47,7 +47,11 @@ export function readState(text: string, path: string): ReadState {
   } catch (error) {
     const refusal = asStateError(error);
     return {
-      problem: errorDiagnostic(refusal.message, `${path}: ${refusal.detail} The file was left alone.`),
+      problem: errorDiagnostic(
+        refusal.code,
+        refusal.message,
+        `${path}: ${refusal.detail} The file was left alone.`,
+      ),
     };
   }
 }
@@ -61,6 +65,7 @@ function asStateError(error: unknown): StateError {
 
 const encrypted = (): StateError =>
   new StateError(
+    "state-encrypted",
     "State file is encrypted",
     "OpenTofu encrypted this state, and only OpenTofu can read it: use -engine=tofu, where its configuration has the keys, and without -state. For a file elsewhere, tofu state pull in its own directory prints it decrypted.",
   );
@@ -71,12 +76,14 @@ function checkVersion(version: unknown): void {
   }
   if (version > 4) {
     throw new StateError(
+      "state-format-too-new",
       "State file is of a newer format",
       `Its format version is ${version}; this version of Conn3x knows version 4. Use a newer Conn3x.`,
     );
   }
   if (version < 4) {
     throw new StateError(
+      "state-format-too-old",
       "State file is of an older format",
       `Its format version is ${version}. Let a current OpenTofu or Terraform apply once, which writes version 4.`,
     );
@@ -85,7 +92,7 @@ function checkVersion(version: unknown): void {
 
 function readFile(scanner: JsonScanner): StateFile {
   if (scanner.kind() !== "object")
-    throw new StateError("Not a state file", "Its content is not a JSON object.");
+    throw new StateError("invalid-state-file", "Not a state file", "Its content is not a JSON object.");
   let version: unknown;
   let toolVersion: string | undefined;
   let serial: number | undefined;
@@ -109,7 +116,8 @@ function readFile(scanner: JsonScanner): StateFile {
     else scanner.skip();
   });
   scanner.finish();
-  if (version === undefined) throw new StateError("Not a state file", "It has no format version.");
+  if (version === undefined)
+    throw new StateError("invalid-state-file", "Not a state file", "It has no format version.");
   if (lineage === undefined || lineage === "") throw corrupt("It has no lineage.");
   if (serial === undefined) throw corrupt("It has no serial.");
   if (toolVersion === undefined || !/^\d+\.\d+\.\d+/.test(toolVersion)) {

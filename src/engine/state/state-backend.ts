@@ -2,7 +2,7 @@
  * @module Where a state is kept, behind one interface: in a file, on a server, in a database. The journal is always a file
  * of this machine, so that what a run does is durable at once, wherever the state itself goes.
  */
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { EncodedText, TextPart } from "./encoded.ts";
 import type { Locked, LockTerms } from "./lock.ts";
@@ -50,10 +50,10 @@ export type StateLocation = StateBackend | string;
 export class BackendError extends Error {
   readonly diagnostic: Diagnostic;
 
-  constructor(summary: string, detail: string) {
+  constructor(code: string, summary: string, detail: string) {
     super(detail);
     this.name = "BackendError";
-    this.diagnostic = errorDiagnostic(summary, detail);
+    this.diagnostic = errorDiagnostic(code, summary, detail);
   }
 }
 
@@ -62,8 +62,17 @@ export class BackendError extends Error {
  *
  * @throws the error itself when it is something else
  */
-export function backendProblem(error: unknown, summary: string, name: string): Diagnostic {
+export function backendProblem(error: unknown, code: string, summary: string, name: string): Diagnostic {
   if (error instanceof BackendError) return error.diagnostic;
   if ((error as NodeJS.ErrnoException).code === undefined) throw error;
-  return errorDiagnostic(summary, `${name}: ${systemErrorSentence(error)}`);
+  return errorDiagnostic(code, summary, `${name}: ${systemErrorSentence(error)}`);
 }
+
+/** The code and summary of the error for each request that a state server can fail. */
+export const requestFailures = {
+  read: { code: "state-read-failed", summary: "State cannot be read" },
+  write: { code: "state-write-failed", summary: "State cannot be saved" },
+  lock: { code: "state-lock-failed", summary: "Cannot lock the state" },
+  release: { code: "state-unlock-failed", summary: "Error releasing the state lock" },
+  forceUnlock: { code: "state-unlock-failed", summary: "The state cannot be unlocked" },
+} as const satisfies Record<string, DiagnosticTitle>;

@@ -49,6 +49,7 @@ export async function textIfThere(path: string): Promise<string | undefined> {
 
 const emptied = (path: string): Diagnostic =>
   errorDiagnostic(
+    "state-file-empty",
     "State file is empty",
     `${path} holds nothing, and ${path}.backup beside it holds a state: the disk was full or failed, or something else has emptied the file. Taken for no state, everything would be made anew. ` +
       `Put the backup back (cp ${path}.backup ${path}) and let the next plan find out what has changed since; or, to begin without a state, remove both. (OpenTofu takes an empty file for no state.) Nothing was touched.`,

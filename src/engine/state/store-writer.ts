@@ -254,12 +254,14 @@ export class StoreWriter implements StateStore {
     const { name, journal } = this.#backend;
     if (error instanceof BackendError) {
       this.problem ??= errorDiagnostic(
+        "state-write-failed",
         "State cannot be saved",
         `${error.message} What this run did is in ${journal}: run the same again here when that works again, and it is stored first.`,
       );
       return;
     }
     this.problem ??= errorDiagnostic(
+      "state-write-failed",
       "State cannot be saved",
       `${name}: ${systemErrorSentence(error)} Nothing new was started. What was done until then is in ${journal} as far as it could be written.`,
     );

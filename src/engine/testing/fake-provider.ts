@@ -128,14 +128,16 @@ export function fakeProvider(hosts: FakeHosts): Provider {
       const read = fromJson(parseJson(json), schemaType(resources.get(type)!));
       return "value" in read
         ? { value: objectValue(fields(read.value)), diagnostics: [] }
-        : { diagnostics: [errorDiagnostic("Bad object", read.error)] };
+        : { diagnostics: [errorDiagnostic("invalid-stored-object", "Bad object", read.error)] };
     },
     async readResource({ type, current, login, private: secret }) {
       hosts.logins.push(login === undefined ? undefined : text(login, "address"));
       if (type === "test_action") return { state: current, private: secret, diagnostics: [] };
       const host = (login && text(login, "address")) || addressOf(current);
       if (hosts.down.has(host)) {
-        const diagnostics = [warningDiagnostic("Host does not answer", `${host} is down.`)];
+        const diagnostics = [
+          warningDiagnostic("host-unreachable", "Host does not answer", `${host} is down.`),
+        ];
         return { state: current, private: secret, diagnostics, unread: true };
       }
       const content = hosts.files.get(`${host}:${text(current, "path")}`);
@@ -170,7 +172,12 @@ export function fakeProvider(hosts: FakeHosts): Provider {
       const [host = "", path = ""] = id.split(":");
       const content = hosts.files.get(id);
       if (content === undefined)
-        return { imported: [], diagnostics: [errorDiagnostic("Nothing to import", `There is no ${id}.`)] };
+        return {
+          imported: [],
+          diagnostics: [
+            errorDiagnostic("import-object-not-found", "Nothing to import", `There is no ${id}.`),
+          ],
+        };
       const block = objectValue({ address: stringValue(host) });
       const state = objectValue({
         path: stringValue(path),
@@ -192,7 +199,7 @@ function invalidPath(config: Value): readonly Diagnostic[] {
   const path = fields(config).get("path");
   if (typeof path?.data !== "string" || path.data.startsWith("/")) return [];
   return [
-    errorDiagnostic("Path is not absolute", "It must start with a slash.", {
+    errorDiagnostic("relative-path", "Path is not absolute", "It must start with a slash.", {
       attribute: [{ attribute: "path" }],
     }),
   ];
@@ -255,7 +262,7 @@ const done = (state: Value): ApplyResponse => ({ state, private: new Uint8Array(
 const failedApply = (state: Value, what: string): ApplyResponse => ({
   state,
   private: none,
-  diagnostics: [errorDiagnostic("It failed", `${what} failed.`)],
+  diagnostics: [errorDiagnostic("operation-failed", "It failed", `${what} failed.`)],
 });
 
 /** The planned object with nothing unknown in it. */

@@ -50,6 +50,7 @@ export function checkJumpHosts(given: Given, report: Report, reportName: Report 
   else if (given.isWritten || given.kind !== "object") {
     report(
       errorDiagnostic(
+        "invalid-bastion",
         `"bastion" is ${given.called}`,
         'It is a list with one object for each hop, in order: bastion = [{ address = "10.0.1.9" }].',
         { range: given.range },
@@ -63,7 +64,7 @@ function checkJumpHost(jumpHost: Given, report: Report, reportName: Report): voi
   const { entries } = jumpHost;
   if (entries === undefined) {
     const detail = `It is ${jumpHost.called}. Write { address = "10.0.1.9" }.`;
-    report(errorDiagnostic("This is not a bastion", detail, { range: jumpHost.range }));
+    report(errorDiagnostic("invalid-bastion", "This is not a bastion", detail, { range: jumpHost.range }));
     return;
   }
   for (const { name, nameRange } of entries) {
@@ -75,7 +76,12 @@ function checkJumpHost(jumpHost: Given, report: Report, reportName: Report): voi
 }
 
 export const jumpHostWithoutAddress = (range: SourceRange): Diagnostic =>
-  errorDiagnostic("This bastion has no address", 'Give it one: address = "10.0.1.9".', { range });
+  errorDiagnostic(
+    "missing-bastion-address",
+    "This bastion has no address",
+    'Give it one: address = "10.0.1.9".',
+    { range },
+  );
 
 /** Reports settings of one login that say how the host is reached when there is more than one. */
 export function checkOneJumpPath(
@@ -90,6 +96,7 @@ export function checkOneJumpPath(
   if (second === undefined) return;
   report(
     errorDiagnostic(
+      "conflicting-settings",
       `"${second}" and "${first}" exclude each other`,
       "Each says how the host is reached. Set only one of them.",
       { range: set.get(second)!.range },
@@ -116,6 +123,7 @@ export function warnOfRepeatedJumpHosts(settings: readonly GivenEntry[], report:
 
 const repeated = (name: string, range: SourceRange): Diagnostic =>
   warningDiagnostic(
+    "jump-path-loop",
     `The jump path leads through ${quoted(name)} twice`,
     "Each hop is passed in the order in which it is written. Remove one of them.",
     { range },

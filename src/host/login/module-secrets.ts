@@ -9,6 +9,7 @@ export const refusedEntry = "(secret in a module)";
 
 export const secretInModule = (location: Pick<Diagnostic, "range" | "attribute">): Diagnostic =>
   errorDiagnostic(
+    "login-secret-in-module",
     "A module cannot have login secrets",
     'A password, passphrase or private_key here would be stored in the state with every step. Set it in a circuit of the root module, and call the module in that circuit: circuit "web" { hosts = …  ssh { … }  module "NAME" { … } }. Or set it in provider "conn3x" { ssh { … } }, or use a key file or an agent.',
     location,

@@ -68,6 +68,11 @@ export function checkSshSetting(
 
 /** @param of for messages: what has the settings */
 export const unknownSetting = (name: string, of: string, advice: string, range: SourceRange): Diagnostic =>
-  errorDiagnostic(`Unknown setting ${quoted(name)}`, `There is no setting of that name in ${of}. ${advice}`, {
-    range,
-  });
+  errorDiagnostic(
+    "unsupported-argument",
+    `Unknown setting ${quoted(name)}`,
+    `There is no setting of that name in ${of}. ${advice}`,
+    {
+      range,
+    },
+  );

@@ -19,19 +19,21 @@ export function attributeOf(value: Value, written: string, range: SourceRange, a
     return failed(
       at,
       range,
+      "null-attribute-access",
       "Attempt to get attribute from null value",
       "This value is null, so it does not have any attributes.",
     );
   }
   if (type.kind === "dynamic") return withMarksOf(anything, value);
   if (type.kind === "object") return objectAttribute(value, type.attributes, name, range, at);
-  if (type.kind !== "map") return failed(at, range, "Unsupported attribute", noAttributes(type, name));
+  if (type.kind !== "map")
+    return failed(at, range, "unsupported-attribute", "Unsupported attribute", noAttributes(type, name));
   if (!isEntries(data)) return withMarksOf(unknownValue(type.element), value);
   const element = data.get(name);
   if (element !== undefined) return withMarksOf(element, element, value);
   const hint = at.secret || isHidden(value) ? "" : didYouMean(name, data.keys());
   const detail = `This map does not have an element with the key ${JSON.stringify(name)}.${hint}`;
-  return failed(at, range, "Missing map element", detail);
+  return failed(at, range, "missing-map-element", "Missing map element", detail);
 }
 
 function objectAttribute(
@@ -44,7 +46,7 @@ function objectAttribute(
   if (!Object.hasOwn(attributes, name)) {
     const hint = didYouMean(name, Object.keys(attributes));
     const detail = `This object does not have an attribute named ${JSON.stringify(name)}.${hint}`;
-    return failed(at, range, "Unsupported attribute", detail);
+    return failed(at, range, "unsupported-attribute", "Unsupported attribute", detail);
   }
   const attribute = isEntries(value.data) ? value.data.get(name) : undefined;
   return withMarksOf(attribute ?? unknownValue(attributes[name]!), ...(attribute ? [attribute] : []), value);
@@ -71,10 +73,10 @@ const noSuchElement = "The given key does not identify an element in this collec
 
 /** A collection's element, or an object's attribute by its name. `range` is that of the key. */
 export function elementOf(collection: Value, key: Value, range: SourceRange, at: Evaluator): Value {
-  const invalid = (detail: string): Value => failed(at, range, "Invalid index", detail);
+  const invalid = (detail: string): Value => failed(at, range, "invalid-index", "Invalid index", detail);
   if (collection.data === null) {
     const detail = "This value is null, so it does not have any indices.";
-    return failed(at, range, "Attempt to index null value", detail);
+    return failed(at, range, "null-index-access", "Attempt to index null value", detail);
   }
   if (key.data === null) return invalid("Can't use a null value as an indexing key.");
   const found = find(collection, key, at.secret || isHidden(collection) || isHidden(key));

@@ -50,7 +50,7 @@ function unknownFunction(call: FunctionCall, at: Evaluator): Value {
     call.name.includes("::") && !call.name.startsWith("provider::conn3x::")
       ? `There is no function named "${call.name}". Functions of other providers cannot be called here.`
       : `There is no function named "${call.name}".${didYouMean(call.name, functions.keys())}`;
-  return failed(at, call.nameRange, "Call to unknown function", detail);
+  return failed(at, call.nameRange, "unknown-function", "Call to unknown function", detail);
 }
 
 function callLazily(definition: LazyFunction, call: FunctionCall, at: Evaluator): Value {
@@ -84,7 +84,15 @@ function expandFinal(expression: Expression, at: Evaluator): Arguments {
   const { type, data } = value;
   const invalid = (problem: string): Arguments => {
     const detail = `The expanding argument (indicated by ...) must ${problem}.`;
-    return { unknown: failed(at, expression, "Invalid expanding argument value", detail) };
+    return {
+      unknown: failed(
+        at,
+        expression,
+        "invalid-expanding-argument",
+        "Invalid expanding argument value",
+        detail,
+      ),
+    };
   };
   if (data === null) return invalid("not be null");
   if (type.kind === "dynamic") return { unknown: value };
@@ -102,12 +110,18 @@ function countFits(definition: EagerFunction, count: number, call: FunctionCall,
   if (count < params.length) {
     const expected = variadic === undefined ? `${params.length}` : `at least ${params.length}`;
     const detail = `Function "${call.name}" expects ${expected} argument(s). Missing value for "${params[count]!.name}".`;
-    failed(at, call, "Not enough function arguments", detail);
+    failed(at, call, "too-few-function-arguments", "Not enough function arguments", detail);
     return false;
   }
   if (count > params.length && variadic === undefined) {
     const detail = `Function "${call.name}" expects only ${params.length} argument(s).`;
-    failed(at, call.args[params.length] ?? call, "Too many function arguments", detail);
+    failed(
+      at,
+      call.args[params.length] ?? call,
+      "too-many-function-arguments",
+      "Too many function arguments",
+      detail,
+    );
     return false;
   }
   return true;
@@ -137,6 +151,7 @@ function convertAll(
     failed(
       at,
       range,
+      "invalid-function-argument",
       "Invalid function argument",
       `Invalid value for "${parameter.name}" parameter: ${error}.`,
     );
@@ -227,9 +242,15 @@ function reportError(
   const definition = at.scope.functions.get(name.replace(/^core::/, ""));
   const wrong = argument === undefined ? undefined : args[argument];
   if (wrong === undefined || definition === undefined || "callLazily" in definition) {
-    return failed(at, call, "Error in function call", `Call to function "${name}" failed: ${error}.`);
+    return failed(
+      at,
+      call,
+      "function-call-failed",
+      "Error in function call",
+      `Call to function "${name}" failed: ${error}.`,
+    );
   }
   const parameter = parameterAt(definition, argument!);
   const detail = `Invalid value for "${parameter.name}" parameter: ${error}.`;
-  return failed(at, wrong.range, "Invalid function argument", detail);
+  return failed(at, wrong.range, "invalid-function-argument", "Invalid function argument", detail);
 }

@@ -40,13 +40,14 @@ export function choose(
     return failed(
       at,
       range,
+      "inconsistent-conditional-types",
       "Inconsistent conditional result types",
       `The true and false result expressions must have consistent types. ${difference}.`,
     );
   }
   if (condition.value.data === null) {
     const detail = "The condition value is null. Conditions must either be true or false.";
-    return failed(at, condition.range, "Null condition", detail);
+    return failed(at, condition.range, "null-condition", "Null condition", detail);
   }
   if (isUnknown(condition.value)) {
     const open = unknownChoice(type, then.value, otherwise.value);
@@ -55,7 +56,7 @@ export function choose(
   const bool = convert(condition.value, boolType);
   if (isConversionError(bool)) {
     const detail = "The condition expression must be of type bool.";
-    return failed(at, condition.range, "Incorrect condition type", detail);
+    return failed(at, condition.range, "invalid-condition-type", "Incorrect condition type", detail);
   }
   const chosen = bool.value.data === true ? then : otherwise;
   reportAll(at, chosen.diagnostics);
@@ -66,7 +67,7 @@ export function choose(
   }
   const which = chosen === then ? "true" : "false";
   const detail = `The ${which} result value has the wrong type: ${converted.error}.`;
-  return failed(at, range, "Inconsistent conditional result types", detail);
+  return failed(at, range, "inconsistent-conditional-types", "Inconsistent conditional result types", detail);
 }
 
 function reportAll(at: Evaluator, diagnostics: readonly Diagnostic[]): void {

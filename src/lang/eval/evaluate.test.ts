@@ -230,7 +230,7 @@ describe("resolve", () => {
       asked.push(steps);
       const [name, key] = steps;
       if (name === undefined || !("attribute" in name))
-        return { summary: "Invalid reference", detail: "A name." };
+        return { code: "incomplete-reference", summary: "Invalid reference", detail: "A name." };
       if (key === undefined || !("key" in key)) {
         return { value: unknownValue(mapOf(objectOf({ revision: stringType }))), consumed: 1 };
       }
@@ -254,7 +254,11 @@ describe("resolve", () => {
   it("may say what is wrong", () => {
     const text = "conn3x_file[0].x";
     const [problem] = evaluate(parsed(text), lazy).diagnostics;
-    expect(problem).toMatchObject({ summary: "Invalid reference", detail: "A name." });
+    expect(problem).toMatchObject({
+      code: "incomplete-reference",
+      summary: "Invalid reference",
+      detail: "A name.",
+    });
     expect(text.slice(problem!.range!.start, problem!.range!.end)).toBe(text);
     asked.pop();
   });

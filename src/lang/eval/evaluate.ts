@@ -43,6 +43,7 @@ function outcomeOf(expression: Expression, scope: Scope, secret: boolean, tally:
     const value = failed(
       evaluator,
       expression,
+      "value-too-large",
       "Value too large",
       `This expression fails: ${tooLarge(error)}.`,
     );
@@ -96,6 +97,7 @@ function evaluated(expression: Expression, at: Evaluator): Value {
       return failed(
         at,
         expression,
+        "invalid-number",
         "Invalid number",
         `${expression.text} is too large or too small a number.`,
       );

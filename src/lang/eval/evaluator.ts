@@ -36,9 +36,17 @@ export const mostItems = 2_000_000;
 export const anything: Value = unknownValue(dynamicType);
 
 /** Reports an error and goes on with {@link anything}. */
-export function failed(at: Evaluator, range: SourceRange, summary: string, detail: string): Value {
+export function failed(
+  at: Evaluator,
+  range: SourceRange,
+  code: string,
+  summary: string,
+  detail: string,
+): Value {
   at.report(
-    errorDiagnostic(summary, detail, { range: { file: range.file, start: range.start, end: range.end } }),
+    errorDiagnostic(code, summary, detail, {
+      range: { file: range.file, start: range.start, end: range.end },
+    }),
   );
   return anything;
 }

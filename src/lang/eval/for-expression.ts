@@ -18,7 +18,7 @@ export function evaluateFor(expression: For, at: Evaluator): Value {
   if (items === undefined) return isUnknown(collection) ? withMarksOf(anything, collection) : anything;
   if (!at.count(items.length)) {
     const detail = `An expression may go through ${mostItems} items, all that is nested counted.`;
-    return failed(at, expression, "Too many items", detail);
+    return failed(at, expression, "too-many-items", "Too many items", detail);
   }
   const marks = new Set<Mark>(collection.marks);
   const key = expression.key;
@@ -37,13 +37,13 @@ export function iterated(
 ): readonly Item[] | undefined {
   if (collection.data === null) {
     const detail = "A null value cannot be used as the collection in a 'for' expression.";
-    failed(at, expression, "Iteration over null value", detail);
+    failed(at, expression, "null-iteration", "Iteration over null value", detail);
     return undefined;
   }
   const { kind } = collection.type;
   if (kind === "string" || kind === "number" || kind === "bool") {
     const detail = `A value of type ${friendlyName(collection.type)} cannot be used as the collection in a 'for' expression.`;
-    failed(at, expression, "Iteration over non-iterable value", detail);
+    failed(at, expression, "non-iterable-value", "Iteration over non-iterable value", detail);
     return undefined;
   }
   return itemsOf(collection);
@@ -122,12 +122,24 @@ function isIncluded(condition: Expression | undefined, at: Evaluator, marks: Set
   const value = at.evaluate(condition);
   for (const mark of value.marks ?? []) marks.add(mark);
   if (value.data === null) {
-    failed(at, condition, "Condition is null", "The value of the 'if' clause must not be null.");
+    failed(
+      at,
+      condition,
+      "null-condition",
+      "Condition is null",
+      "The value of the 'if' clause must not be null.",
+    );
     return undefined;
   }
   const bool = convert(value, boolType);
   if (isConversionError(bool)) {
-    failed(at, condition, "Invalid 'for' condition", `The 'if' clause value is invalid: ${bool.error}.`);
+    failed(
+      at,
+      condition,
+      "invalid-condition-type",
+      "Invalid 'for' condition",
+      `The 'if' clause value is invalid: ${bool.error}.`,
+    );
     return undefined;
   }
   return isUnknown(bool.value) ? undefined : bool.value.data === true;
@@ -136,7 +148,7 @@ function isIncluded(condition: Expression | undefined, at: Evaluator, marks: Set
 function keyOf(expression: Expression, at: Evaluator): Value | undefined {
   const key = at.evaluate(expression);
   const invalid = (detail: string): undefined => {
-    failed(at, expression, "Invalid object key", detail);
+    failed(at, expression, "invalid-object-key", "Invalid object key", detail);
   };
   if (key.data === null) return invalid("Key expression in 'for' expression must not produce a null value.");
   const text = convert(key, stringType);
@@ -151,6 +163,7 @@ function duplicate(expression: Expression, key: Value, at: Evaluator): void {
   failed(
     at,
     expression,
+    "duplicate-object-key",
     "Duplicate object key",
     `Two different items produced ${shown} in this 'for' expression. If duplicates are expected, use the ellipsis (...) after the value expression to enable grouping by key.`,
   );

@@ -32,6 +32,7 @@ function keyOf(expression: Expression, at: Evaluator): Value | undefined {
     failed(
       at,
       expression,
+      "ambiguous-attribute-key",
       "Ambiguous attribute key",
       "If this expression is intended to be a reference, wrap it in parentheses. If it's instead intended as a literal name containing periods, wrap it in quotes to create a string literal.",
     );
@@ -39,12 +40,18 @@ function keyOf(expression: Expression, at: Evaluator): Value | undefined {
   }
   const key = at.evaluate(expression);
   if (key.data === null) {
-    failed(at, expression, "Null value as key", "Can't use a null value as a key.");
+    failed(at, expression, "invalid-object-key", "Null value as key", "Can't use a null value as a key.");
     return undefined;
   }
   const text = convert(key, stringType);
   if (isConversionError(text)) {
-    failed(at, expression, "Incorrect key type", `Can't use this value as a key: ${text.error}.`);
+    failed(
+      at,
+      expression,
+      "invalid-object-key",
+      "Incorrect key type",
+      `Can't use this value as a key: ${text.error}.`,
+    );
     return undefined;
   }
   return isUnknown(text.value)

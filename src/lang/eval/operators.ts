@@ -33,7 +33,7 @@ export function evaluateBinary(expression: Binary, at: Evaluator): Value {
   if (left.data === null || right.data === null) return nullOperand(expression, result, at);
   const value = calculation(operator, left, right);
   if (typeof value === "object") return withMarksOf(value, left, right);
-  failed(at, expression, "Operation failed", `Error during operation: ${value}.`);
+  failed(at, expression, "operator-failed", "Operation failed", `Error during operation: ${value}.`);
   return unknownValue(result);
 }
 
@@ -88,12 +88,18 @@ function operandOf(
   const conversion = convert(value, type);
   if (!isConversionError(conversion)) return conversion.value;
   const detail = `Unsuitable value for ${side} operand: ${conversion.error}.`;
-  failed(at, expression, "Invalid operand", detail);
+  failed(at, expression, "invalid-operand", "Invalid operand", detail);
   return undefined;
 }
 
 function nullOperand(expression: Expression, type: Type, at: Evaluator): Value {
-  failed(at, expression, "Operation failed", `Error during operation: argument must not be null.`);
+  failed(
+    at,
+    expression,
+    "operator-failed",
+    "Operation failed",
+    `Error during operation: argument must not be null.`,
+  );
   return unknownValue(type);
 }
 

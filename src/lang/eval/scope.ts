@@ -22,7 +22,7 @@ export interface Scope {
 /** The value of a root name and the first `consumed` steps, to which the evaluator applies the rest; or why there is none. */
 export type Resolution =
   | { readonly value: Value; readonly consumed: number }
-  | { readonly summary: string; readonly detail: string };
+  | { readonly code: string; readonly summary: string; readonly detail: string };
 
 /** A scope in which names stand for given values. */
 export function scopeOf(

@@ -39,7 +39,7 @@ function splat(source: Value, steps: Apply, range: SourceRange, at: Evaluator): 
   if (data === null) {
     if (!isSequence) return withMarksOf(tupleValue([]), source);
     const detail = "Splat expressions (with the * symbol) cannot be applied to null sequences.";
-    return failed(at, range, "Splat of null value", detail);
+    return failed(at, range, "null-splat", "Splat of null value", detail);
   }
   if (type.kind === "dynamic") return withMarksOf(anything, source);
   if (!isSequence) {

@@ -39,7 +39,7 @@ function partValue(part: Exclude<TemplatePart, { kind: "literal" }>, at: Evaluat
 /** The value as a string, which may be unknown. A value that cannot be converted is reported and counts as unknown. */
 function asText(value: Value, range: SourceRange, at: Evaluator): Value {
   const invalid = (detail: string): Value => {
-    failed(at, range, "Invalid template interpolation value", detail);
+    failed(at, range, "invalid-template-interpolation", "Invalid template interpolation value", detail);
     return unknownValue(stringType);
   };
   if (value.data === null) {

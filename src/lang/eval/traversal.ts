@@ -50,7 +50,13 @@ function resolve(
   }
   if ("value" in resolution) return resolution;
   const last = steps.at(-1)?.access ?? variable;
-  const value = failed(at, { ...variable, end: last.end }, resolution.summary, resolution.detail);
+  const value = failed(
+    at,
+    { ...variable, end: last.end },
+    resolution.code,
+    resolution.summary,
+    resolution.detail,
+  );
   return { value, consumed: steps.length };
 }
 
@@ -77,6 +83,7 @@ function failedName(variable: Variable, at: Evaluator): Value {
   return failed(
     at,
     variable,
+    "undeclared-reference",
     "Unknown variable",
     `There is no variable named ${JSON.stringify(name)}.${hint}`,
   );

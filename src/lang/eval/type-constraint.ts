@@ -37,14 +37,14 @@ export function typeConstraint(expression: Expression): TypeConstraint & {
   readonly diagnostics: readonly Diagnostic[];
 } {
   const diagnostics: Diagnostic[] = [];
-  const refuse: Refuse = (summary, detail, { file, start, end }) => {
-    diagnostics.push(errorDiagnostic(summary, detail, { range: { file, start, end } }));
+  const refuse: Refuse = (code, summary, detail, { file, start, end }) => {
+    diagnostics.push(errorDiagnostic(code, summary, detail, { range: { file, start, end } }));
   };
   const constraint = readQuoted(expression, refuse) ?? read(expression, refuse);
   return { ...constraint, diagnostics };
 }
 
-type Refuse = (summary: string, detail: string, range: SourceRange) => void;
+type Refuse = (code: string, summary: string, detail: string, range: SourceRange) => void;
 
 const primitives: Readonly<Record<string, Type>> = {
   string: stringType,
@@ -64,6 +64,7 @@ function read(expression: Expression, refuse: Refuse): TypeConstraint {
       return readConstructor(expression, refuse);
   }
   refuse(
+    "invalid-type-constraint",
     invalid,
     "A type specification is either a primitive type keyword (bool, number, string), the keyword any, or a complex type constructor call, like list(string).",
     expression,
@@ -81,13 +82,19 @@ function readName(name: string, range: SourceRange, refuse: Refuse): TypeConstra
           ? "tuple([string, number])"
           : `${name}(string)`;
     refuse(
+      "invalid-type-constraint",
       invalid,
       `The ${name} type constructor requires one argument: write for example ${example}.`,
       range,
     );
   } else {
     const hint = didYouMean(name, [...Object.keys(primitives), ...constructors]);
-    refuse(invalid, `The keyword ${JSON.stringify(name)} is not a valid type specification.${hint}`, range);
+    refuse(
+      "invalid-type-constraint",
+      invalid,
+      `The keyword ${JSON.stringify(name)} is not a valid type specification.${hint}`,
+      range,
+    );
   }
   return anyType;
 }
@@ -100,19 +107,25 @@ function readQuoted(expression: Expression, refuse: Refuse): TypeConstraint | un
   if (part.value === "string") return { type: stringType, defaults: undefined };
   if (part.value === "list") return { type: listOf(dynamicType), defaults: undefined };
   if (part.value === "map") return { type: mapOf(dynamicType), defaults: undefined };
-  refuse(invalid, "A type is written without quotes.", expression);
+  refuse("invalid-type-constraint", invalid, "A type is written without quotes.", expression);
   return anyType;
 }
 
 function readConstructor(call: FunctionCall, refuse: Refuse): TypeConstraint {
   const { name } = call;
   if (name === "optional") {
-    refuse(invalid, "optional() is possible only for an attribute of object().", call);
+    refuse(
+      "invalid-type-constraint",
+      invalid,
+      "optional() is possible only for an attribute of object().",
+      call,
+    );
     return anyType;
   }
   if (!constructors.includes(name)) {
     const hint = didYouMean(name, constructors);
     refuse(
+      "invalid-type-constraint",
       invalid,
       `The keyword ${JSON.stringify(name)} is not a valid type constructor.${hint}`,
       call.nameRange,
@@ -121,7 +134,12 @@ function readConstructor(call: FunctionCall, refuse: Refuse): TypeConstraint {
   }
   const [argument, extra] = call.args;
   if (argument === undefined || extra !== undefined) {
-    refuse(invalid, `The ${name} type constructor requires one argument.`, extra ?? call);
+    refuse(
+      "invalid-type-constraint",
+      invalid,
+      `The ${name} type constructor requires one argument.`,
+      extra ?? call,
+    );
     return anyType;
   }
   if (name === "object") return readObject(argument, refuse);
@@ -135,6 +153,7 @@ function readConstructor(call: FunctionCall, refuse: Refuse): TypeConstraint {
 function readTuple(argument: Expression, refuse: Refuse): TypeConstraint {
   if (argument.kind !== "tuple") {
     refuse(
+      "invalid-type-constraint",
       invalid,
       "The tuple type constructor requires a list of element types: tuple([string, number]).",
       argument,
@@ -154,6 +173,7 @@ function readTuple(argument: Expression, refuse: Refuse): TypeConstraint {
 function readObject(argument: Expression, refuse: Refuse): TypeConstraint {
   if (argument.kind !== "object") {
     refuse(
+      "invalid-type-constraint",
       invalid,
       "The object type constructor requires a map of attribute types: object({ name = string }).",
       argument,
@@ -169,7 +189,12 @@ function readObject(argument: Expression, refuse: Refuse): TypeConstraint {
     if (name === undefined) continue;
     const attribute = readAttribute(value, refuse);
     if (types.some(([other]) => other === name))
-      refuse(invalid, `The attribute ${JSON.stringify(name)} is there before: the names must differ.`, key);
+      refuse(
+        "invalid-type-constraint",
+        invalid,
+        `The attribute ${JSON.stringify(name)} is there before: the names must differ.`,
+        key,
+      );
     types.push([name, attribute.type]);
     if (attribute.optional) optional.add(name);
     if (attribute.value !== undefined) values.set(name, attribute.value);
@@ -183,7 +208,12 @@ function readObject(argument: Expression, refuse: Refuse): TypeConstraint {
 function attributeName(key: Expression, refuse: Refuse): string | undefined {
   if (key.kind === "variable") return key.name;
   if (key.kind === "keyword") return String(key.value);
-  refuse(invalid, "Object constructor map keys must be attribute names, written without quotes.", key);
+  refuse(
+    "invalid-type-constraint",
+    invalid,
+    "Object constructor map keys must be attribute names, written without quotes.",
+    key,
+  );
   return undefined;
 }
 
@@ -199,6 +229,7 @@ function readAttribute(expression: Expression, refuse: Refuse): AttributeConstra
   const [typeExpression, defaultExpression, extra] = expression.args;
   if (typeExpression === undefined || extra !== undefined) {
     refuse(
+      "invalid-type-constraint",
       invalid,
       "optional() takes the attribute's type and, if there is one, its default value.",
       extra ?? expression,
@@ -217,6 +248,7 @@ function readDefault(expression: Expression, type: Type, refuse: Refuse): Value 
   if (hasErrors(diagnostics)) {
     const reason = diagnostics.map(({ detail }) => detail).join(" ");
     refuse(
+      "invalid-optional-default",
       "Invalid default value for optional attribute",
       `The default must be a constant. ${reason}`,
       expression,
@@ -226,6 +258,6 @@ function readDefault(expression: Expression, type: Type, refuse: Refuse): Value 
   const converted = convert(value, type);
   if (!isConversionError(converted)) return converted.value;
   const detail = `This default value is not compatible with the attribute's type constraint: ${converted.error}.`;
-  refuse("Invalid default value for optional attribute", detail, expression);
+  refuse("invalid-optional-default", "Invalid default value for optional attribute", detail, expression);
   return undefined;
 }

@@ -42,7 +42,11 @@ export function readPins(directory: string): Pins {
   )
     return json.programs as Pins;
   throw new PluginError(
-    errorDiagnostic(`Invalid ${lockFile}`, `It is damaged, or a newer Conn3x wrote it. ${repair}`),
+    errorDiagnostic(
+      "invalid-plugin-lock-file",
+      `Invalid ${lockFile}`,
+      `It is damaged, or a newer Conn3x wrote it. ${repair}`,
+    ),
   );
 }
 
@@ -63,7 +67,11 @@ export async function writePins(directory: string, programs: Pins): Promise<void
   await replaceFile(path, `${JSON.stringify({ format: 1, programs }, sorted, 2)}\n`).catch(
     (error: unknown) => {
       throw new PluginError(
-        errorDiagnostic(`${lockFile} cannot be written`, `${path}: ${systemErrorSentence(error)}`),
+        errorDiagnostic(
+          "plugin-lock-file-write-failed",
+          `${lockFile} cannot be written`,
+          `${path}: ${systemErrorSentence(error)}`,
+        ),
       );
     },
   );

@@ -16,7 +16,7 @@ export class PluginError extends ForeignFault {
 
 /** @param what the rest of the summary, after the name: `does not answer` */
 export const pluginError = (name: string, what: string, detail: string, status?: string): PluginError =>
-  new PluginError(errorDiagnostic(`Plug-in ${name} ${what}`, detail), status);
+  new PluginError(errorDiagnostic("plugin-failed", `Plug-in ${name} ${what}`, detail), status);
 
 /** @param detail which rule, and how */
 export const protocolError = (name: string, detail: string): PluginError =>

@@ -18,6 +18,7 @@ export function actingParts(
 ): Pick<ProgramKind, "operate" | "remove"> {
   const unreadable = (object: PlainObject, why: string): Refusal => ({
     do: "refuse",
+    code: "host-read-failed",
     summary: "Cannot be read on the host",
     detail: `${id.of(object)} ${why}. It was left as it is.`,
   });
@@ -31,8 +32,10 @@ export function actingParts(
       } catch (error) {
         if (!(error instanceof ReportedError)) throw error;
         // As an operation it fails no plan, which also asks about objects that a replacement or an earlier step removes.
-        const { summary, detail } = error.diagnostic;
-        return [{ do: "refuse", summary, detail: `${detail}\n\nThis step has changed nothing on the host.` }];
+        const { code, summary, detail } = error.diagnostic;
+        return [
+          { do: "refuse", code, summary, detail: `${detail}\n\nThis step has changed nothing on the host.` },
+        ];
       }
     },
     remove(prior, found) {

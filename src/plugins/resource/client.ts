@@ -41,6 +41,10 @@ function reported(plugin: string, { summary, detail, hostUnsafe }: WireError): P
     ? " The plug-in reports that the host is not in a safe state: look at it before you go on."
     : "";
   return new ReportedError(
-    errorDiagnostic(`Plug-in ${plugin}: ${visibleLine(summary)}`, `${visible(detail)}${warning}`.trim()),
+    errorDiagnostic(
+      "plugin-error",
+      `Plug-in ${plugin}: ${visibleLine(summary)}`,
+      `${visible(detail)}${warning}`.trim(),
+    ),
   );
 }

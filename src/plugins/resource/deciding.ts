@@ -51,6 +51,7 @@ function diagnosticOf(
   if (summary === "") throw new BadAnswer("has a diagnostic without a summary");
   return {
     severity: warning ? "warning" : "error",
+    code: "plugin-diagnostic",
     summary: visibleLine(summary),
     detail: visible(detail),
     ...(attribute !== "" && { attribute: at(attribute) }),
@@ -92,9 +93,9 @@ function amendPlan(
     diff.forceReplace(name);
   }
   for (const one of answer.diagnostics) {
-    const { summary, detail, attribute } = diagnosticOf(own, one);
+    const { code, summary, detail, attribute } = diagnosticOf(own, one);
     if (attribute === undefined) throw new BadAnswer("has a diagnostic without an attribute");
-    diff[one.warning ? "warn" : "veto"](attribute, summary, detail);
+    diff[one.warning ? "warn" : "veto"](attribute, code, summary, detail);
   }
 }
 

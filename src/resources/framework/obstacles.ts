@@ -17,15 +17,20 @@ export const notKnownYet: Found<never> = {
   why: "depends on values that are not known yet",
 };
 
-export const obstacle = (setting: string, summary: string, detail: string): Diagnostic =>
-  errorDiagnostic(summary, detail, { attribute: at(setting) });
+export const obstacle = (setting: string, code: string, summary: string, detail: string): Diagnostic =>
+  errorDiagnostic(code, summary, detail, { attribute: at(setting) });
 
-export const warningAt = (setting: string, summary: string, detail: string): Diagnostic =>
-  warningDiagnostic(summary, detail, { attribute: at(setting) });
+export const warningAt = (setting: string, code: string, summary: string, detail: string): Diagnostic =>
+  warningDiagnostic(code, summary, detail, { attribute: at(setting) });
 
 /** What a plan reports as an error, as the operation that fails an apply. */
-export const asRefusal = ({ summary, detail }: Pick<Diagnostic, "summary" | "detail">): Refusal => ({
+export const asRefusal = ({
+  code,
+  summary,
+  detail,
+}: Pick<Diagnostic, "code" | "summary" | "detail">): Refusal => ({
   do: "refuse",
+  code,
   summary,
   detail,
 });
@@ -34,6 +39,13 @@ type MaybeLasting = Diagnostic & { readonly lasting?: true };
 
 /** Marks an error that no earlier step is likely to resolve: see {@link lastingAsWarnings}. */
 export const lasting = (error: Diagnostic): MaybeLasting => ({ ...error, lasting: true });
+
+/**
+ * Marks an error about an unknown name as {@link lasting} if a similar name exists. Such a name is more likely a typing mistake
+ * than the name of an object that an earlier step creates.
+ */
+export const lastingIfMisspelled = (hasSimilarName: boolean, error: Diagnostic): Diagnostic =>
+  hasSimilarName ? lasting(error) : error;
 
 type MaybeBlocking = Diagnostic & { readonly blocking?: true };
 
@@ -58,8 +70,8 @@ export const reportedInPlan = (
         ),
   );
 
-export const lastingObstacle = (setting: string, summary: string, detail: string): Diagnostic =>
-  lasting(obstacle(setting, summary, detail));
+export const lastingObstacle = (setting: string, code: string, summary: string, detail: string): Diagnostic =>
+  lasting(obstacle(setting, code, summary, detail));
 
 /**
  * Where the run changes more on the host, a plan drops the errors of a check, since an earlier step may resolve them. Those
@@ -88,12 +100,13 @@ export function showingUnsafePath(
     return checked.map((one) => (isUnsafePath(one.detail) ? lasting(one) : one));
   if (found.state !== "unreadable" || !isUnsafePath(found.why)) return checked;
   const detail = `${what} ${found.why}. The step fails unless that is changed before: write the path without links, or choose another one.`;
-  return [...checked, warningDiagnostic("Path is not safe", detail)];
+  return [...checked, warningDiagnostic("unsafe-path", "Path is not safe", detail)];
 }
 
 /** @param what the object, as the subject of a sentence */
 export const cannotRead = (what: string, found: Found<unknown>): Refusal => ({
   do: "refuse",
+  code: "host-read-failed",
   summary: "Cannot be read on the host",
   detail: `${what} ${found.state === "unreadable" ? found.why : "does not exist"}.`,
 });
@@ -114,6 +127,7 @@ export const unknownNames = (
     .map((name) => ({
       ...obstacle(
         setting,
+        "referenced-object-not-found",
         `Unknown ${what}`,
         `${setting}: there is no ${what} ${quoted(name)}.${didYouMean(name, existing)}`,
       ),
@@ -145,8 +159,8 @@ export function guarded<F>(
   kind: Guarded<F>,
 ): Required<Pick<StepKind<F>, "planCheck" | "operate" | "remove">> {
   const unread = (found: Found<F>): Diagnostic => {
-    const { summary, detail } = cannotRead(`The ${kind.noun}`, found);
-    return errorDiagnostic(summary, detail);
+    const { code, summary, detail } = cannotRead(`The ${kind.noun}`, found);
+    return errorDiagnostic(code, summary, detail);
   };
   const obstacles = (want: PlainObject, found: Found<F>, prior?: PlainObject) =>
     found.state === "present" ? (kind.obstacles?.(want, found.facts, prior) ?? []) : [unread(found)];

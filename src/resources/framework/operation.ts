@@ -128,6 +128,7 @@ export interface RenewLogins {
 /** What is wanted is impossible or must not be done: the instance fails and nothing more is done for it. */
 export interface Refusal {
   readonly do: "refuse";
+  readonly code: string;
   readonly summary: string;
   readonly detail: string;
 }

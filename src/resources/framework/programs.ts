@@ -9,6 +9,7 @@ import { obstacle } from "./obstacles.ts";
 export const missingProgram = (setting: string, program: string, from = "it"): Diagnostic =>
   obstacle(
     setting,
+    "program-not-installed",
     "Program is not installed",
     `The host has no ${program}. Install ${from} in an earlier step.`,
   );

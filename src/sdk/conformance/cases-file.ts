@@ -55,7 +55,11 @@ export function readCases(path: string): CasesFile {
   const problem = fileProblem(read.json);
   if (problem === undefined) return read.json as CasesFile;
   throw new PluginError(
-    errorDiagnostic("Invalid test cases", `${path}: ${problem} conn3x plugin new writes an example.`),
+    errorDiagnostic(
+      "invalid-conformance-cases",
+      "Invalid test cases",
+      `${path}: ${problem} conn3x plugin new writes an example.`,
+    ),
   );
 }
 

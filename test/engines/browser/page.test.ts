@@ -136,7 +136,7 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
     const attack = '</script></pre></title><!--<script><img src="http://127.0.0.1:1/">';
     const html = htmlOf(
       [{ ...edit(attack, attack, attack), circuit: attack, unread: true }],
-      [warningDiagnostic(attack, attack)],
+      [warningDiagnostic("test-problem", attack, attack)],
     );
     const page = await open(html.replace("<main>", "<main><script>document.body.remove()</script>"), {}, [
       /Content Security Policy/,

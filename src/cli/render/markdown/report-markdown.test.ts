@@ -49,7 +49,7 @@ describe("texts mean themselves", () => {
 
 test("has a table of each circuit, what changes, warnings, and the counts", () => {
   const text = planMarkdown(plan([file("web1", "/etc/a|b", "one\n<b>two</b>\n")]), [
-    warningDiagnostic("Something <odd>", "Look at `it`."),
+    warningDiagnostic("test-problem", "Something <odd>", "Look at `it`."),
   ]);
   expect(text).toContain("| &#43; | config | file /etc/a&#124;b | web1 | new |\n");
   expect(text).toContain("**1 of 1 host changes&#46; 1 new&#46;**\n");

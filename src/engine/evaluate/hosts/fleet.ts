@@ -201,7 +201,12 @@ class SettingReader {
 
   #wrong(range: Expression, form: string, instead: number): number {
     this.#problems.report(
-      errorDiagnostic("This cannot be how a circuit goes through its hosts", form, { range }),
+      errorDiagnostic(
+        "invalid-rollout-setting",
+        "This cannot be how a circuit goes through its hosts",
+        form,
+        { range },
+      ),
     );
     return instead;
   }
@@ -226,4 +231,4 @@ export function durationOf({ data }: Value): number | undefined {
 
 /** The error for a duration in another form. */
 export const notADuration = (range: Expression): Diagnostic =>
-  errorDiagnostic("This is not a time", durationForm, { range });
+  errorDiagnostic("invalid-duration", "This is not a time", durationForm, { range });

@@ -124,6 +124,7 @@ class HostReader {
       if (!known && near === undefined) continue;
       this.problems.push(
         errorDiagnostic(
+          known ? "host-setting-dropped" : "unsupported-argument",
           known ? `${quoted(setting)} is lost on the way` : `Unknown setting ${quoted(setting)}`,
           known
             ? `The type of the variable that it comes from has no such attribute, and drops it. Add it to the type: ${setting} = optional(…).`
@@ -158,23 +159,27 @@ class HostReader {
   /** @param called for messages */
   #readSetting(name: string, setting: string, schema: AttributeSchema, given: Value, called = setting): void {
     const { value } = unmarkDeep(given);
-    const fail = (summary: string, detail: string): void => {
-      this.problems.push(errorDiagnostic(summary, detail, this.#location(name, setting)));
+    const fail = (code: string, summary: string, detail: string): void => {
+      this.problems.push(errorDiagnostic(code, summary, detail, this.#location(name, setting)));
       this.#useless(name, setting);
     };
     const converted = convert(value, schema.type);
     if (isConversionError(converted)) {
-      fail(`"${called}" has a value of the wrong type`, `For "${called}": ${converted.error}.`);
+      fail(
+        "incorrect-value-type",
+        `"${called}" has a value of the wrong type`,
+        `For "${called}": ${converted.error}.`,
+      );
       return;
     }
     if (!isWhollyFinite(converted.value)) {
-      fail("Invalid value", `${called} must be a finite number, and is an infinity.`);
+      fail("invalid-value", "Invalid value", `${called} must be a finite number, and is an infinity.`);
       return;
     }
     if (schema.check === undefined || isNull(value) || !isWhollyKnown(converted.value)) return;
     const report = containsMark(given, "sensitive") ? hideValues : showValues;
     const problem = schema.check(toPlain(converted.value), report);
-    if (problem !== undefined) fail("Invalid value", `${called} ${problem}.`);
+    if (problem !== undefined) fail("invalid-value", "Invalid value", `${called} ${problem}.`);
   }
 
   /** Of a host of this circuit: another circuit's of the same name is another one. */

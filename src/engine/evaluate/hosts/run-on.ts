@@ -32,6 +32,7 @@ export function unknownRunOn(
   const advice = near === undefined ? "" : ` Did you mean ${quoted(near)}?`;
   return [
     errorDiagnostic(
+      "unknown-host",
       isSecret ? "Unknown host in run_on" : `Unknown host ${quoted(value.data)}`,
       `Circuit "${circuit}" has no host of that name${isSecret ? ", which is sensitive and not shown" : ""}.${advice} A host that is not in the circuit is written as { address = "10.0.1.9" }.`,
       { range: origin.runOn },

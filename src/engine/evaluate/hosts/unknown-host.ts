@@ -35,6 +35,7 @@ export const unknownGroups = (name: string, { incomplete }: Inventory): Diagnost
   incomplete.length === 0
     ? undefined
     : errorDiagnostic(
+        "host-groups-not-yet-known",
         `There is no host ${name}, and not all groups are known`,
         `The groups of the hosts of ${incomplete.join(", ")} are sensitive, or come from resources and are not known before the plan. Name the hosts themselves.`,
       );

@@ -46,6 +46,7 @@ export function expandCall(
 
 const comesTooLate = (name: string, range: Expression) =>
   errorDiagnostic(
+    "module-instances-depend-on-resource",
     `Which instances module "${name}" has comes from a resource`,
     "The embedded engine must know it before anything is planned: take it from variables and local values, or use -engine=tofu.",
     { range },

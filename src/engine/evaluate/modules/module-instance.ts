@@ -120,6 +120,7 @@ const relativeDirectory = (from: string, source: string): string => join(from, s
 
 const needsItself = ({ name, range, forEach, count }: ModuleCall) =>
   errorDiagnostic(
+    "dependency-cycle",
     "Modules depend on each other in a cycle",
     `Which instances module "${name}" has depends on what it gives itself.`,
     { range: forEach ?? count ?? range },

@@ -11,6 +11,7 @@ export function nothingNamed(what: string, name: string, known: Iterable<string>
   const near = advice === "" ? nearest(name, all) : undefined;
   const listed = `${all.length > 0 && all.length <= 10 ? ` There are: ${all.join(", ")}.` : ""}${advice}`;
   return errorDiagnostic(
+    "undeclared-reference",
     `There is no ${what} ${name}`,
     near === undefined
       ? `Neither the configuration nor the state has one.${listed}`

@@ -11,6 +11,7 @@ import { noAttribute, outside } from "./unresolved.ts";
 export const ofCircuits = new Set(["host", "step", "handler", "circuit"]);
 
 export const onlyInCircuits = (root: string): Resolution => ({
+  code: "reference-not-allowed",
   summary: `"${root}" has no meaning here`,
   detail: "It has one in the steps and handlers of circuits only.",
 });
@@ -63,12 +64,14 @@ export function resolveOwn(
       return noAttribute(root, name, ["workspace"]);
     case "self":
       return {
+        code: "reference-not-allowed",
         summary: '"self" has no meaning here',
         detail:
           "An instance's attributes are not known while its own settings are evaluated. In a step, its host is host, and what earlier steps gave is step.NAME.",
       };
     default:
       return {
+        code: "unsupported-feature",
         summary: `"${root}" is not supported by this version`,
         detail: `The embedded engine has no "${root}" references yet. Use -engine=tofu.`,
       };

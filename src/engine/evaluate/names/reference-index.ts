@@ -241,6 +241,7 @@ function reportCycle(
   const isLocal = cycle.every((name) => name.startsWith("local."));
   problems.report(
     errorDiagnostic(
+      "dependency-cycle",
       isLocal ? "Locals refer to each other in a cycle" : "Values refer to each other in a cycle",
       `${[...cycle, cycle[0]!].join(" → ")}: each needs the next one first.`,
       { range },

@@ -167,6 +167,7 @@ function fitting(
     const location = converted.path.length === 0 ? "" : ` at ${formatPath(converted.path)}`;
     report(
       errorDiagnostic(
+        "incorrect-value-type",
         `"${name}" has a value of the wrong type`,
         `For "${name}"${location}: ${converted.error}.`,
         { range },
@@ -176,9 +177,14 @@ function fitting(
   }
   if (schema.required && converted.value.data === null) {
     report(
-      errorDiagnostic(`"${name}" must not be null`, `"${name}" is required, and its value here is null.`, {
-        range,
-      }),
+      errorDiagnostic(
+        "null-argument",
+        `"${name}" must not be null`,
+        `"${name}" is required, and its value here is null.`,
+        {
+          range,
+        },
+      ),
     );
     return unknownValue(schema.type);
   }
@@ -225,12 +231,15 @@ function unexpectedAttribute({ name, nameRange }: Attribute, schema: BlockSchema
   const detail = Object.hasOwn(schema.blocks, name)
     ? `"${name}" is a block: write ${name} { … } without an equals sign.`
     : meant(name, settings);
-  return errorDiagnostic(`"${name}" is not an argument here`, detail, { range: nameRange });
+  return errorDiagnostic("unsupported-argument", `"${name}" is not an argument here`, detail, {
+    range: nameRange,
+  });
 }
 
 function unexpectedBlock({ type, header }: Block, schema: BlockSchema): Diagnostic {
   if (type === "dynamic") {
     return errorDiagnostic(
+      "unsupported-feature",
       '"dynamic" blocks are not supported by this version',
       "This block cannot be repeated: write the block itself, with null for what is not to be set.",
       { range: header },
@@ -239,7 +248,7 @@ function unexpectedBlock({ type, header }: Block, schema: BlockSchema): Diagnost
   const detail = Object.hasOwn(schema.attributes, type)
     ? `"${type}" is an argument: write ${type} = …`
     : meant(type, Object.keys(schema.blocks));
-  return errorDiagnostic(`"${type}" is not a block here`, detail, { range: header });
+  return errorDiagnostic("unsupported-block", `"${type}" is not a block here`, detail, { range: header });
 }
 
 function meant(name: string, names: readonly string[]): string {
@@ -249,14 +258,26 @@ function meant(name: string, names: readonly string[]): string {
 }
 
 const secondBlock = ({ type, header }: Block): Diagnostic =>
-  errorDiagnostic(`"${type}" is there twice`, `Only one "${type}" block may stand here.`, { range: header });
+  errorDiagnostic("duplicate-block", `"${type}" is there twice`, `Only one "${type}" block may stand here.`, {
+    range: header,
+  });
 
 const missingAttribute = (name: string, range: SourceRange): Diagnostic =>
-  errorDiagnostic(`"${name}" is missing`, `The argument "${name}" is required, and it is not set.`, {
-    range,
-  });
+  errorDiagnostic(
+    "missing-argument",
+    `"${name}" is missing`,
+    `The argument "${name}" is required, and it is not set.`,
+    {
+      range,
+    },
+  );
 
 const computedAttribute = ({ name, nameRange }: Attribute): Diagnostic =>
-  errorDiagnostic(`"${name}" cannot be set`, `"${name}" is found out by Conn3x itself.`, {
-    range: nameRange,
-  });
+  errorDiagnostic(
+    "read-only-attribute",
+    `"${name}" cannot be set`,
+    `"${name}" is found out by Conn3x itself.`,
+    {
+      range: nameRange,
+    },
+  );

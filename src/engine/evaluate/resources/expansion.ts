@@ -82,7 +82,12 @@ export function expand(
   scope: Scope,
 ): Expanded {
   if (forEach !== undefined && count !== undefined) {
-    return refused(count, '"count" and "for_each" exclude each other', "Use one of the two.");
+    return refused(
+      count,
+      "conflicting-settings",
+      '"count" and "for_each" exclude each other',
+      "Use one of the two.",
+    );
   }
   if (forEach !== undefined) return evaluated(forEach, scope, expandEach);
   if (count !== undefined) return evaluated(count, scope, expandCount);
@@ -136,21 +141,24 @@ function expandCount(value: Value, range: Expression): Expanded {
   if (isMarked(value, "sensitive")) {
     return refused(
       range,
+      "sensitive-count",
       '"count" is sensitive',
       "How many instances there are is shown to everybody. Use nonsensitive() if that may be.",
     );
   }
   const converted = convert(value, numberType);
   if (isConversionError(converted))
-    return refused(range, '"count" is not a number', `${sentence(converted.error)}.`);
-  if (converted.value.data === null) return refused(range, '"count" is null', "It must be a whole number.");
+    return refused(range, "invalid-count", '"count" is not a number', `${sentence(converted.error)}.`);
+  if (converted.value.data === null)
+    return refused(range, "invalid-count", '"count" is null', "It must be a whole number.");
   if (isUnknown(converted.value)) {
-    return refused(range, '"count" is not known yet', `It ${notKnownYet}`);
+    return refused(range, "count-not-yet-known", '"count" is not known yet', `It ${notKnownYet}`);
   }
   const number = converted.value.data as BigFloat;
   if (!number.isInteger || number.sign < 0 || number.toNumber() > mostInstances) {
     return refused(
       range,
+      "invalid-count",
       `"count" cannot be ${number}`,
       `It must be a whole number from 0 to ${mostInstances}.`,
     );
@@ -167,6 +175,7 @@ function expandEach(value: Value, range: Expression): Expanded {
   if (isMarked(value, "sensitive")) {
     return refused(
       range,
+      "sensitive-for-each",
       '"for_each" is sensitive',
       "Its keys become part of addresses, which are shown to everybody. Use nonsensitive() on what may be shown; values inside a map may stay sensitive.",
     );
@@ -174,35 +183,53 @@ function expandEach(value: Value, range: Expression): Expanded {
   if (data === null)
     return refused(
       range,
+      "invalid-for-each",
       '"for_each" is null',
       "It must be a map or a set of strings; an empty one makes no instances.",
     );
   if (isUnknown(value))
-    return refused(range, 'The keys of "for_each" are not known yet', `It ${notKnownYet}`);
+    return refused(
+      range,
+      "for-each-not-yet-known",
+      'The keys of "for_each" are not known yet',
+      `It ${notKnownYet}`,
+    );
   if (type.kind === "map" || type.kind === "object") {
     const entries = [...(data as ReadonlyMap<string, Value>)].sort(([a], [b]) => compareText(a, b));
     return { expansion: { kind: "each", entries: new Map(entries) }, diagnostics: [] };
   }
   if (type.kind === "set") return expandSet(data as readonly Value[], range);
   const advice = type.kind === "list" || type.kind === "tuple" ? " Convert it with toset()." : "";
-  return refused(range, '"for_each" is not a map or a set', `It is ${friendlyName(type)}.${advice}`);
+  return refused(
+    range,
+    "invalid-for-each",
+    '"for_each" is not a map or a set',
+    `It is ${friendlyName(type)}.${advice}`,
+  );
 }
 
 function expandSet(elements: readonly Value[], range: Expression): Expanded {
   const entries = new Map<string, Value>();
   for (const element of elements) {
     if (isUnknown(element))
-      return refused(range, 'The keys of "for_each" are not known yet', `It ${notKnownYet}`);
+      return refused(
+        range,
+        "for-each-not-yet-known",
+        'The keys of "for_each" are not known yet',
+        `It ${notKnownYet}`,
+      );
     if (isMarked(element, "ephemeral")) return ephemeral("for_each", range);
     if (isMarked(element, "sensitive"))
       return refused(
         range,
+        "sensitive-for-each",
         '"for_each" is sensitive',
         "An element of the set is sensitive, and it would become a key.",
       );
     if (typeof element.data !== "string") {
       return refused(
         range,
+        "invalid-for-each",
         '"for_each" is not a set of strings',
         `It holds ${element.data === null ? "a null" : friendlyName(element.type)}.`,
       );
@@ -212,10 +239,12 @@ function expandSet(elements: readonly Value[], range: Expression): Expanded {
   return { expansion: { kind: "each", entries }, diagnostics: [] };
 }
 
-const refused = (range: Expression, summary: string, detail: string): Expanded => ({
+const refused = (range: Expression, code: string, summary: string, detail: string): Expanded => ({
   expansion: undefined,
   diagnostics: [
-    errorDiagnostic(isOfHosts(range) ? summary.replace('"for_each"', '"hosts"') : summary, detail, { range }),
+    errorDiagnostic(code, isOfHosts(range) ? summary.replace('"for_each"', '"hosts"') : summary, detail, {
+      range,
+    }),
   ],
 });
 

@@ -96,9 +96,14 @@ function readArgument(
 function readFlag({ name, expression }: Attribute, report: Report): boolean {
   if (expression.kind === "keyword" && expression.value !== null) return expression.value;
   report(
-    errorDiagnostic(`"${name}" is not a fixed value`, "It must be true or false, without any reference.", {
-      range: expression,
-    }),
+    errorDiagnostic(
+      "literal-required",
+      `"${name}" is not a fixed value`,
+      "It must be true or false, without any reference.",
+      {
+        range: expression,
+      },
+    ),
   );
   return false;
 }
@@ -141,10 +146,13 @@ function notThere(schema: BlockSchema, path: Path): string | undefined {
 }
 
 const notAllowedHere = (range: Expression, why: string): Diagnostic =>
-  errorDiagnostic('"ignore_changes" names something that cannot be ignored', why, { range });
+  errorDiagnostic("invalid-ignore-changes", '"ignore_changes" names something that cannot be ignored', why, {
+    range,
+  });
 
 const unsupported = (name: string, range: Diagnostic["range"]): Diagnostic =>
   errorDiagnostic(
+    "unsupported-feature",
     `"${name}" is not supported by this version`,
     `The embedded engine does not act on "${name}" in lifecycle yet. Remove it, or use -engine=tofu.`,
     range === undefined ? {} : { range },

@@ -69,6 +69,7 @@ function evaluated(
 
 const secondProvider = ({ header }: Block) =>
   errorDiagnostic(
+    "multiple-provider-configurations",
     "Only one provider configuration is supported by this version",
     "Provider aliases have no meaning here: say how hosts are reached in the ssh blocks of circuits and steps.",
     { range: header },

@@ -130,6 +130,7 @@ function itemsIn(collection: Value, range: Expression, report: Report) {
   if (collection.data !== null && iterable) return itemsOf(collection);
   report(
     errorDiagnostic(
+      "invalid-for-each",
       '"for_each" is no collection',
       "A dynamic block is made for the elements of a list, set, map or object; null is none.",
       { range },

@@ -73,4 +73,9 @@ function withoutKey(steps: readonly TraversalStep[]) {
 }
 
 const noTrigger = (range: Expression, why: string): Diagnostic =>
-  errorDiagnostic('"replace_triggered_by" names something that cannot trigger', why, { range });
+  errorDiagnostic(
+    "invalid-replace-trigger",
+    '"replace_triggered_by" names something that cannot trigger',
+    why,
+    { range },
+  );

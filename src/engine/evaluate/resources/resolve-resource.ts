@@ -40,7 +40,11 @@ export function resolveData(
 ): Resolution {
   const [name] = steps;
   if (name === undefined || !("attribute" in name))
-    return { summary: "Incomplete reference to a data source", detail: `Write data.${type}.NAME.` };
+    return {
+      code: "incomplete-reference",
+      summary: "Incomplete reference to a data source",
+      detail: `Write data.${type}.NAME.`,
+    };
   const found = resolveResource(resources, `data.${type}.${name.attribute}`, steps, module, accesses);
   return "consumed" in found ? { ...found, consumed: found.consumed + 1 } : found;
 }

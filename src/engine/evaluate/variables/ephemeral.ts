@@ -8,7 +8,7 @@ import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Value } from "../../../values/value.ts";
 
 export const ephemeralRefused = (detail: string, range: SourceRange): Diagnostic =>
-  errorDiagnostic("Ephemeral value not allowed", detail, { range });
+  errorDiagnostic("ephemeral-value-not-allowed", "Ephemeral value not allowed", detail, { range });
 
 /** Values of the root module's variables that a plan may hold. */
 export const storedVariables = ({

@@ -66,6 +66,7 @@ export function readInput(
 function misplacedIn(expression: Expression): readonly Diagnostic[] {
   const found = references(expression).map(({ range }) =>
     errorDiagnostic(
+      "reference-in-constant",
       "A reference in a variable's value",
       "What a variable is given from outside cannot refer to anything. If this is meant as text, write it in quotes.",
       { range },
@@ -74,7 +75,11 @@ function misplacedIn(expression: Expression): readonly Diagnostic[] {
   visitExpression(expression, (node) => {
     if (node.kind !== "call") return;
     const detail = "What a variable is given from outside is written out: no function can be called in it.";
-    found.push(errorDiagnostic("A function in a variable's value", detail, { range: node.nameRange }));
+    found.push(
+      errorDiagnostic("function-call-in-constant", "A function in a variable's value", detail, {
+        range: node.nameRange,
+      }),
+    );
   });
   return found;
 }
@@ -85,6 +90,7 @@ const isHidden = ({ sensitive, ephemeral }: Variable): boolean => sensitive || e
 /** Neither the text nor what it says about it may be shown. */
 const unreadableSecret = ({ name, range, sensitive }: Variable, location: string): Diagnostic =>
   errorDiagnostic(
+    "invalid-variable-value",
     `Variable "${name}" cannot have this value`,
     `The value from ${location} is no value in HCL's syntax. It is not shown, because the variable is ${sensitive ? "sensitive" : "ephemeral"}.`,
     { range },

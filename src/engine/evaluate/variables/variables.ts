@@ -101,7 +101,9 @@ function reportUndeclared(input: VariableInput, names: Iterable<string>, problem
   // What is given may be a secret that another configuration has for it: only its location is reported.
   const detail = `${locationOfInput(input)} gives it a value. ${hint}`;
   problems.report(
-    range === undefined ? errorDiagnostic(summary, detail) : warningDiagnostic(summary, detail),
+    range === undefined
+      ? errorDiagnostic("undeclared-variable", summary, detail)
+      : warningDiagnostic("undeclared-variable", summary, detail),
   );
 }
 
@@ -137,6 +139,7 @@ function settled(
   if (variable.default === undefined) {
     problems.report(
       errorDiagnostic(
+        "missing-variable-value",
         `No value for variable "${variable.name}"`,
         `It has no default. Give it with -var '${variable.name}=…', in a -var-file, or as TF_VAR_${variable.name}.`,
         { range: variable.range },
@@ -159,9 +162,14 @@ function settled(
 function notNull(value: Value, { name, nullable, range }: Variable, problems: Problems): boolean {
   if (nullable || !isNull(value)) return true;
   problems.report(
-    errorDiagnostic(`Variable "${name}" must not be null`, "It is declared with nullable = false.", {
-      range,
-    }),
+    errorDiagnostic(
+      "null-variable-value",
+      `Variable "${name}" must not be null`,
+      "It is declared with nullable = false.",
+      {
+        range,
+      },
+    ),
   );
   return false;
 }
@@ -179,6 +187,7 @@ function fitting(
   const isSecret = sensitive || ephemeral || containsHidden(value);
   problems.report(
     errorDiagnostic(
+      "invalid-variable-value",
       `Variable "${name}" cannot have this value`,
       `The value from ${source}${location}: ${isSecret ? "it does not fit the declared type" : error}.`,
       { range: rangeOf?.(path) ?? range },
@@ -201,6 +210,7 @@ export function checkVariable(
   const problem = (range: Diagnostic["range"], detail: string): void => {
     problems.report(
       errorDiagnostic(
+        "variable-validation-failed",
         `Variable "${name}" has an invalid value`,
         detail,
         range === undefined ? {} : { range },

@@ -5,7 +5,11 @@ import { withHostsFolded } from "./located-errors.ts";
 
 const range = { file: new SourceFile("web.circuit.hcl", 'mode = "99"'), start: 7, end: 11 };
 const invalid = (host: string, detail = "Not octal.") =>
-  errorDiagnostic("Invalid value", detail, { host, range, address: `conn3x_file.web__x["${host}"]` });
+  errorDiagnostic("invalid-value", "Invalid value", detail, {
+    host,
+    range,
+    address: `conn3x_file.web__x["${host}"]`,
+  });
 
 test("an error that several hosts have is reported once, and names them", () => {
   expect(withHostsFolded([invalid("h3"), invalid("h2"), invalid("h4")])).toEqual([
@@ -15,8 +19,8 @@ test("an error that several hosts have is reported once, and names them", () => 
 
 test("what differs, and what is about no setting, stays", () => {
   const all = [
-    warningDiagnostic("Look", "Here."),
-    errorDiagnostic("Host does not answer", "No.", { host: "h1" }),
+    warningDiagnostic("test-problem", "Look", "Here."),
+    errorDiagnostic("host-unreachable", "Host does not answer", "No.", { host: "h1" }),
     invalid("h2"),
     invalid("h3", "Too long."),
   ];

@@ -65,7 +65,11 @@ function whenErrors(ranges: readonly SourceRange[], own: readonly Diagnostic[]):
   if (found.length > 0) return found;
   const which = ranges.length === 1 ? "It" : "It, or that of a module around it,";
   const detail = `${which} cannot be evaluated with the facts and results of some host. A plan without -engine says why.`;
-  return [errorDiagnostic('The "when" of a module fails', detail, { range: ranges.at(-1)! })];
+  return [
+    errorDiagnostic("module-condition-failed", 'The "when" of a module fails', detail, {
+      range: ranges.at(-1)!,
+    }),
+  ];
 }
 
 const isOfNoInstance = ({ severity, address, host }: Diagnostic): boolean =>

@@ -146,6 +146,7 @@ export function beyondTargets(
   const why = plan.mode === "destroy" ? "what depends on it" : "what it depends on";
   return [
     errorDiagnostic(
+      "selection-too-broad",
       "This engine would do more than was chosen",
       `With what was chosen it takes ${why}, on every host: ${shown.join(", ")}${others}. ${
         plan.mode === "destroy"
@@ -167,6 +168,7 @@ function stepsAlong(more: readonly PlannedChange[], names: SelectionNames): Diag
       ? "Give -with-earlier to take these as well"
       : "Leave out what comes after these as well, apply them first";
   return errorDiagnostic(
+    "selection-too-broad",
     "This engine would do more than was chosen",
     `With a step or handler it takes everything that comes before it, and would also change: ${steps.join("; ")}. ${advice}, or leave -engine out.`,
   );
@@ -205,6 +207,7 @@ const isBelow = (address: string, target: string): boolean =>
   address === target || address.startsWith(`${target}.`) || address.startsWith(`${target}[`);
 
 const cannotNarrow = errorDiagnostic(
+  "unsupported-target-selection",
   "-target cannot be narrowed here",
   "A data source belongs to no circuit, step or host. Give -circuit, -step and -limit without it.",
 );

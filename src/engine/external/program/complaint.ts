@@ -46,6 +46,6 @@ export function complaintErrors(stderr: string, otherwise: Diagnostic): readonly
     const end = error.indexOf("\n");
     const { summary, detail } =
       end === -1 ? complaintWords(error, "") : complaintWords(error.slice(0, end), error.slice(end).trim());
-    return errorDiagnostic(summary, detail);
+    return errorDiagnostic("engine-diagnostic", summary, detail);
   });
 }

@@ -43,6 +43,7 @@ export function diagnosticReader(
     const configured = setting?.range ?? resource?.range;
     const diagnostic: Diagnostic = {
       severity: textAt(json, "severity") === "warning" ? "warning" : "error",
+      code: "engine-diagnostic",
       ...complaintWords(
         textAt(json, "summary") ?? "The engine reported a problem",
         textAt(json, "detail") ?? "",

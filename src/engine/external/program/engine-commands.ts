@@ -127,6 +127,7 @@ export const ownWords = (
   complaintErrors(
     stderr,
     errorDiagnostic(
+      isStopped() ? "interrupted" : "engine-failed",
       isStopped() ? "Stopped before it was done" : `${program.product} failed`,
       `${program.path} ${command} ended with status ${status}.`,
     ),

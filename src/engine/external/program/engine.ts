@@ -88,6 +88,7 @@ function silentFailure(
   const words = [...other, plainComplaint(stderr)].join("\n").trim();
   return [
     errorDiagnostic(
+      "engine-failed",
       `${program.product} failed`,
       `${program.path} ${command} ended with status ${status}.${words === "" ? "" : `\n\n${words}`}`,
     ),

@@ -80,6 +80,7 @@ export async function initialise(
   if (status === 0) return [];
   const { product, path } = engine.program;
   const failed = errorDiagnostic(
+    "engine-init-failed",
     `${product} could not be initialised`,
     `"${path} init" prepares the directory: other providers, modules and the backend. It failed, and its errors follow.`,
   );

@@ -70,24 +70,28 @@ function cannotStart(engine: string, error: NodeJS.ErrnoException): Diagnostic {
   const where = engine.includes("/") ? "" : " on the PATH";
   const why = missing ? `There is no program ${engine}${where}.` : `${engine}: ${systemErrorSentence(error)}`;
   return errorDiagnostic(
+    missing ? "engine-not-found" : "engine-start-failed",
     `Engine ${missing ? "not found" : "cannot be started"}`,
     `${why} Install OpenTofu or Terraform, name its path with -engine=PATH, or leave -engine out for the engine that Conn3x has built in.`,
   );
 }
 
 const cannotEncrypt: Diagnostic = errorDiagnostic(
+  "unsupported-state-encryption",
   "Unsupported state encryption",
   "The environment variable TF_ENCRYPTION configures encryption, but Terraform ignores it and stores states and plans in clear text. Nothing was changed. Use -engine=tofu, or unset the variable if this state does not need encryption.",
 );
 
 const unknownProgram = (engine: string, output: string): Diagnostic =>
   errorDiagnostic(
+    "unknown-engine",
     "Unknown engine",
     `${engine} is neither OpenTofu nor Terraform: asked for its version, it said ${JSON.stringify(output.trim().slice(0, 200))}.`,
   );
 
 const tooOld = (engine: string, product: Product, version: string): Diagnostic =>
   errorDiagnostic(
+    "engine-too-old",
     `${product} is too old`,
     `${engine} is version ${version}. Conn3x is tested with ${product} ${oldest[product].join(".")} and newer ones: install one of these.`,
   );

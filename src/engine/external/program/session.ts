@@ -64,6 +64,7 @@ export interface SessionUse {
 
 /** Terraform rejects the block in a `.tf` file, but does not read `.tofu` files. */
 const ignoredEncryption = errorDiagnostic(
+  "unsupported-state-encryption",
   "Unsupported state encryption",
   "An encryption block configures encryption, but Terraform can store states and plans only in clear text. Nothing was changed. Use -engine=tofu, or remove the block if this state does not need encryption.",
 );

@@ -114,7 +114,7 @@ describe("a configured login", () => {
   const login = (user: string): Value => fromPlain({ user }, objectOf({ user: stringType }));
   const configured: ReadLogins = () => (one) =>
     one.key === "a" ? { login: login("new") } : one.key === "b" ? { login: login("new"), moved } : undefined;
-  const moved = warningDiagnostic("Address of a host was edited", "b was elsewhere.");
+  const moved = warningDiagnostic("host-address-changed", "Address of a host was edited", "b was elsewhere.");
 
   test("is read with, and hosts are told apart by it", async () => {
     const stored = Promise.resolve([...all, storedAt("c", "/1")]);
@@ -127,7 +127,7 @@ describe("a configured login", () => {
   });
 
   test("that leads elsewhere is told of, in place of there being another machine", async () => {
-    const another = warningDiagnostic("Host is another machine", "");
+    const another = warningDiagnostic("machine-changed", "Host is another machine", "");
     const answer = { state: object("b", "/1"), private: new Uint8Array(), diagnostics: [another] };
     const rebuilt = { ...provider, readResource: async () => ({ ...answer, rebuilt: true }) };
     const same = { ...provider, readResource: async () => answer };

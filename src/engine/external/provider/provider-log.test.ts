@@ -23,7 +23,9 @@ const provider = {
   readResource: async ({ current }: { current: unknown }) => ({
     state: current,
     private: noBytes,
-    diagnostics: [{ severity: "warning", summary: "Host does not answer", detail: "no" }],
+    diagnostics: [
+      { severity: "warning", code: "host-unreachable", summary: "Host does not answer", detail: "no" },
+    ],
     unread: true,
   }),
   planResource: async () => ({ planned: object("/a", new Unknown()), decision, diagnostics: [] }),
@@ -54,8 +56,22 @@ describe("what the provider said", () => {
       expect(each.keeps("t", object("/a", "a"))).toBe("shared");
       expect(each.keeps("t", object("/a", "b"))).toBeUndefined();
     }
-    expect(log.isOfRead({ severity: "warning", summary: "Host does not answer", detail: "no\n" })).toBe(true);
-    expect(log.isOfRead({ severity: "error", summary: "Host does not answer", detail: "no" })).toBe(false);
+    expect(
+      log.isOfRead({
+        severity: "warning",
+        code: "host-unreachable",
+        summary: "Host does not answer",
+        detail: "no\n",
+      }),
+    ).toBe(true);
+    expect(
+      log.isOfRead({
+        severity: "error",
+        code: "host-unreachable",
+        summary: "Host does not answer",
+        detail: "no",
+      }),
+    ).toBe(false);
   });
 
   test("includes no host that answered and was warned of", async () => {

@@ -142,6 +142,7 @@ const noEffectIn = (configuration: Configuration): readonly Diagnostic[] =>
   [...configurationsOf(configuration)].flatMap((one) => noEffectWithEngines(one.configuration));
 
 const noFileForRollout = errorDiagnostic(
+  "rollout-plan-not-savable",
   "A rollout cannot be saved",
   "Under this engine each batch of hosts is planned by itself, when its turn comes. Apply without a plan file.",
 );

@@ -83,6 +83,7 @@ const notStarted = 127;
 
 const perhapsTooMany = ({ product }: Engine["program"], targets: readonly string[]): Diagnostic =>
   errorDiagnostic(
+    "too-many-targets",
     "Perhaps too much was chosen at once",
     `${product} takes what is chosen on its command line only, and ${targets.length} addresses may be more than the system allows there. Make batches smaller, choose less, or use OpenTofu, which takes them from a file.`,
   );
@@ -145,6 +146,7 @@ export async function planJsonOf(engine: Engine, file: string, mode: Plan["mode"
   return {
     problems: [
       errorDiagnostic(
+        "engine-show-failed",
         `${product} cannot show the plan`,
         `"${path} show -json" ${how}.\n\n${plainComplaint(stderr)}`.trim(),
       ),

@@ -34,6 +34,7 @@ export async function rescueState(
     try {
       await replaceFile(path, text, { mode: 0o600 });
       return errorDiagnostic(
+        "state-saved-to-fallback-file",
         "State was saved to another file",
         `What this run did is in ${path} and nowhere else. Make room, and store it before anything else is done: conn3x state push ${path}, with the same -engine. Where half a state file was left, it goes into its place instead. Remove it then: it may hold secrets.`,
       );
@@ -42,6 +43,7 @@ export async function rescueState(
     }
   }
   return errorDiagnostic(
+    "changes-not-recorded",
     "Something was done and is recorded nowhere",
     `The state could be written nowhere, so that the next run does not know of what this one did, and does it again, commands as well. The state would have had:\n${instancesIn(state).join("\n")}`,
   );

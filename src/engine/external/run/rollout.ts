@@ -168,12 +168,14 @@ export function deviation(batch: Plan, shown: Plan, failed: ReadonlySet<string>)
     if (decision.action === "none") continue;
     if (failed.has(address))
       return errorDiagnostic(
+        "rollout-blocked-by-failure",
         "The rest of the rollout needs what failed",
         `${address} failed in an earlier batch, and the next one would begin by doing it again. Plan again once that is mended.`,
         { address },
       );
     if (actions.get(address) === decision.action) continue;
     return errorDiagnostic(
+      "rollout-plan-changed",
       "The plan is another by now",
       `${address} would be ${doing[decision.action]}, which the plan that was approved did not say: something has changed since. The hosts of this batch and the later ones stay as they are. Plan again.`,
       { address },
@@ -195,6 +197,7 @@ export function outOfTurn(batch: Plan, { circuit, changes }: Stage): Diagnostic 
   return (
     early &&
     errorDiagnostic(
+      "rollout-order-unsupported",
       "This engine cannot keep the order of the rollout",
       `With this batch it would take ${early.address}, which is on another host. Apply that host first, with -limit=${early.host}. The hosts of this batch and the later ones stay as they are.`,
       { address: early.address },

@@ -17,7 +17,7 @@ const facts: SavedFacts = {
   mode: "destroy",
   isPartial: true,
   refresh: false,
-  diagnostics: [{ severity: "warning", summary: "Odd", detail: "" }],
+  diagnostics: [{ severity: "warning", code: "test-problem", summary: "Odd", detail: "" }],
   log: { decisions: [], unread: ["a"], read: ["b"], keeps: [["c", "shared"]] },
 };
 

@@ -2,7 +2,7 @@
  * @module Plans of the engine in files. The file is the engine's own, so that the engine can show and apply it by itself;
  * what only we know of the plan is beside it, as one more entry of the archive that such a file is.
  */
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
 import { readRegular } from "../../../platform/files/read-regular.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
@@ -45,7 +45,9 @@ export async function saveEnginePlan(
     return [];
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === undefined) throw error;
-    return [errorDiagnostic("Plan cannot be saved", `${path}: ${systemErrorSentence(error)}`)];
+    return [
+      errorDiagnostic("plan-write-failed", "Plan cannot be saved", `${path}: ${systemErrorSentence(error)}`),
+    ];
   }
 }
 
@@ -59,6 +61,7 @@ export async function readEnginePlan(path: string): Promise<ReadEnginePlan> {
   } catch (error) {
     return {
       problem: errorDiagnostic(
+        "plan-read-failed",
         "Plan cannot be read",
         `${path}: ${systemErrorText(error)}. conn3x plan -out=FILE saves one.`,
       ),
@@ -76,7 +79,8 @@ function factsFrom(entry: Buffer | undefined): SavedFacts | undefined {
   if (entry === undefined) return undefined;
   try {
     const facts = JSON.parse(entry.toString("utf8")) as SavedFacts & { readonly version: number };
-    return facts.version === version && isMode(facts.mode) ? facts : undefined;
+    if (facts.version !== version || !isMode(facts.mode)) return undefined;
+    return { ...facts, diagnostics: facts.diagnostics.map(withStoredCode) };
   } catch {
     return undefined;
   }
@@ -87,6 +91,7 @@ const isMode = (mode: unknown): mode is Plan["mode"] =>
 
 const ofEmbedded = (path: string): Diagnostic =>
   errorDiagnostic(
+    "plan-engine-mismatch",
     `${path} is no plan of this engine`,
     "The engine that Conn3x has built in made it. Leave -engine out, or plan again with it.",
   );

@@ -93,7 +93,7 @@ async function lived({ plan = planOf(all), stages, fails = [], planned, stopAfte
   return { calls, outcome, skipped, events };
 }
 
-const broken = errorDiagnostic("Broken", "");
+const broken = errorDiagnostic("test-problem", "Broken", "");
 const [a1, b1, a2, b2] = of("h1", "h2").map(({ address }) => address);
 const batches = [stage(0, of("h1")), stage(1, of("h2", "h3"))];
 

@@ -92,6 +92,7 @@ function listening() {
 
 const nothingImported = ({ product, path }: EngineProgram): Diagnostic =>
   errorDiagnostic(
+    "engine-import-failed",
     `${product} imported nothing`,
     `${path} import ended without an error, and without asking for what is to be imported.`,
   );

@@ -189,6 +189,7 @@ function refreshedInstance(
 
 const interrupted = ({ journal }: StateBackend): Diagnostic =>
   errorDiagnostic(
+    "run-in-progress",
     "A run goes on, or was interrupted",
     `${journal} holds what it did, and other engines do not know of such files. Wait for it to end; after an interruption conn3x plan with this engine takes it into the state.`,
   );

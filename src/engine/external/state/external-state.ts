@@ -46,7 +46,13 @@ async function fileText(path: string): Promise<StateText> {
   try {
     return { text: (await textIfThere(path)) ?? "" };
   } catch (error) {
-    return { problem: errorDiagnostic("State cannot be read", `${path}: ${systemErrorSentence(error)}`) };
+    return {
+      problem: errorDiagnostic(
+        "state-read-failed",
+        "State cannot be read",
+        `${path}: ${systemErrorSentence(error)}`,
+      ),
+    };
   }
 }
 
@@ -84,7 +90,7 @@ export async function backendWithJournal({
 }
 
 const cannotPull = (path: string, complaint: string): Diagnostic =>
-  errorDiagnostic("State cannot be read", `${path} state pull failed:\n\n${complaint}`);
+  errorDiagnostic("state-read-failed", "State cannot be read", `${path} state pull failed:\n\n${complaint}`);
 
 /**
  * Takes what a killed run of the embedded engine left in its journal into the state file: other engines do not know of

@@ -16,9 +16,9 @@ export interface MadeCheck extends CheckResult {
 }
 
 const assertionWords: ConditionWords = {
-  failed: "Check block assertion failed",
-  unclear: "A check cannot be made",
-  later: "A check is made at apply",
+  failed: { code: "check-assertion-failed", summary: "Check block assertion failed" },
+  unclear: { code: "invalid-condition-result", summary: "A check cannot be made" },
+  later: { code: "condition-deferred", summary: "A check is made at apply" },
 };
 
 /** Makes all checks of all modules. */

@@ -3,7 +3,12 @@
  * Source: https://opentofu.org/docs/language/expressions/custom-conditions/
  */
 import type { Condition } from "../../../compiler/index.ts";
-import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  type DiagnosticTitle,
+  errorDiagnostic,
+  hasErrors,
+} from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
@@ -18,11 +23,11 @@ export interface Unmet {
   readonly diagnostic: Diagnostic;
 }
 
-/** Summaries of what is reported. */
+/** Codes and summaries of what is reported. */
 export interface ConditionWords {
-  readonly failed: string;
-  readonly unclear: string;
-  readonly later: string;
+  readonly failed: DiagnosticTitle;
+  readonly unclear: DiagnosticTitle;
+  readonly later: DiagnosticTitle;
 }
 
 /** The conditions that do not hold, or whose result is unknown. */
@@ -40,15 +45,24 @@ function unmetOne({ condition, message }: Condition, scope: Scope, words: Condit
   const answer = convert(value, boolType);
   if (isConversionError(answer) || answer.value.data === null) {
     const detail = "Its condition is neither true nor false.";
-    return { status: "error", diagnostic: errorDiagnostic(words.unclear, detail, { range }) };
+    return {
+      status: "error",
+      diagnostic: errorDiagnostic(words.unclear.code, words.unclear.summary, detail, { range }),
+    };
   }
   if (isUnknown(answer.value)) {
     const detail =
       "What it is about is not known before: whether it holds is said when this plan is applied.";
-    return { status: "unknown", diagnostic: errorDiagnostic(words.later, detail, { range }) };
+    return {
+      status: "unknown",
+      diagnostic: errorDiagnostic(words.later.code, words.later.summary, detail, { range }),
+    };
   }
   if (answer.value.data === true) return undefined;
-  return { status: "fail", diagnostic: errorDiagnostic(words.failed, textOf(message, scope), { range }) };
+  return {
+    status: "fail",
+    diagnostic: errorDiagnostic(words.failed.code, words.failed.summary, textOf(message, scope), { range }),
+  };
 }
 
 /** What the condition says itself. */

@@ -11,9 +11,9 @@ import type { CheckResult } from "../../state/check-results.ts";
 import { type ConditionWords, resultOf, type Unmet, unmet } from "./conditions.ts";
 
 const wordsFor = (what: string): ConditionWords => ({
-  failed: `${what} does not hold`,
-  unclear: `${what} is no condition`,
-  later: `${what} is looked at while applying`,
+  failed: { code: "condition-failed", summary: `${what} does not hold` },
+  unclear: { code: "invalid-condition-result", summary: `${what} is no condition` },
+  later: { code: "condition-deferred", summary: `${what} is looked at while applying` },
 });
 
 const preconditionWords = wordsFor("A precondition");

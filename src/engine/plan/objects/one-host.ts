@@ -39,6 +39,7 @@ function twice({
 }): Diagnostic {
   const [host] = names;
   return warningDiagnostic(
+    "duplicate-machine",
     "Two hosts are one machine",
     `${[...names].join(" and ")} of circuit ${circuit} are all at ${endpointText(endpoint)}. Each step is done once for each name there, and handlers run once for each. Give it one name.`,
     { host: host! },

@@ -29,6 +29,7 @@ export function staysOnHost(staying: readonly StayingObject[]): readonly Diagnos
 
 const keptForContents = ({ address, holder }: StayingObject): Diagnostic =>
   warningDiagnostic(
+    "directory-not-deleted",
     "Directory is not deleted",
     `The directory of ${address} stays on the host with all of its contents, because ${holder} manages a path in it. To delete the directory, remove both steps in the same run.`,
     { address },
@@ -60,12 +61,13 @@ function staysFor({ address, holder }: StayingObject): Diagnostic {
     address === holder
       ? `The old object of ${address} and the new one of ${holder} are the same on the host: it is written, and not deleted afterwards.`
       : `${address} ends, and ${holder} is the same object on the same host: it is left to the latter and only forgotten at the former.${rename === undefined ? "" : advice(rename)}`;
-  return warningDiagnostic("Object on the host is not deleted", detail, { address });
+  return warningDiagnostic("object-not-deleted", "Object on the host is not deleted", detail, { address });
 }
 
 function staysForRenamed(rename: Rename, objects: readonly StayingObject[]): Diagnostic {
   const { what, circuit, from, to } = rename;
   return warningDiagnostic(
+    "object-not-deleted",
     "Objects on the host are not deleted",
     `In circuit ${circuit}, ${objects.length} objects of ${what} ${from} end, and are the same as those of ${what} ${to}: they are left to the latter, and only forgotten at the former.${advice(rename)}`,
     { address: objects[0]!.address },

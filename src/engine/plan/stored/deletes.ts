@@ -116,6 +116,7 @@ export const goneHostAdvice = ({ host, circuit }: Subject): string =>
 
 const hostGone = (subject: Subject): Diagnostic =>
   warningDiagnostic(
+    "removed-host-unreachable",
     "Host is gone",
     `${subject.host} is not configured any more and does not answer, so that what was made there cannot be removed: apply will fail. ${goneHostAdvice(subject)}`,
     { host: subject.host! },
@@ -123,6 +124,7 @@ const hostGone = (subject: Subject): Diagnostic =>
 
 const hostForgotten = (subject: Subject): Diagnostic =>
   warningDiagnostic(
+    "host-forgotten",
     "Host is forgotten",
     `${subject.host} is not configured any more and does not answer. What was made there is forgotten, as on_host_gone = "forget" asks.`,
     { host: subject.host! },

@@ -125,7 +125,9 @@ function targetOf({ to, id, range }: Import, scope: Scope, problems: Problems): 
         ? "It must be text."
         : undefined;
   if (wrong !== undefined) {
-    problems.report(errorDiagnostic("This cannot be the id of an import", wrong, { range: id }));
+    problems.report(
+      errorDiagnostic("invalid-import-id", "This cannot be the id of an import", wrong, { range: id }),
+    );
     return undefined;
   }
   return { ...instanceAt(address, address.resource), id: value.data as string, range };
@@ -214,6 +216,7 @@ export function fromElsewhere(
 
 const anotherHost = (address: string, from: string, to: string): Diagnostic =>
   warningDiagnostic(
+    "import-host-mismatch",
     "Imported from another host",
     `The id of ${address} leads to ${from}, and the configuration to ${to}: the next plan makes it there, and no longer knows the one on ${from}.`,
   );
@@ -240,6 +243,7 @@ function asStored(
 export function notConfigured({ resource, key, range }: ImportTarget): Diagnostic {
   const address = instanceAddress(resource, key);
   return errorDiagnostic(
+    "import-target-not-configured",
     "There is no configuration for what is imported",
     `${address} is not configured: write the resource, or the step, first. Its settings say what becomes of the object.`,
     range === undefined ? { address } : { address, range },
@@ -248,16 +252,23 @@ export function notConfigured({ resource, key, range }: ImportTarget): Diagnosti
 
 const inModules = ({ range }: Import): Diagnostic =>
   errorDiagnostic(
+    "import-block-in-module",
     "An import block in a module",
     "Only the root module may have these: put it there, with the module in its address (module.NAME.…).",
     { range },
   );
 
 const twice = (address: string, range: SourceRange): Diagnostic =>
-  errorDiagnostic("Two import blocks for one instance", `Another block imports ${address} too.`, { range });
+  errorDiagnostic(
+    "duplicate-import",
+    "Two import blocks for one instance",
+    `Another block imports ${address} too.`,
+    { range },
+  );
 
 const notAnInstance = (range: SourceRange): Diagnostic =>
   errorDiagnostic(
+    "invalid-resource-address",
     "This is not the address of an instance",
     'Write where the object goes: conn3x_file.motd, conn3x_file.web__config["web1"]. Keys are known before an apply.',
     { range },

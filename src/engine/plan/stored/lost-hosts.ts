@@ -14,6 +14,7 @@ export const lostHosts = (
     .filter(({ name, isCalled }) => isCalled && instances.some(({ circuit }) => circuit === name))
     .map(({ name, range }) =>
       errorDiagnostic(
+        "circuit-hosts-missing",
         `Circuit "${name}" has lost its hosts`,
         "The state has what it made on them, all of which would be removed. Put hosts back; to remove it all, write hosts = {}.",
         { range },

@@ -32,6 +32,7 @@ export function leftBehind({ subject, login, movedFrom }: MovedInstance): Diagno
   // The old value of a sensitive address is not registered if the instance was not refreshed.
   const before = secretParts([now]).length > 0 ? "another address" : endpointText(movedFrom);
   return warningDiagnostic(
+    "host-address-changed",
     "Address of a host was edited",
     `${host ?? subject.address} was at ${before} and is at ${endpointText(now)} now. Unless that is the same machine, what was made at ${before} stays there, and nothing looks after it any more. To have it removed first, put the old address back, destroy, and edit then.`,
     host === undefined ? { address: subject.address } : { host },

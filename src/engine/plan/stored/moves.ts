@@ -246,16 +246,26 @@ function notAlike(from: Address, to: Address, range: Moved["range"]): Diagnostic
   if (from.resource === undefined || to.resource === undefined) {
     const detail =
       "One of the two is a module, the other is not. Name two modules, two resources or two instances.";
-    return errorDiagnostic("A module cannot become a resource", detail, { range });
+    return errorDiagnostic("move-kind-mismatch", "A module cannot become a resource", detail, { range });
   }
   const text = ({ modules, resource }: Address): string =>
     formatAddress({ modules, ...resource!, key: undefined });
-  return errorDiagnostic("Resources of different types", `${text(from)} cannot become ${text(to)}.`, {
-    range,
-  });
+  return errorDiagnostic(
+    "resource-type-change",
+    "Resources of different types",
+    `${text(from)} cannot become ${text(to)}.`,
+    {
+      range,
+    },
+  );
 }
 
 const blocked = (from: string, to: string, range: Moved["range"]): Diagnostic =>
-  warningDiagnostic("An instance cannot move", `${from} stays what it is, since there is ${to} already.`, {
-    range,
-  });
+  warningDiagnostic(
+    "instance-move-blocked",
+    "An instance cannot move",
+    `${from} stays what it is, since there is ${to} already.`,
+    {
+      range,
+    },
+  );

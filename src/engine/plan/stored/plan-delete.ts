@@ -67,6 +67,7 @@ export async function planDelete(
 /** @param what would become of it */
 export const destroyPrevented = ({ address }: Subject, what: string): Diagnostic =>
   errorDiagnostic(
+    "destroy-prevented",
     "Instance must not be destroyed",
     `${address} would be ${what}, and its lifecycle has prevent_destroy set. Nothing was done.`,
   );

@@ -234,12 +234,18 @@ function onHost(diagnostic: Diagnostic, subject: Subject): Diagnostic {
 const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
 
 const nothingThere = ({ address }: Subject, id: string): Diagnostic =>
-  errorDiagnostic("There is nothing to be imported", `${id} is not there: ${address} can only be created.`, {
-    address,
-  });
+  errorDiagnostic(
+    "import-object-not-found",
+    "There is nothing to be imported",
+    `${id} is not there: ${address} can only be created.`,
+    {
+      address,
+    },
+  );
 
 const unknownType = (address: string): Diagnostic => ({
   severity: "error",
+  code: "unknown-resource-type-in-state",
   summary: "State holds a resource of an unknown type",
   detail: `${address} is not of a type that this version of Conn3x has. Use the version that made it.`,
   address,

@@ -47,21 +47,24 @@ const withAddress = (instance: PlannedInstance) => ({
 });
 
 const movedWords = {
+  code: "moved-object-still-declared",
   summary: "What is moved is still configured",
   meaning: "the moved block says that it has another address now",
 };
 const removedWords = {
+  code: "removed-object-still-declared",
   summary: "What is removed is still configured",
   meaning: "the removed block says that it was taken out",
 };
 
 function stillThere(
-  { summary, meaning }: typeof movedWords,
+  { code, summary, meaning }: typeof movedWords,
   { subject, loaded }: PlannedInstance,
   range: SourceRange,
 ): Diagnostic {
   const location = loaded === undefined ? "" : `, at ${fileAndLine(loaded.resource.range)}`;
   return errorDiagnostic(
+    code,
     summary,
     `${subject.address} is still there${location}, and ${meaning}. Remove one of the two.`,
     { range },

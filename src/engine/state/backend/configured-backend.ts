@@ -94,7 +94,7 @@ function checkStatePath(path: string, access: Access): Diagnostic | undefined {
     return undefined;
   } catch (error) {
     const detail = `${path}: ${systemErrorText(error)}. If this is your state, pass its real path with -state=PATH.`;
-    return errorDiagnostic("Unsafe state path", detail);
+    return errorDiagnostic("untrusted-state-path", "Unsafe state path", detail);
   }
 }
 
@@ -102,12 +102,14 @@ const trustedCopy =
   "Run conn3x state pull in a trusted checkout, save the output outside this one, and pass it with -state=PATH.";
 
 const untrustedBackend = errorDiagnostic(
+  "untrusted-remote-backend",
   "Remote backend not allowed with -untrusted",
   `The checkout chooses the backend's address, which would receive the credentials in the environment. ${trustedCopy}`,
 );
 
 const untrustedState = (path: string): Diagnostic =>
   errorDiagnostic(
+    "untrusted-state-in-checkout",
     "State in the checkout not allowed with -untrusted",
     `${path} or its journal may have been committed by the checkout's author. ${trustedCopy}`,
   );
@@ -132,10 +134,12 @@ const inOrder = (settings: Settings): string =>
 const notReady = (change: BackendChange, { type }: WrittenBackend): Diagnostic =>
   change === "new"
     ? errorDiagnostic(
+        "backend-init-required",
         "Backend initialization required",
         `The configuration has its state in a backend ${quoted(type)} that was not looked at here yet. Run conn3x init, with -backend-config for what is not in the block.`,
       )
     : errorDiagnostic(
+        "backend-configuration-changed",
         "Backend configuration has changed",
         "The configuration has its state elsewhere than conn3x init has seen. conn3x init -migrate-state copies the state there; conn3x init -reconfigure goes on with what is there.",
       );
@@ -143,7 +147,7 @@ const notReady = (change: BackendChange, { type }: WrittenBackend): Diagnostic =
 /** Stands for a backend that cannot be used: every use of it fails with the reason. */
 export const refusedBackend = (problem: Diagnostic): StateBackend => {
   const refuse = (): never => {
-    throw new BackendError(problem.summary, problem.detail);
+    throw new BackendError(problem.code, problem.summary, problem.detail);
   };
   return {
     ...fileBackend(""),

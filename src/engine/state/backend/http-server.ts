@@ -4,9 +4,9 @@
  * Source: https://opentofu.org/docs/language/settings/backends/http/
  */
 import { createHash } from "node:crypto";
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type LockInfo, lockInfoIn, lockLines } from "../lock-info.ts";
-import { BackendError, type StateBackend } from "../state-backend.ts";
+import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
 import { type HttpAnswer, type HttpRequest, pauseIn, sendRequest } from "./http-request.ts";
 import type { HttpSettings } from "./http-settings.ts";
 import { remoteBackend, type ServerLock, type StateServer } from "./state-server.ts";
@@ -41,17 +41,17 @@ function httpServer(settings: HttpSettings): StateServer {
       "Give an https:// address whose certificate can be verified.",
     ),
     async read() {
-      const answer = await send(settings, { method: "GET", url: address }, "State cannot be read");
+      const answer = await send(settings, { method: "GET", url: address }, requestFailures.read);
       if (answer.status === 204 || answer.status === 404) return undefined;
-      if (answer.status !== 200) throw refusal("State cannot be read", address, answer);
+      if (answer.status !== 200) throw refusal(requestFailures.read, address, answer);
       return stateIn(answer, address);
     },
     async write(content) {
       const url = new URL(address);
       if (lockId !== undefined) url.searchParams.set("ID", lockId);
       const request = { method: settings.updateMethod, url, ...bodyOf(content) };
-      const answer = await send(settings, request, "State cannot be saved");
-      if (![200, 201, 204].includes(answer.status)) throw refusal("State cannot be saved", address, answer);
+      const answer = await send(settings, request, requestFailures.write);
+      if (![200, 201, 204].includes(answer.status)) throw refusal(requestFailures.write, address, answer);
     },
     async lock(info): Promise<ServerLock> {
       if (lock === undefined) return { release: async () => undefined };
@@ -60,46 +60,48 @@ function httpServer(settings: HttpSettings): StateServer {
         url: lock.address,
         ...bodyOf(Buffer.from(JSON.stringify(info))),
       };
-      const answer = await send(settings, request, "Cannot lock the state");
+      const answer = await send(settings, request, requestFailures.lock);
       // A lost answer is followed by one that names our own lock.
       const isHeld = answer.status === 409 || answer.status === 423;
       const holder = isHeld ? lockInfoIn(answer.body.toString("utf8")) : undefined;
       if (isHeld && holder?.ID !== info.ID) return { held: heldBy(holder, lock.address) };
-      if (!isHeld && answer.status !== 200) throw refusal("Cannot lock the state", lock.address, answer);
+      if (!isHeld && answer.status !== 200) throw refusal(requestFailures.lock, lock.address, answer);
       lockId = info.ID;
       return { release: () => release(info) };
     },
     async forceUnlock(id) {
       if (unlock === undefined) return noLocks;
-      const answer = await sendUnlock({ ...unknownLock, ID: id }, "The state cannot be unlocked");
+      const answer = await sendUnlock({ ...unknownLock, ID: id }, requestFailures.forceUnlock);
       return answer === undefined || answer.status === 200
         ? undefined
-        : refusal("The state cannot be unlocked", unlock.address, answer).diagnostic;
+        : refusal(requestFailures.forceUnlock, unlock.address, answer).diagnostic;
     },
     close: async () => undefined,
   };
 
   async function release(info: LockInfo): Promise<void> {
-    const summary = "Error releasing the state lock";
-    const answer = await sendUnlock(info, summary);
+    const title = requestFailures.release;
+    const answer = await sendUnlock(info, title);
     lockId = undefined;
     if (answer !== undefined && answer.status !== 200) {
-      const { detail } = refusal(summary, unlock!.address, answer).diagnostic;
+      const { detail } = refusal(title, unlock!.address, answer).diagnostic;
       throw new BackendError(
-        summary,
+        title.code,
+        title.summary,
         `${detail} Look whether it is still locked: conn3x force-unlock ${info.ID}.`,
       );
     }
   }
 
-  async function sendUnlock(info: LockInfo, summary: string): Promise<HttpAnswer | undefined> {
+  async function sendUnlock(info: LockInfo, title: DiagnosticTitle): Promise<HttpAnswer | undefined> {
     if (unlock === undefined) return undefined;
     const body = bodyOf(Buffer.from(JSON.stringify(info)));
-    return send(settings, { method: unlock.method, url: unlock.address, ...body }, summary);
+    return send(settings, { method: unlock.method, url: unlock.address, ...body }, title);
   }
 }
 
 const noLocks: Diagnostic = errorDiagnostic(
+  "state-unlock-failed",
   "The state cannot be unlocked",
   'The backend has no "unlock_address", so that it never locks the state.',
 );
@@ -115,11 +117,15 @@ const bodyOf = (body: Uint8Array): Pick<HttpRequest, "headers" | "body"> => ({
   },
 });
 
-async function send({ transport }: HttpSettings, request: HttpRequest, summary: string): Promise<HttpAnswer> {
+async function send(
+  { transport }: HttpSettings,
+  request: HttpRequest,
+  title: DiagnosticTitle,
+): Promise<HttpAnswer> {
   try {
     return await sendRequest(request, transport);
   } catch (error) {
-    throw new BackendError(summary, `${nameOf(request.url)}: ${(error as Error).message}.`);
+    throw new BackendError(title.code, title.summary, `${nameOf(request.url)}: ${(error as Error).message}.`);
   }
 }
 
@@ -128,12 +134,14 @@ function stateIn({ headers, body }: HttpAnswer, address: URL): string | undefine
   const sum = headers["content-md5"];
   if (typeof sum === "string" && sum !== createHash("md5").update(body).digest("base64"))
     throw new BackendError(
+      "state-read-failed",
       "State cannot be read",
       `${nameOf(address)}: what arrived is not what the server has (its Content-MD5 is another). Try again.`,
     );
   const text = body.toString("utf8");
   if (/^\s*</.test(text))
     throw new BackendError(
+      "state-read-failed",
       "State cannot be read",
       `${nameOf(address)} answered with a web page and not with a state. A page to log in at, or a proxy in between, answers so: look at the address, and at "username" and "password".`,
     );
@@ -146,7 +154,7 @@ const heldBy = (info: Partial<LockInfo> | undefined, address: URL) => ({
 });
 
 /** What a server's refusal means. Its text may hold anything and is not shown. */
-function refusal(summary: string, address: URL, { status, headers }: HttpAnswer): BackendError {
+function refusal(title: DiagnosticTitle, address: URL, { status, headers }: HttpAnswer): BackendError {
   const why = (): string => {
     if (status === 401) return 'it wants a login, or another one: "username" and "password", or a header';
     if (status === 403) return "it does not allow that with this login";
@@ -161,7 +169,11 @@ function refusal(summary: string, address: URL, { status, headers }: HttpAnswer)
       return "it does not know this request: look at the address and the method";
     return "it refuses this request";
   };
-  return new BackendError(summary, `${nameOf(address)} answers with status ${status}: ${why()}.`);
+  return new BackendError(
+    title.code,
+    title.summary,
+    `${nameOf(address)} answers with status ${status}: ${why()}.`,
+  );
 }
 
 const redirectTarget = (location: string | undefined, base: URL): string =>

@@ -59,7 +59,9 @@ const total = 10 * 60_000;
 export function httpSettings(settings: Settings, report: Report): HttpSettings | undefined {
   const problems: Diagnostic[] = [];
   const wrong = (detail: string): void => {
-    problems.push(errorDiagnostic('The backend "http" cannot be used', detail));
+    problems.push(
+      errorDiagnostic("invalid-backend-configuration", 'The backend "http" cannot be used', detail),
+    );
   };
   const text = (name: string) => textOf(settings, name);
   const address = text("address");

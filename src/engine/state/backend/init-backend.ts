@@ -95,6 +95,7 @@ async function givenSettings(
   if (spec === undefined) {
     report(
       errorDiagnostic(
+        "backend-config-ignored",
         "-backend-config has no effect",
         `The configuration has no backend that takes settings: terraform { backend "http" {} } would be such a block (there are ${[...remoteBackends.keys()].join(" and ")}).`,
       ),
@@ -126,7 +127,7 @@ async function fileSettings(
     return diagnostics.length > 0 ? {} : bodySettings(body, { type, spec, scope: scopeOf({}) }, report);
   } catch (error) {
     const detail = `${path}: ${systemErrorText(error)}. Give NAME=VALUE, or a file with NAME = "VALUE" lines.`;
-    report(errorDiagnostic("-backend-config cannot be used", detail));
+    report(errorDiagnostic("invalid-backend-config-option", "-backend-config cannot be used", detail));
     return {};
   }
 }
@@ -172,7 +173,11 @@ async function putAside(before: StateBackend): Promise<readonly Diagnostic[]> {
     return [];
   } catch (error) {
     return [
-      errorDiagnostic("The copied state is still there", `${before.name}: ${systemErrorSentence(error)}`),
+      errorDiagnostic(
+        "migrated-state-remains",
+        "The copied state is still there",
+        `${before.name}: ${systemErrorSentence(error)}`,
+      ),
     ];
   }
 }
@@ -182,12 +187,14 @@ const countOf = ({ resources, foreign }: StateFile): number =>
 
 const undecided = (before: StateBackend, state: StateFile, usable: StateBackend): Diagnostic =>
   errorDiagnostic(
+    "state-migration-required",
     "There is a state elsewhere",
     `${before.name} holds a state with ${countOf(state)} instances, and the configuration has its state at ${usable.name} now. conn3x init -migrate-state copies it there; conn3x init -reconfigure goes on with what is there.`,
   );
 
 const bothHold = (before: StateBackend, usable: StateBackend): Diagnostic =>
   errorDiagnostic(
+    "state-migration-conflict",
     "Both places hold a state",
     `${before.name} and ${usable.name} hold different states. Nothing was copied. conn3x init -reconfigure goes on with the one at ${usable.name}; conn3x state push -force FILE replaces it.`,
   );

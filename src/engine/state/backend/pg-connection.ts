@@ -55,7 +55,7 @@ export function pgConnection(
   report: Report,
 ): PgConnection | undefined {
   const wrong = (detail: string): undefined => {
-    report(errorDiagnostic('The backend "pg" cannot be used', detail));
+    report(errorDiagnostic("invalid-backend-configuration", 'The backend "pg" cannot be used', detail));
     return undefined;
   };
   const given = /^postgres(?:ql)?:\/\//.test(text) ? urlParameters(text) : wordParameters(text);

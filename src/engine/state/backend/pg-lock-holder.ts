@@ -2,6 +2,7 @@
  * @module Who holds an advisory lock in a PostgreSQL database.
  */
 import type { QueryResultRow } from "pg";
+import { requestFailures } from "../state-backend.ts";
 import type { PgSession } from "./pg-session.ts";
 import type { HeldElsewhere } from "./state-server.ts";
 
@@ -17,7 +18,7 @@ export async function sessionHolding({ ask }: PgSession, id: string): Promise<Qu
       WHERE l.locktype = 'advisory' AND l.granted AND l.objsubid = 1
         AND l.database = (SELECT oid FROM pg_database WHERE datname = current_database())
         AND ((l.classid::bigint << 32) | l.objid::bigint) = $1`;
-  const [row] = await ask(statement, [id], "Cannot lock the state");
+  const [row] = await ask(statement, [id], requestFailures.lock);
   return row;
 }
 

@@ -4,8 +4,8 @@
  * the table while there is no row.
  * Source: https://opentofu.org/docs/language/settings/backends/pg/
  */
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { BackendError, type StateBackend } from "../state-backend.ts";
+import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
 import { creationLock } from "./creation-lock.ts";
 import { heldBy, sessionHolding } from "./pg-lock-holder.ts";
 import { pgSession } from "./pg-session.ts";
@@ -44,9 +44,9 @@ function pgServer(settings: PgSettings, name: string): StateServer {
   return { name, caution: cautionOf(settings), read, write, lock, forceUnlock, close };
 
   async function read(): Promise<string | undefined> {
-    const summary = "State cannot be read";
+    const title = requestFailures.read;
     try {
-      const [row] = await ask(`SELECT data FROM ${table} WHERE name = $1`, [workspace], summary);
+      const [row] = await ask(`SELECT data FROM ${table} WHERE name = $1`, [workspace], title);
       return typeof row?.data === "string" ? row.data : undefined;
     } catch (error) {
       if (isMissing(error)) return undefined;
@@ -57,23 +57,23 @@ function pgServer(settings: PgSettings, name: string): StateServer {
   async function write(content: Uint8Array): Promise<void> {
     const text = Buffer.from(content).toString("utf8");
     const statement = `INSERT INTO ${table} AS stored (name, data) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET data = $2 WHERE stored.name = $1`;
-    await ask(statement, [workspace, text], "State cannot be saved");
+    await ask(statement, [workspace, text], requestFailures.write);
   }
 
   async function lock(): Promise<ServerLock> {
-    const summary = "Cannot lock the state";
-    await prepareTable(session, settings, summary);
+    const title = requestFailures.lock;
+    await prepareTable(session, settings, title);
     const locking = `SELECT id, pg_try_advisory_lock(id) AS own, pg_try_advisory_lock($1) AS creation FROM ${table} WHERE name = $2`;
-    const [row] = await ask(locking, [creation, workspace], summary);
+    const [row] = await ask(locking, [creation, workspace], title);
     if (row === undefined) {
-      const [made] = await ask("SELECT pg_try_advisory_lock($1) AS own", [creation], summary);
+      const [made] = await ask("SELECT pg_try_advisory_lock($1) AS own", [creation], title);
       return made?.own === true ? taken(creation) : held(creation);
     }
     const id = String(row.id);
     // Only a session that makes the row needs the table's lock. Another one that has it is about to make this row.
-    if (row.creation === true) await unlock(creation, summary);
+    if (row.creation === true) await unlock(creation, title);
     if (row.own === true && row.creation === true) return taken(id);
-    if (row.own === true) await unlock(id, summary);
+    if (row.own === true) await unlock(id, title);
     return held(row.own === true ? creation : id);
   }
 
@@ -81,7 +81,7 @@ function pgServer(settings: PgSettings, name: string): StateServer {
     session.isLocked = true;
     return {
       async release() {
-        await unlock(id, "Error releasing the state lock");
+        await unlock(id, requestFailures.release);
         session.isLocked = false;
       },
     };
@@ -91,18 +91,19 @@ function pgServer(settings: PgSettings, name: string): StateServer {
     return { held: heldBy(await sessionHolding(session, id), name) };
   }
 
-  async function unlock(id: string, summary: string): Promise<void> {
-    await ask("SELECT pg_advisory_unlock($1)", [id], summary);
+  async function unlock(id: string, title: DiagnosticTitle): Promise<void> {
+    await ask("SELECT pg_advisory_unlock($1)", [id], title);
   }
 
   async function forceUnlock(): Promise<Diagnostic> {
-    const summary = "The state cannot be unlocked";
-    const [row] = await ask(`SELECT id FROM ${table} WHERE name = $1`, [workspace], summary);
+    const title = requestFailures.forceUnlock;
+    const [row] = await ask(`SELECT id FROM ${table} WHERE name = $1`, [workspace], title);
     const holder = await sessionHolding(session, row === undefined ? creation : String(row.id));
     return holder === undefined
-      ? errorDiagnostic("The state is not locked", `Nobody holds the lock of ${name}.`)
+      ? errorDiagnostic("state-not-locked", "The state is not locked", `Nobody holds the lock of ${name}.`)
       : errorDiagnostic(
-          summary,
+          title.code,
+          title.summary,
           `A lock in PostgreSQL belongs to a session and ends with it. End that one in the database: SELECT pg_terminate_backend(${holder.pid}).`,
         );
   }

@@ -1,8 +1,10 @@
 /**
  * @module A session with a PostgreSQL server: it is opened for the first statement, and lost with its advisory locks.
  */
+
 import type { Socket } from "node:net";
 import type { Client, QueryResultRow } from "pg";
+import type { DiagnosticTitle } from "../../../diagnostics/diagnostic.ts";
 import { BackendError } from "../state-backend.ts";
 import { connectionProblem } from "./connection-problem.ts";
 import type { PgSettings } from "./pg-settings.ts";
@@ -15,10 +17,14 @@ const longestAnswer = 256 * 2 ** 20;
 
 export interface PgSession {
   /**
-   * @param summary of the error: `State cannot be read`
+   * @param title of the error if the statement fails
    * @throws BackendError with the library's error as its `cause`
    */
-  ask(statement: string, values: readonly string[], summary: string): Promise<readonly QueryResultRow[]>;
+  ask(
+    statement: string,
+    values: readonly string[],
+    title: DiagnosticTitle,
+  ): Promise<readonly QueryResultRow[]>;
   /** While it is set, a lost connection is an error for every later statement: the lock was lost with it. */
   isLocked: boolean;
   close(): Promise<void>;
@@ -38,16 +44,20 @@ export function pgSession(connection: PgSettings["connection"], name: string): P
   async function ask(
     statement: string,
     values: readonly string[],
-    summary: string,
+    title: DiagnosticTitle,
   ): Promise<readonly QueryResultRow[]> {
     if (isLost && session.isLocked)
-      throw new BackendError(summary, `${name}: the connection was lost, and the lock with it.`);
+      throw new BackendError(
+        title.code,
+        title.summary,
+        `${name}: the connection was lost, and the lock with it.`,
+      );
     try {
       before = socket?.bytesRead ?? 0;
       client ??= await connect();
       return (await client.query(statement, [...values])).rows;
     } catch (error) {
-      const failure = new BackendError(summary, `${name}: ${problemText(error)}.`);
+      const failure = new BackendError(title.code, title.summary, `${name}: ${problemText(error)}.`);
       failure.cause = error;
       throw failure;
     }

@@ -49,12 +49,19 @@ export async function writeRecord(record: BackendRecord | undefined): Promise<re
     }
     return [];
   } catch (error) {
-    return [errorDiagnostic("The backend cannot be remembered", `${path}: ${systemErrorSentence(error)}`)];
+    return [
+      errorDiagnostic(
+        "backend-record-write-failed",
+        "The backend cannot be remembered",
+        `${path}: ${systemErrorSentence(error)}`,
+      ),
+    ];
   }
 }
 
 const unreadable = (why: string): Diagnostic =>
   errorDiagnostic(
+    "backend-record-read-failed",
     "What is remembered of the backend cannot be read",
     `${path}: ${why}. conn3x init -reconfigure writes it anew.`,
   );

@@ -54,7 +54,12 @@ export function bodySettings(body: Body, { type, spec, scope }: Reading, report:
     const known = ownSpec(spec, name);
     if (known === undefined || item.kind === "block") {
       report(
-        errorDiagnostic(`${quoted(name)} is no setting of this backend`, noSuch(type, name, spec), { range }),
+        errorDiagnostic(
+          "unsupported-argument",
+          `${quoted(name)} is no setting of this backend`,
+          noSuch(type, name, spec),
+          { range },
+        ),
       );
       continue;
     }
@@ -62,12 +67,18 @@ export function bodySettings(body: Body, { type, spec, scope }: Reading, report:
     if (diagnostics.length > 0 || !isWhollyKnown(value)) {
       const detail =
         "The settings of a backend must be written out: the state is looked for before anything else is known. What differs between installations can be given to init with -backend-config=NAME=VALUE, or in the environment.";
-      report(errorDiagnostic(`${quoted(name)} cannot be known`, detail, { range: item.expression }));
+      report(
+        errorDiagnostic("backend-setting-not-constant", `${quoted(name)} cannot be known`, detail, {
+          range: item.expression,
+        }),
+      );
       continue;
     }
     const plain = plainOf(value, known, (detail) =>
       report(
-        errorDiagnostic(`${quoted(name)} has a value of the wrong type`, detail, { range: item.expression }),
+        errorDiagnostic("incorrect-value-type", `${quoted(name)} has a value of the wrong type`, detail, {
+          range: item.expression,
+        }),
       ),
     );
     if (plain !== undefined && plain !== null) settings[name] = plain;
@@ -84,7 +95,8 @@ export function textSettings(
   const settings: Record<string, Plain> = {};
   for (const [name, text] of texts) {
     const known = ownSpec(spec, name);
-    const wrong = (detail: string): void => report(errorDiagnostic("-backend-config cannot be used", detail));
+    const wrong = (detail: string): void =>
+      report(errorDiagnostic("invalid-backend-config-option", "-backend-config cannot be used", detail));
     if (known === undefined) wrong(noSuch(type, name, spec));
     else {
       const plain = plainOf(stringValue(text), known, (detail) => wrong(`${quoted(name)}: ${detail}`));
@@ -106,7 +118,7 @@ export function withEnvironment(
     const text = variable === undefined ? undefined : environment[variable];
     if (name in settings || text === undefined || text === "") continue;
     const plain = plainOf(stringValue(text), { type }, (detail) =>
-      report(errorDiagnostic(`${variable} cannot be used`, detail)),
+      report(errorDiagnostic("invalid-backend-environment-variable", `${variable} cannot be used`, detail)),
     );
     if (plain !== undefined) filled[name] = plain;
   }

@@ -22,7 +22,9 @@ export function stateRestriction(
   for (const block of settingsBlocks(configuration)) {
     const problem = requiredVersionProblem(block);
     if (problem !== undefined)
-      return errorDiagnostic("Unsupported required_version", problem, { range: block.header });
+      return errorDiagnostic("unsupported-required-version", "Unsupported required_version", problem, {
+        range: block.header,
+      });
   }
   // An override file is reported and not parsed, but it may configure encryption or another backend.
   return configuration.diagnostics.find(({ range }) => range !== undefined && isOverride(range.file.name));
@@ -42,6 +44,7 @@ const settingsBlocks = ({ foreign }: Pick<Configuration, "foreign">): readonly B
 
 const unsupportedEncryption = (source: string): Diagnostic =>
   errorDiagnostic(
+    "unsupported-state-encryption",
     "Unsupported state encryption",
     `${source} configures encryption, but the embedded engine can store states and plans only in clear text. Nothing was changed. Use -engine=tofu, or remove the setting if this state does not need encryption.`,
   );

@@ -15,6 +15,7 @@ export const unprotected = (host: string, why: string | undefined, advice: strin
   why === undefined || isHere(host)
     ? undefined
     : warningDiagnostic(
+        "insecure-backend-connection",
         "Others could read or change the state on its way",
         `${why}, and the state holds secrets. ${advice}`,
       );

@@ -41,6 +41,7 @@ function backendOfOthers({
   if (!isCloud && !isElsewhere) return undefined;
   const name = isElsewhere ? `backend ${quoted(backend.type)}` : "cloud";
   return errorDiagnostic(
+    "external-engine-required",
     "Not for the embedded engine",
     `The state is in ${name}, where the embedded engine cannot look at it in this version. Use -engine=tofu. -state=PATH takes a state in a file.`,
   );

@@ -15,6 +15,7 @@ export function otherWorkspace(environment: NodeJS.ProcessEnv, directory = "."):
   if (name === "" || name === "default") return undefined;
   const chosen = fromEnvironment === "" ? file : "TF_WORKSPACE";
   return errorDiagnostic(
+    "workspace-requires-external-engine",
     `Workspace "${name}" is not for the embedded engine`,
     `${chosen} chooses it, and the embedded engine has the workspace default only. Use -engine=tofu; or, where its state is a file of this directory, -state=terraform.tfstate.d/${name}/terraform.tfstate. Nothing was done.`,
   );

@@ -16,6 +16,7 @@ export function damagedJournal(
       ? ` What is before that line can be kept: head -n ${whole} ${aside} >${journal}, after the move.`
       : "";
   return errorDiagnostic(
+    "state-journal-corrupt",
     "State journal is damaged",
     `${journal} holds what an interrupted run did, and ${why}. Nothing was touched. To go on without it: mv ${journal} ${aside}.${part} The next plan then finds out from the hosts what it can; what is made anew although it is there is taken over.`,
   );

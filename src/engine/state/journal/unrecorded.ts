@@ -53,6 +53,7 @@ export class Unrecorded {
     if (all.length === 0) return undefined;
     const lines = all.map(({ address, instance, what }) => `    ${address}${on(instance)}: ${what}`);
     return errorDiagnostic(
+      "changes-not-recorded",
       "Something was done and is recorded nowhere",
       `Neither ${name} nor ${journal} could be written. The next run does not know of this, and does it again, commands as well:\n${lines.join("\n")}\nMake room first. What is a file, a package or a service is found as it is wanted; where a command must not run a second time, see to that before the next apply.`,
     );

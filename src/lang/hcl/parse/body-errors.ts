@@ -12,7 +12,7 @@ export function complainAboutDuplicate(p: Parser, earlier: Attribute, attribute:
   const { name, nameRange } = attribute;
   const where = lineOf(p, earlier.start);
   const detail = `"${name}" is already set on ${where}. Each attribute may be set once; delete one of them.`;
-  complain(p, "Attribute set twice", detail, nameRange.start, nameRange.end);
+  complain(p, "duplicate-attribute", "Attribute set twice", detail, nameRange.start, nameRange.end);
 }
 
 /** Tokens that an expression may go on with, but no item can begin with. */
@@ -27,18 +27,21 @@ export function failAtItem(p: Parser, kind: Kind): void {
   if (continuesExpression(kind)) {
     failHere(
       p,
+      "multi-line-expression",
       "Expression over several lines",
       "An expression ends with its line unless brackets are open. Put it into parentheses: name = ( … ).",
     );
   } else if (kind === Kind.OpenQuote) {
     failHere(
       p,
+      "quoted-name",
       "Quoted name",
       "The name of an attribute or block is written without quotes here: name = VALUE.",
     );
   } else if (!failStrayCloser(p, kind)) {
     failHere(
       p,
+      "attribute-or-block-expected",
       "Attribute or block expected",
       'Here there must be an attribute, name = VALUE, or a block, type "label" { … }.',
     );
@@ -51,6 +54,7 @@ function failStrayCloser(p: Parser, kind: Kind): boolean {
   if (!isCloser || p.partners[p.at] !== -1) return false;
   failHere(
     p,
+    "unexpected-closing-bracket",
     "Unexpected closing bracket",
     "Nothing is open that it could close. Delete it, or add what it closes.",
   );
@@ -65,20 +69,28 @@ export function failItemEnd(p: Parser, item: Attribute | Block): void {
   if (kind === Kind.Comma) {
     failHere(
       p,
+      "unexpected-comma",
       `Comma after ${isBlock ? "a block" : "an attribute"}`,
       "Attributes and blocks end with their line. Delete the comma, and put what follows on a line of its own.",
     );
   } else if (isBlock) {
-    failHere(p, "Missing line end after a block", "Put what follows the closing brace on a line of its own.");
+    failHere(
+      p,
+      "missing-newline",
+      "Missing line end after a block",
+      "Put what follows the closing brace on a line of its own.",
+    );
   } else if (kind === Kind.CloseBrace) {
     failHere(
       p,
+      "missing-newline",
       "Missing line end",
       "The closing brace of a block with several lines stands on a line of its own.",
     );
   } else {
     failHere(
       p,
+      "missing-newline",
       "Missing line end after an attribute",
       `The value of "${item.name}" ends before this. Put what follows on a line of its own, or, if it is part of the value, put that into quotes.`,
     );
@@ -90,13 +102,14 @@ export function failAtName(p: Parser, name: string, range: SourceRange): void {
   const kind = peek(p);
   if (kind === Kind.Newline || kind === Kind.EndOfFile) {
     const detail = `"${name}" alone means nothing. Write ${name} = VALUE for an attribute, or ${name} { … } for a block.`;
-    fail(p, "Attribute or block expected", detail, range.start, range.end);
+    fail(p, "attribute-or-block-expected", "Attribute or block expected", detail, range.start, range.end);
   } else if (kind === Kind.Dot) {
     const detail = `An attribute's name has no dots. Write the nested values as an object: ${name} = { … }.`;
-    failHere(p, 'Missing "="', detail);
+    failHere(p, "missing-equals-sign", 'Missing "="', detail);
   } else {
     failHere(
       p,
+      "missing-equals-sign",
       'Missing "="',
       `After "${name}" there must be "=" and a value, or for a block its labels and "{".`,
     );
@@ -113,17 +126,17 @@ export function failHeader(p: Parser, type: string, labels: readonly Label[], ra
     const { at } = p;
     while (accept(p, Kind.Newline));
     if (peek(p) === Kind.OpenBrace) {
-      complain(p, 'Missing "{"', detail, range.start, range.end);
+      complain(p, "missing-opening-brace", 'Missing "{"', detail, range.start, range.end);
       return true;
     }
     p.at = at;
-    fail(p, 'Missing "{"', detail, range.start, range.end);
+    fail(p, "missing-opening-brace", 'Missing "{"', detail, range.start, range.end);
   } else if (kind === Kind.Assign) {
     const detail = `A block has no "=": write ${header} { … }. Only attributes, whose names have no labels, are set with "=".`;
-    failHere(p, 'Block with "="', detail);
+    failHere(p, "unexpected-equals-sign", 'Block with "="', detail);
   } else {
     const detail = `After ${header} there must be another label, which is quoted text or an identifier, or "{".`;
-    failHere(p, 'Missing "{"', detail);
+    failHere(p, "missing-opening-brace", 'Missing "{"', detail);
   }
   return false;
 }
@@ -131,6 +144,7 @@ export function failHeader(p: Parser, type: string, labels: readonly Label[], ra
 export function failSingleLine(p: Parser, type: string): void {
   failHere(
     p,
+    "invalid-single-line-block",
     "Invalid block on one line",
     `On one line a block can have one attribute: ${type} { name = VALUE }. With more than that, each attribute and block in it needs a line of its own, and so does the closing brace.`,
   );
@@ -158,6 +172,7 @@ export function failUnclosedBlock(
   const where = lineOf(p, header.start);
   fail(
     p,
+    "unclosed-block",
     "Unclosed block",
     `The block ${name} on ${where} is never closed. ${guess.text}`,
     header.start,

@@ -48,6 +48,7 @@ function parseTuple(p: Parser, opener: number, start: number, parseExpression: P
       failInBrackets(
         p,
         opener,
+        "missing-comma",
         "Missing comma",
         'The elements of a list are separated by commas and end with "]".',
       );
@@ -103,6 +104,7 @@ function parseObject(
       failInBrackets(
         p,
         opener,
+        "missing-item-separator",
         "Missing comma or line end",
         'The attributes of an object are separated by commas or line ends, and end with "}".',
       );
@@ -128,6 +130,7 @@ function parseObjectItem(
     failInBrackets(
       p,
       opener,
+      "missing-equals-sign",
       'Missing "=" in an object',
       'Each attribute of an object is written KEY = VALUE. A key that is no identifier, or holds dots or blanks, must be quoted: "my key" = VALUE.',
     );
@@ -151,7 +154,7 @@ function parseFor(p: Parser, opener: number, start: number, parseExpression: Par
   const names = parseForNames(p, "a for expression");
   const collection = part();
   if (!p.failed && !accept(p, Kind.Colon)) {
-    failInBrackets(p, opener, 'Missing ":" in a for expression', forms);
+    failInBrackets(p, opener, "invalid-for-expression", 'Missing ":" in a for expression', forms);
   }
   const first = part();
   const arrow = !p.failed && accept(p, Kind.FatArrow);
@@ -187,6 +190,7 @@ function closeFor(p: Parser, opener: number, closer: Kind): void {
     failInBrackets(
       p,
       opener,
+      "invalid-for-expression",
       "Unexpected text in a for expression",
       `The for expression must end here. ${forms}`,
     );
@@ -206,6 +210,7 @@ function checkForm(
   if (object && key === undefined) {
     complain(
       p,
+      "invalid-for-expression",
       "Missing key in a for expression",
       `In braces a for expression makes an object. ${forms}`,
       value.start,
@@ -214,6 +219,7 @@ function checkForm(
   } else if (!object && key !== undefined) {
     complain(
       p,
+      "invalid-for-expression",
       "Unexpected key in a for expression",
       `In brackets a for expression makes a list. ${forms}`,
       key.start,
@@ -222,6 +228,7 @@ function checkForm(
   } else if (!object && groupEnd !== undefined) {
     complain(
       p,
+      "invalid-for-expression",
       'Unexpected "..." in a for expression',
       `Only values of an object can be grouped. ${forms}`,
       groupEnd - 3,

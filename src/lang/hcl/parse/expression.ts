@@ -46,6 +46,7 @@ function finishConditional(p: Parser, condition: Expression): Conditional {
   if (!p.failed && !accept(p, Kind.Colon)) {
     failHere(
       p,
+      "missing-conditional-colon",
       'Missing ":" in a condition',
       `The "?" on line ${p.file.lineOf(questionMark)} needs both results: CONDITION ? THEN : OTHERWISE.`,
     );
@@ -147,11 +148,19 @@ function parseTerm(p: Parser, kind: Kind): Expression {
 function failMissing(p: Parser, kind: Kind): void {
   if (kind === Kind.EndOfFile || kind === Kind.Newline) {
     const start = Math.max(0, p.lastEnd - 1);
-    fail(p, "Missing expression", "A value is missing here. Write it on the same line.", start, p.lastEnd);
+    fail(
+      p,
+      "missing-expression",
+      "Missing expression",
+      "A value is missing here. Write it on the same line.",
+      start,
+      p.lastEnd,
+    );
     return;
   }
   failHere(
     p,
+    "invalid-expression",
     "Invalid expression",
     `A value must begin here, but "${tokenText(p)}" cannot begin one: a text in double quotes, a number, true, false, null, a name, "[", "{" or "(".`,
   );
@@ -165,6 +174,7 @@ function parseNumber(p: Parser): Expression {
   if (!/^\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(text)) {
     complain(
       p,
+      "invalid-number",
       "Invalid number",
       `"${text}" is not a number. Write digits with at most one decimal point and one exponent, like 1.5 or 2e10, and put versions and addresses into quotes.`,
       start,
@@ -198,6 +208,7 @@ function parseCall(p: Parser, firstName: string, start: number): FunctionCall {
     } else {
       failHere(
         p,
+        "missing-function-name",
         "Missing function name",
         'After "::" there must be a name, as in provider::aws::arn_parse(…).',
       );
@@ -208,6 +219,7 @@ function parseCall(p: Parser, firstName: string, start: number): FunctionCall {
   if (!p.failed && peek(p) !== Kind.OpenParenthesis) {
     failHere(
       p,
+      "missing-function-arguments",
       "Missing arguments",
       `The function ${call.name} must be called, with its arguments in parentheses.`,
     );
@@ -235,7 +247,13 @@ function parseArguments(p: Parser, name: string, start: number): Pick<FunctionCa
       const detail = expandFinal
         ? 'The "..." expands the last argument and must be followed by ")".'
         : `The arguments of ${name} are separated by commas and end with ")".`;
-      failInBrackets(p, opener, expandFinal ? 'Argument after "..."' : "Missing comma", detail);
+      failInBrackets(
+        p,
+        opener,
+        expandFinal ? "argument-after-expansion" : "missing-comma",
+        expandFinal ? 'Argument after "..."' : "Missing comma",
+        detail,
+      );
       recoverInList(p, first, p.partners[opener]!, false);
     }
     if (!p.failed) accept(p, Kind.Comma);
@@ -257,6 +275,7 @@ function parseParentheses(p: Parser): Parentheses {
     failInBrackets(
       p,
       opener,
+      "missing-closing-parenthesis",
       "Missing closing parenthesis",
       'The expression in parentheses must end with ")" here.',
     );

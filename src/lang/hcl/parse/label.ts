@@ -60,12 +60,14 @@ function failLabel(p: Parser, kind: Kind, start: number): void {
     const sign = tokenText(p).slice(0, 2);
     failHere(
       p,
+      "template-in-label",
       "Template in a label",
       `Labels are fixed text: nothing can be inserted with "${sign}". For the characters themselves write "${sign[0]}${sign}".`,
     );
   } else {
     fail(
       p,
+      "unclosed-string",
       "Unclosed quotes",
       `The label that begins on ${lineOf(p, start)} has no closing quote ("). Add it where the label ends.`,
       start,

@@ -39,7 +39,7 @@ function decodeUnicode(
   length: number,
 ): string {
   const wrong = (detail: string): string => {
-    complain(p, "Invalid escape sequence", detail, start, start + length);
+    complain(p, "invalid-escape-sequence", "Invalid escape sequence", detail, start, start + length);
     return "";
   };
   if (problem !== undefined || digits === undefined) {

@@ -41,7 +41,12 @@ export function parseExpression(file: SourceFile): {
   p.newlines = false;
   const parsed = expression(p);
   if (!p.failed && peek(p) !== Kind.EndOfFile) {
-    failHere(p, "Text after the expression", "The expression is complete here. Delete what follows.");
+    failHere(
+      p,
+      "text-after-expression",
+      "Text after the expression",
+      "The expression is complete here. Delete what follows.",
+    );
   }
   return { expression: parsed, diagnostics: sorted(p) };
 }

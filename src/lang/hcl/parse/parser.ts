@@ -104,28 +104,42 @@ export const isKeyword = (p: Parser, keyword: string): boolean =>
   peek(p) === Kind.Identifier && tokenText(p) === keyword;
 
 /** Reports an error in a range and stops everybody up to the next token where parsing can go on. */
-export function fail(p: Parser, summary: string, detail: string, start: number, end: number): void {
+export function fail(
+  p: Parser,
+  code: string,
+  summary: string,
+  detail: string,
+  start: number,
+  end: number,
+): void {
   if (p.failed) return;
   p.failed = true;
-  complain(p, summary, detail, start, end);
+  complain(p, code, summary, detail, start, end);
 }
 
 /** Reports an error that nobody has to recover from. */
-export function complain(p: Parser, summary: string, detail: string, start: number, end: number): void {
+export function complain(
+  p: Parser,
+  code: string,
+  summary: string,
+  detail: string,
+  start: number,
+  end: number,
+): void {
   if (p.stopped) return;
-  p.diagnostics.push(errorDiagnostic(summary, detail, { range: { file: p.file, start, end } }));
+  p.diagnostics.push(errorDiagnostic(code, summary, detail, { range: { file: p.file, start, end } }));
 }
 
 /** Fails at the next token, or before it at the end of a line. Where the token can stand nowhere, says so instead of what was expected. */
-export function failHere(p: Parser, summary: string, detail: string): void {
+export function failHere(p: Parser, code: string, summary: string, detail: string): void {
   if (p.failed) return;
   const kind = peek(p);
   const atLineEnd = kind === Kind.Newline || kind === Kind.EndOfFile;
   const start = atLineEnd ? Math.max(0, p.lastEnd - 1) : tokenStart(p);
   const end = atLineEnd ? p.lastEnd : p.tokens.ends[p.at]!;
   const known = explainInvalid(p.tokens, p.at, p.text);
-  if (known === undefined) fail(p, summary, detail, start, end);
-  else fail(p, known.summary, known.detail, known.start ?? start, known.end ?? end);
+  if (known === undefined) fail(p, code, summary, detail, start, end);
+  else fail(p, known.code, known.summary, known.detail, known.start ?? start, known.end ?? end);
 }
 
 /** Goes one level deeper; false (and failed) at the limit. To be undone by `p.depth--` in both cases. */
@@ -153,6 +167,7 @@ function failTooDeep(p: Parser, start: number, end: number): void {
   if (p.failed) return;
   fail(
     p,
+    "nesting-too-deep",
     "Nesting too deep",
     `Blocks and expressions may be nested ${maximumDepth} levels deep, counting each operator of a chain. Move parts of this into local values.`,
     start,

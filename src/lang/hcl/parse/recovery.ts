@@ -111,10 +111,16 @@ const names: Readonly<Record<number, readonly [name: string, closer: string]>> =
  * Fails at the next token because a bracketed expression neither goes on nor ends there: says that the bracket is
  * unclosed when it has no partner, what was expected otherwise.
  */
-export function failInBrackets(p: Parser, opener: number, summary: string, detail: string): void {
+export function failInBrackets(
+  p: Parser,
+  opener: number,
+  code: string,
+  summary: string,
+  detail: string,
+): void {
   peek(p);
   if (p.partners[opener] === -1) failUnclosed(p, opener);
-  else failHere(p, summary, detail);
+  else failHere(p, code, summary, detail);
 }
 
 /** An expression inside brackets. Where the file ends instead, it is the bracket that misses something. */
@@ -130,6 +136,7 @@ export function failUnclosed(p: Parser, opener: number): void {
   const start = p.tokens.starts[opener]!;
   fail(
     p,
+    "unclosed-bracket",
     `Unclosed ${name}`,
     `The "${p.text[start]}" on ${lineOf(p, start)} is never closed. Add "${closer}" where what it holds ends.`,
     start,

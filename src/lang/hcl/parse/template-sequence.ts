@@ -63,6 +63,7 @@ function closeSequence(p: Parser, opener: number, templateCloser: Kind): boolean
       const sign = p.text.slice(start, start + 2);
       fail(
         p,
+        "unclosed-template-sequence",
         "Unclosed template sequence",
         `The "${sign}" on ${lineOf(p, start)} has no "}". If it is meant as text, for example for a shell, write "${sign[0]}${sign}".`,
         start,
@@ -72,6 +73,7 @@ function closeSequence(p: Parser, opener: number, templateCloser: Kind): boolean
     } else {
       failHere(
         p,
+        "invalid-template-sequence",
         "Unexpected text in a template sequence",
         'The sequence must end with "}" here. If it is meant as text, for example for a shell, write "$${" instead of "${", or "%%{" instead of "%{".',
       );
@@ -108,6 +110,7 @@ function parseDirective(p: Parser, parseExpression: ParseExpression): Content | 
   }
   failHere(
     p,
+    "invalid-template-directive",
     "Invalid template directive",
     'After "%{" there must be if, else, endif, for or endfor. If it is meant as text, write "%%{".',
   );
@@ -130,6 +133,7 @@ export function parseForNames(
     if (peek(p) !== Kind.Identifier) {
       failHere(
         p,
+        "missing-loop-variable",
         "Missing variable name",
         `${what[0]!.toUpperCase()}${what.slice(1)} needs a name here. ${explanation}`,
       );
@@ -143,7 +147,13 @@ export function parseForNames(
   const second = !p.failed && accept(p, Kind.Comma) ? name() : undefined;
   if (!p.failed) {
     if (isKeyword(p, "in")) advance(p);
-    else failHere(p, 'Missing "in"', `The word "in" must follow the names of ${what}. ${explanation}`);
+    else
+      failHere(
+        p,
+        "missing-in-keyword",
+        'Missing "in"',
+        `The word "in" must follow the names of ${what}. ${explanation}`,
+      );
   }
   return second === undefined
     ? { keyName: undefined, valueName: first }

@@ -92,6 +92,7 @@ function startElse(p: Parser, piece: Directive, open: Open | undefined): boolean
         : `The if on ${lineOf(p, open.opening.start)} has its else already.`;
   fail(
     p,
+    "unexpected-template-directive",
     "Unexpected else directive",
     `${detail} Delete it, or add the directives that are missing.`,
     piece.start,
@@ -128,13 +129,21 @@ function failAtEnd(p: Parser, piece: Directive, open: Open | undefined): void {
     open === undefined
       ? "No directive is open here that it could end."
       : `The directive that is open here is the ${open.opening.kind} on ${lineOf(p, open.opening.start)}, which ends with "%{ end${open.opening.kind} }".`;
-  fail(p, `Unexpected ${piece.kind} directive`, detail, piece.start, piece.end);
+  fail(
+    p,
+    "unexpected-template-directive",
+    `Unexpected ${piece.kind} directive`,
+    detail,
+    piece.start,
+    piece.end,
+  );
 }
 
 function failUnclosed(p: Parser, { opening }: Open, opener: number): void {
   const what = opener === -1 ? "template" : "text it stands in";
   fail(
     p,
+    "unclosed-template-directive",
     `Unclosed ${opening.kind} directive`,
     `The ${opening.kind} directive on ${lineOf(p, opening.start)} needs a "%{ end${opening.kind} }" before the ${what} ends.`,
     opening.start,

@@ -52,11 +52,12 @@ function readMarker(p: Parser, introducer: string, start: number): string {
   const end = start + introducer.trimEnd().length;
   if (quotes !== "") {
     const detail = `A heredoc's marker has no quotes: <<${marker}. Its sequences are always read: what begins with "\${" and is meant as text begins with "$\${".`;
-    complain(p, "Quoted heredoc marker", detail, start, end);
+    complain(p, "quoted-heredoc-marker", "Quoted heredoc marker", detail, start, end);
   } else if (!/^\r?\n$/.test(rest)) {
     const detail = `The line must end directly after ${marker}, without blanks or a comment.`;
     complain(
       p,
+      "text-after-heredoc-marker",
       "Text after a heredoc's marker",
       detail,
       start,
@@ -179,6 +180,7 @@ function complainAboutLines(p: Parser, opener: number): void {
   const start = p.tokens.starts[opener]!;
   complain(
     p,
+    "newline-in-string",
     "Line end in quotes",
     'Quoted text must end on the line it begins on. Write a line end as \\n, or the text as a heredoc that begins with "<<EOT" and ends with a line "EOT".',
     start,
@@ -189,7 +191,7 @@ function complainAboutLines(p: Parser, opener: number): void {
 /** Fails at a token that no template can hold; true when the template ends with it. */
 function failAtEnd(p: Parser, kind: Kind, opener: number): boolean {
   if (kind === Kind.Invalid) {
-    failHere(p, "Invalid character", "Delete it.");
+    failHere(p, "invalid-character", "Invalid character", "Delete it.");
     p.failed = false;
     advance(p);
     return false;
@@ -199,11 +201,19 @@ function failAtEnd(p: Parser, kind: Kind, opener: number): boolean {
     const end = p.text.indexOf("\n", start);
     const introducer = p.text.slice(start, end).trimEnd();
     const marker = introducer.replace(/^<<-?/, "");
-    fail(p, "Unclosed heredoc", explainUnclosed(p, marker, end + 1), start, start + introducer.length);
+    fail(
+      p,
+      "unclosed-heredoc",
+      "Unclosed heredoc",
+      explainUnclosed(p, marker, end + 1),
+      start,
+      start + introducer.length,
+    );
   } else {
     const line = p.file.lineOf(start);
     fail(
       p,
+      "unclosed-string",
       "Unclosed quotes",
       `The text that begins on line ${line} has no closing quote ("). Add it where the text ends; a quote inside the text is written \\".`,
       start,

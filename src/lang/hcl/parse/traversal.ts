@@ -80,6 +80,7 @@ function parseStep(
   }
   failHere(
     p,
+    kind === Kind.Star ? "nested-attribute-splat" : "missing-attribute-name",
     kind === Kind.Star ? "Nested attribute splat" : "Missing attribute name",
     kind === Kind.Star
       ? 'After ".*" only names may follow. Use the full splat for the outer list: [*].'
@@ -96,6 +97,7 @@ function parseLegacyIndex(p: Parser, start: number): SplatStep {
     const indexes = text.split(".").map((index) => `[${index}]`);
     complain(
       p,
+      "invalid-index",
       "Invalid index",
       `A dot may be followed by one index only. Write the indexes in brackets: ${indexes.join("")}.`,
       numberStart,
@@ -115,6 +117,7 @@ function parseIndex(p: Parser, parseExpression: ParseExpression, start: number):
       failInBrackets(
         p,
         opener,
+        "invalid-splat",
         "Invalid splat",
         'The "*" of a splat must stand alone between the brackets: [*].',
       );
@@ -126,7 +129,13 @@ function parseIndex(p: Parser, parseExpression: ParseExpression, start: number):
   p.newlines = false;
   const key = parseInside(p, opener, parseExpression);
   if (p.failed || peek(p) !== Kind.CloseBracket) {
-    failInBrackets(p, opener, "Missing closing bracket", 'The index must end with "]" here.');
+    failInBrackets(
+      p,
+      opener,
+      "missing-closing-bracket",
+      "Missing closing bracket",
+      'The index must end with "]" here.',
+    );
     if (p.partners[opener] !== -1) recoverInList(p, p.partners[opener]!, p.partners[opener]!, false);
   }
   if (!p.failed) advance(p);

@@ -88,12 +88,20 @@ function checkAcl(object: PlainObject): readonly Diagnostic[] {
     return [
       obstacle(
         "entry",
+        "acl-entry-not-removable",
         "The entry cannot be absent",
         'Every default list has it. Set permissions = "-" instead.',
       ),
     ];
   if (object.permissions === null && areKnown(object, ["state"]) && !wantsAbsent(object))
-    return [obstacle("permissions", "Missing permissions", 'Set permissions, or state = "absent".')];
+    return [
+      obstacle(
+        "permissions",
+        "missing-argument",
+        "Missing permissions",
+        'Set permissions, or state = "absent".',
+      ),
+    ];
   return [];
 }
 
@@ -114,10 +122,26 @@ function problemOf(want: PlainObject, { lacks, isDirectory }: AclFacts): Diagnos
   if (lacks === "tool") return missingProgram("path", "getfacl", "the package acl");
   if (wantsAbsent(want)) return undefined;
   if (lacks === "path")
-    return obstacle("path", "No such file", `The host has no ${want.path}. Make it in an earlier step.`);
-  if (lacks === "account") return obstacle("entry", `No such ${type}`, `The host has no ${type} ${name}.`);
+    return obstacle(
+      "path",
+      "file-not-found",
+      "No such file",
+      `The host has no ${want.path}. Make it in an earlier step.`,
+    );
+  if (lacks === "account")
+    return obstacle(
+      "entry",
+      type === "user" ? "unknown-user" : "unknown-group",
+      `No such ${type}`,
+      `The host has no ${type} ${name}.`,
+    );
   return isDefault && !isDirectory
-    ? obstacle("entry", "Not a directory", `Only directories have default entries, and ${want.path} is none.`)
+    ? obstacle(
+        "entry",
+        "not-a-directory",
+        "Not a directory",
+        `Only directories have default entries, and ${want.path} is none.`,
+      )
     : undefined;
 }
 

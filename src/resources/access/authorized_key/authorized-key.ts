@@ -102,12 +102,12 @@ const isDecided = (object: PlainObject): boolean =>
 function checkSettings(object: PlainObject): readonly Diagnostic[] {
   if (wantsAbsent(object) && object.exclusive === true) {
     const detail = 'With state = "absent" only the named keys are removed. Leave exclusive out.';
-    return [obstacle("exclusive", "Settings exclude each other", detail)];
+    return [obstacle("exclusive", "conflicting-settings", "Settings exclude each other", detail)];
   }
   const own = parseKeyLines(setting(object, "key")).findIndex(({ before }) => before.length > 0);
   if (typeof object.options !== "string" || own < 0) return [];
   const detail = `Key ${own + 1} in "key" has options of its own, which could weaken "options". Remove them from that key, or move it to a separate step.`;
-  return [obstacle("key", "Conflicting key options", detail)];
+  return [obstacle("key", "conflicting-key-options", "Conflicting key options", detail)];
 }
 
 function checkPlan(object: PlainObject, found: Found<KeyFiles>, around?: Around): readonly Diagnostic[] {
@@ -156,7 +156,7 @@ function operateKeys(want: PlainObject, found: Found<KeyFiles>, prior?: PlainObj
   if (!wantsAbsent(want) || home === undefined || placeholderHomes.includes(home))
     return writeKeys(want, found, prior);
   const detail = `The home of ${want.user}, ${quoted(home)}, is missing or not mounted: the key may log in again when it is back. Mount it, or name the file with path if the user has no home.`;
-  return [asRefusal({ summary: "Key cannot be revoked", detail })];
+  return [asRefusal({ code: "key-revocation-failed", summary: "Key cannot be revoked", detail })];
 }
 
 /** A key in a shared file does not block the removal of the step. The plan warns about it. */

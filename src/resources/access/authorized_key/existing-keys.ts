@@ -30,5 +30,12 @@ export function existingKeyProblem(
   if (existing === undefined) return undefined;
   const detail = `The key ${fingerprintOf(existing)} is already authorized for ${want.user} with other options, and this step did not add it. Replacing its options could lock its owner out. Check where the value of "key" comes from. If the step should manage that key, set replace_existing_options = true.`;
   // If the key moves here from an earlier step, a failure between the two steps would leave it authorized and unmanaged.
-  return blocking(obstacle("key", "Key is already authorized with other options", detail));
+  return blocking(
+    obstacle(
+      "key",
+      "key-authorized-with-other-options",
+      "Key is already authorized with other options",
+      detail,
+    ),
+  );
 }

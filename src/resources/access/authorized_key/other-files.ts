@@ -30,7 +30,7 @@ export function ignoredFileProblem(facts: KeyFiles, want: PlainObject): Diagnost
   const [file] = userFiles(facts);
   const advice = file === undefined ? "Change AuthorizedKeysFile" : `Set ${setPath(file)}`;
   const detail = `AuthorizedKeysFile in the configuration of sshd does not include ${locate(want)}, so keys in that file cannot log in. ${advice}.`;
-  return warningAt("path", "Key file is not used by sshd", detail);
+  return warningAt("path", "key-file-unused-by-sshd", "Key file is not used by sshd", detail);
 }
 
 /** Returns a warning if a key that the step revokes may still log in afterwards. The apply then fails with it. */
@@ -39,7 +39,8 @@ export function revocationProblem(
   want: PlainObject,
   prior?: PlainObject,
 ): Diagnostic | undefined {
-  const problem = (detail: string) => warningAt("key", "Key cannot be revoked", detail);
+  const problem = (detail: string) =>
+    warningAt("key", "key-revocation-failed", "Key cannot be revoked", detail);
   const revokes = wantsAbsent(want) || want.exclusive === true || formerKeys(want, prior).length > 0;
   for (const file of wantsAbsent(want) ? facts.others : userFiles(facts)) {
     const subject = `sshd also reads ${quoted(file.path)} for ${want.user}`;
@@ -62,6 +63,7 @@ export const sharedFileWarnings = ({ others }: KeyFiles, want: PlainObject): rea
     .map((file) =>
       warningAt(
         "exclusive",
+        "shared-file-keys-kept",
         "Keys in a shared file are kept",
         `The keys in ${quoted(file.path)} can still log in as ${want.user}. exclusive does not edit that file, because other users may depend on it. To manage it, add a step with ${setPath(file)}.`,
       ),

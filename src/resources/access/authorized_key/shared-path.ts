@@ -35,5 +35,5 @@ done`,
 export function sharedPathWarning({ isReadForRoot }: KeyFiles, object: PlainObject): readonly Diagnostic[] {
   if (!isReadForRoot) return [];
   const detail = `sshd does not read ${quoted(String(object.path))} only for ${object.user}. A key in it can also log in as root, if sshd permits root logins, and as other users. Use a file for each user, such as /etc/ssh/keys/%u in AuthorizedKeysFile. If this access is intended, set user = "root".`;
-  return [warningAt("path", "Key file is shared with other users", detail)];
+  return [warningAt("path", "shared-key-file", "Key file is shared with other users", detail)];
 }

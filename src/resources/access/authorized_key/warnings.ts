@@ -50,5 +50,5 @@ export function otherStepsWarning(object: PlainObject, { provided }: Around): re
   )
     return [];
   const detail = `Another step, or another instance of this one, adds a key to ${locate(object)}, and exclusive removes it again. Give all keys to one step: key = join("\\n", …).`;
-  return [warningAt("exclusive", "Removes the key of another step", detail)];
+  return [warningAt("exclusive", "managed-key-removed", "Removes the key of another step", detail)];
 }

@@ -71,6 +71,7 @@ function problemOf(want: PlainObject, { isFile, hasTools }: CapabilityFacts): Di
   if (isFile || namesOf(want).length === 0) return undefined;
   return obstacle(
     "path",
+    "file-not-found",
     "No such file",
     `The host has no regular file ${want.path}. Make it in an earlier step.`,
   );

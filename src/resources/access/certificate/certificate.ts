@@ -115,7 +115,7 @@ function checkCertificate(config: PlainObject): readonly Diagnostic[] {
     ],
   ];
   return rules.flatMap(([broken, name, detail]) =>
-    broken ? [obstacle(name, "Settings do not fit together", detail)] : [],
+    broken ? [obstacle(name, "conflicting-settings", "Settings do not fit together", detail)] : [],
   );
 }
 
@@ -156,6 +156,7 @@ function obstacles({ path, ca_path: ca }: PlainObject, facts: CertificateFacts):
     return [
       obstacle(
         "path",
+        "file-contains-private-key",
         "File holds a private key",
         `${String(path)} is not overwritten. Choose another path for the certificate.`,
       ),
@@ -163,7 +164,12 @@ function obstacles({ path, ca_path: ca }: PlainObject, facts: CertificateFacts):
   if (typeof ca !== "string") return [];
   const authority = parseCertificate(facts.authorityPem);
   const refuse = (why: string) => [
-    obstacle("ca_path", "Authority cannot sign", `On the host, ${ca} ${why}.`),
+    obstacle(
+      "ca_path",
+      "invalid-certificate-authority",
+      "Authority cannot sign",
+      `On the host, ${ca} ${why}.`,
+    ),
   ];
   if (authority === undefined) return refuse("is missing, or is no certificate in PEM");
   if (!authority.ca) return refuse("is not the certificate of an authority: it needs is_ca = true");

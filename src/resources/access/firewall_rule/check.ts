@@ -26,6 +26,7 @@ export function checkRule(object: PlainObject): readonly Diagnostic[] {
     return [
       obstacle(
         "protocol",
+        "missing-argument",
         "Missing port",
         'A protocol needs a port. For all of its ports set port = "1-65535".',
       ),
@@ -34,12 +35,15 @@ export function checkRule(object: PlainObject): readonly Diagnostic[] {
     return [
       obstacle(
         "port",
+        "firewall-rule-allows-everything",
         "The rule would allow everything",
         'Set port or source; or action = "deny" to refuse what no other rule allows.',
       ),
     ];
   if (typeof object.zone === "string" && (object.backend ?? "firewalld") !== "firewalld")
-    return [obstacle("zone", "Settings exclude each other", "Only firewalld has zones.")];
+    return [
+      obstacle("zone", "conflicting-settings", "Settings exclude each other", "Only firewalld has zones."),
+    ];
   return [];
 }
 
@@ -49,7 +53,7 @@ export function noFirewall(object: PlainObject): Diagnostic {
     backend === "firewalld"
       ? "firewalld is not running on the host. Install and start it in earlier steps."
       : `The host has ${backend ? `no ${backend}` : "neither nftables nor ufw, and no running firewalld"}. Install the package ${backend ?? "nftables"} in an earlier step.`;
-  return obstacle("backend", "No firewall", detail);
+  return obstacle("backend", "firewall-not-found", "No firewall", detail);
 }
 
 export function checkRulePlan(
@@ -62,6 +66,7 @@ export function checkRulePlan(
     return [
       obstacle(
         "zone",
+        "host-read-failed",
         "Cannot be read on the host",
         `The rule ${found.why}${found.why.endsWith("?") ? "" : "."}`,
       ),
@@ -78,7 +83,7 @@ export function checkRulePlan(
 function stillOpen(rule: Rule, facts: FirewallFacts | undefined): readonly Diagnostic[] {
   if (facts === undefined || !hasRule(facts.firewall.implied, { ...rule, action: "allow" })) return [];
   const detail = `${facts.backend} also allows ${matchText(rule)} by a service, a profile or a wider rule, which stays. To close it, set action = "deny".`;
-  return [warningAt("state", "The port stays open", detail)];
+  return [warningAt("state", "port-remains-open", "The port stays open", detail)];
 }
 
 function caveats(
@@ -86,7 +91,9 @@ function caveats(
   { backend, firewall, droppingTable }: FirewallFacts,
   around?: Around,
 ): readonly Diagnostic[] {
-  const warn = (detail: string) => [warningAt("backend", "The rule may have no effect", detail)];
+  const warn = (detail: string) => [
+    warningAt("backend", "firewall-rule-ineffective", "The rule may have no effect", detail),
+  ];
   if (droppingTable !== undefined && rule.action === "allow")
     return warn(
       `The host's nftables ${droppingTable} drops what it does not accept itself, whatever another table allows. Allow it there, or remove that table.`,

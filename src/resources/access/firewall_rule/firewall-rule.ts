@@ -83,6 +83,7 @@ function planInSync(diff: ResourceDiff): void {
   if (diff.prior("in_sync") === false && !isEdited && isPlainObject(drift) && drift.mode === "warn")
     diff.warn(
       "in_sync",
+      "setting-changed-on-host",
       "Setting changed on the host",
       'The rule is not both running and stored. It is left so, as drift { mode = "warn" } asks.',
     );

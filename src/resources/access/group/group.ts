@@ -104,6 +104,7 @@ function gidTaken(want: PlainObject, { database, group }: GroupFacts): Diagnosti
     holder &&
     obstacle(
       "gid",
+      "gid-in-use",
       "The gid is taken",
       `On the host the group ${holder.name} has the gid ${gid}. Choose another.`,
     )
@@ -116,6 +117,7 @@ function stillPrimary(want: PlainObject, { database, group }: GroupFacts): Diagn
     user &&
     obstacle(
       "name",
+      "group-in-use",
       "The group is in use",
       `${want.name} is the primary group of ${user.name}. Delete that user or give it another group first.`,
     )

@@ -82,8 +82,15 @@ export const knownHostKind: StepKind<SshFile> = {
 
 function checkKnownHost(object: PlainObject): readonly Diagnostic[] {
   if (object.key === null && areKnown(object, ["state"]) && !wantsAbsent(object))
-    return [obstacle("key", "Missing key", 'Set key, or state = "absent".')];
+    return [obstacle("key", "missing-argument", "Missing key", 'Set key, or state = "absent".')];
   if (object.hash === true && /[*?]/.test(setting(object, "name") ?? ""))
-    return [obstacle("hash", "A pattern cannot be hashed", "Its hash would match no host. Leave hash out.")];
+    return [
+      obstacle(
+        "hash",
+        "host-pattern-not-hashable",
+        "A pattern cannot be hashed",
+        "Its hash would match no host. Leave hash out.",
+      ),
+    ];
   return [];
 }

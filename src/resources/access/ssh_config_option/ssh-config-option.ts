@@ -68,7 +68,7 @@ export const sshConfigOptionKind: StepKind<OptionFacts> = {
   },
   check: (object) =>
     object.value === null && areKnown(object, ["state"]) && !wantsAbsent(object)
-      ? [obstacle("value", "Missing value", 'Set value, or state = "absent".')]
+      ? [obstacle("value", "missing-argument", "Missing value", 'Set value, or state = "absent".')]
       : [],
   facts: sshFileFacts(locate),
   closer: {
@@ -113,7 +113,14 @@ export const sshConfigOptionKind: StepKind<OptionFacts> = {
 
 const refusedBySsh = (found: Found<OptionFacts>): readonly Diagnostic[] =>
   found.state === "present" && found.facts.objection !== undefined
-    ? [lastingObstacle("value", "The host's ssh refuses the option", found.facts.objection)]
+    ? [
+        lastingObstacle(
+          "value",
+          "ssh-option-rejected",
+          "The host's ssh refuses the option",
+          found.facts.objection,
+        ),
+      ]
     : [];
 
 function checkOptionPlan(object: PlainObject, found: Found<OptionFacts>): readonly Diagnostic[] {
@@ -122,7 +129,7 @@ function checkOptionPlan(object: PlainObject, found: Found<OptionFacts>): readon
   return [
     ...refusedBySsh(found),
     ...(isOverridden(edited(found.facts.lines, object), String(object.host), String(object.name))
-      ? [warningAt("name", "The option has no effect", detail)]
+      ? [warningAt("name", "ssh-option-ineffective", "The option has no effect", detail)]
       : []),
   ];
 }

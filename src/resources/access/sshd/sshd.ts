@@ -94,7 +94,7 @@ function withoutEffect(
   after: ConfigFiles,
 ): Diagnostic | undefined {
   const problem = (detail: string): Diagnostic =>
-    obstacle("settings", "The setting would have no effect", detail);
+    obstacle("settings", "sshd-setting-ineffective", "The setting would have no effect", detail);
   const [first] = overriding(after, file);
   if (first !== undefined)
     return problem(
@@ -114,7 +114,12 @@ function checkSshdPlan(object: PlainObject, found: Found<SshdFacts>, around?: Ar
   const problem =
     plan.objection === undefined
       ? withoutEffect(fileOf(object), found.facts, after)
-      : obstacle("settings", "The host's sshd refuses the settings", plan.objection);
+      : obstacle(
+          "settings",
+          "sshd-settings-rejected",
+          "The host's sshd refuses the settings",
+          plan.objection,
+        );
   if (problem !== undefined) return [lasting(problem)];
   if (around?.login === undefined) return [];
   return lossesOf(around.login, plan, files, after).map((detail) => lockoutWarning("settings", detail));

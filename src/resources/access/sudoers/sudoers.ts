@@ -137,13 +137,21 @@ function checkSudoers(object: PlainObject): readonly Diagnostic[] {
       .map((attribute) =>
         obstacle(
           attribute,
+          "conflicting-settings",
           "Settings exclude each other",
           `Only one of content and ${attribute} may be set.`,
         ),
       );
   if (object.commands === null ? object.defaults !== null : object.users !== null) return [];
   const attribute = object.commands === null ? "commands" : "users";
-  return [obstacle(attribute, `Missing ${attribute}`, "Set users and commands, or defaults, or content.")];
+  return [
+    obstacle(
+      attribute,
+      "missing-argument",
+      `Missing ${attribute}`,
+      "Set users and commands, or defaults, or content.",
+    ),
+  ];
 }
 
 function checkSudoersPlan(
@@ -163,12 +171,18 @@ function checkSudoersPlan(
       : [
           warningAt(
             "name",
+            "sudoers-rule-ineffective",
             "The rule has no effect",
             'The host\'s /etc/sudoers lacks the line "@includedir /etc/sudoers.d".',
           ),
         ]),
     ...objections.map((objection) =>
-      lastingObstacle("name", "visudo refuses the rule", `${pathOf(object)}:${objection}`),
+      lastingObstacle(
+        "name",
+        "sudoers-rule-rejected",
+        "visudo refuses the rule",
+        `${pathOf(object)}:${objection}`,
+      ),
     ),
     ...ownRule,
   ];

@@ -21,12 +21,13 @@ export function userProblem(want: PlainObject, facts: UserFacts): Diagnostic | u
   const fields = changedFields(want, facts);
   if (user?.isLocal === false && (wantsAbsent(want) || hasAny(fields))) {
     const detail = `${user.name} comes from a directory service, and is changed there. Only its local groups can be set here.`;
-    return obstacle("name", "The user is not local", detail);
+    return obstacle("name", "user-not-local", "The user is not local", detail);
   }
   const holder = fields.uid === undefined || wantsAbsent(want) ? undefined : userWithId(database, fields.uid);
   if (holder !== undefined)
     return obstacle(
       "uid",
+      "uid-in-use",
       "The uid is taken",
       `On the host the user ${holder.name} has the uid ${holder.uid}. Choose another.`,
     );
@@ -34,7 +35,7 @@ export function userProblem(want: PlainObject, facts: UserFacts): Diagnostic | u
   const attribute = wantsAbsent(want) ? "name" : fields.uid === undefined ? "home" : "uid";
   const change = wantsAbsent(want) ? "be deleted" : `get another ${attribute}`;
   const detail = `${want.name} cannot ${change} while it has processes, such as ${process}. Stop them in an earlier step.`;
-  return obstacle(attribute, "The user is in use", detail);
+  return obstacle(attribute, "user-in-use", "The user is in use", detail);
 }
 
 export function missingGroup(want: PlainObject, { database }: UserFacts): Diagnostic | undefined {
@@ -43,7 +44,7 @@ export function missingGroup(want: PlainObject, { database }: UserFacts): Diagno
   );
   if (missing === undefined || wantsAbsent(want)) return undefined;
   const advice = didYouMean(missing, database.groups.keys()) || " Let an earlier step make it.";
-  return obstacle("groups", "No such group", `The host has no group ${missing}.${advice}`);
+  return obstacle("groups", "unknown-group", "No such group", `The host has no group ${missing}.${advice}`);
 }
 
 export function checkUserPlan(
@@ -67,7 +68,7 @@ function missingShell(object: PlainObject, facts: UserFacts, around?: Around): r
   const { shell } = changedFields(object, facts);
   if (!facts.lacksShell || shell === undefined || wantsAbsent(object) || around?.others) return [];
   const detail = `The host has no program ${shell}, so nobody can log in as ${object.name}.${didYouMean(shell, facts.shells)}`;
-  return [warningAt("shell", "No such shell", detail)];
+  return [warningAt("shell", "login-shell-not-found", "No such shell", detail)];
 }
 
 function ownLoginWarnings(

@@ -37,9 +37,18 @@ export function obstacles(
       "The host has a service of the container's name already, and one would hide the other. Choose another name.",
   ].find(Boolean);
   return [
-    ...(quadlet && noQuadlet ? [obstacle("quadlet", "Container cannot be a quadlet", noQuadlet)] : []),
+    ...(quadlet && noQuadlet
+      ? [obstacle("quadlet", "quadlet-unavailable", "Container cannot be a quadlet", noQuadlet)]
+      : []),
     ...(engine === "podman" && entriesOf(want.environment).some(([, value]) => value.includes("\r\n"))
-      ? [obstacle("environment", "Unsupported line ending in a variable", crlfAdvice)]
+      ? [
+          obstacle(
+            "environment",
+            "unsupported-variable-line-ending",
+            "Unsupported line ending in a variable",
+            crlfAdvice,
+          ),
+        ]
       : []),
     ...unknownNames(
       "networks",

@@ -94,7 +94,14 @@ export function recreatedKind<I>(kind: Recreated<I>): Parts {
         const [setting] = differing(facts, want);
         if (setting === undefined || !facts.objections?.length) return [];
         const detail = `A change of ${setting} takes a new ${noun}, but ${facts.objections.join(", and ")}. Add a step for one with another name, and move to that.`;
-        return [lastingObstacle(setting, `The ${noun} cannot be changed in place`, detail)];
+        return [
+          lastingObstacle(
+            setting,
+            "in-place-update-unsupported",
+            `The ${noun} cannot be changed in place`,
+            detail,
+          ),
+        ];
       },
       operate: (want, facts) =>
         facts.settings && differing(facts, want).length === 0

@@ -157,6 +157,7 @@ export function checkContainer({
     return [
       obstacle(
         "secret_environment",
+        "duplicate-environment-variable",
         "Variable is set twice",
         "A name is both in environment and in secret_environment. Remove one.",
       ),
@@ -165,6 +166,7 @@ export function checkContainer({
     return [
       obstacle(
         "networks",
+        "conflicting-networks",
         "Networks exclude each other",
         "A network mode leaves no room for other networks. Name it alone.",
       ),
@@ -174,6 +176,7 @@ export function checkContainer({
     return [
       obstacle(
         "quadlet",
+        "quadlet-requires-podman",
         "Quadlets are Podman's",
         "Remove quadlet, and let restart start the container at boot.",
       ),
@@ -182,6 +185,7 @@ export function checkContainer({
     return [
       obstacle(
         "command",
+        "empty-container-argument",
         "Argument is empty",
         "Podman drops an empty argument of a quadlet. Pass it through sh -c.",
       ),
@@ -190,6 +194,7 @@ export function checkContainer({
     return [
       obstacle(
         "command",
+        "unsupported-quadlet-argument",
         "Unsupported argument in a quadlet",
         'systemd reads the argument ";" as the start of another command on the host. Pass the command through sh -c.',
       ),
@@ -198,6 +203,7 @@ export function checkContainer({
     return [
       obstacle(
         "volumes",
+        "unsupported-quadlet-volume",
         "Unsupported volume in a quadlet",
         "Podman joins the next line of the unit to a volume that ends with a backslash, and drops white space at its end. Add an option such as :rw.",
       ),
@@ -206,6 +212,7 @@ export function checkContainer({
     ? [
         obstacle(
           "secret_environment",
+          "multi-line-secret",
           "Secret has several lines",
           "A quadlet reads one line for each variable. Mount the secret as a file instead.",
         ),

@@ -105,6 +105,7 @@ export const containerNetworkKind: StepKind<RecreatedFacts, EngineSubject> = {
       ? [
           obstacle(
             "gateways",
+            "gateway-subnet-mismatch",
             "Gateways do not match the subnets",
             "Name one gateway for each of subnets, in the same order.",
           ),

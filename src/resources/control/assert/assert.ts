@@ -42,11 +42,18 @@ export const assertKind: StepKind<null, null> = {
   title: ({ condition }) => (condition === false ? "fails" : ""),
   plan(diff) {
     if (diff.get("condition") === false)
-      diff.warn("condition", "Assertion will stop the host", reported(diff.get("message")));
+      diff.warn(
+        "condition",
+        "assertion-will-fail",
+        "Assertion will stop the host",
+        reported(diff.get("message")),
+      );
   },
   facts: nothingToRead,
   observe: (_, object) => object,
   operate: ({ condition, message }) =>
-    condition === true ? [] : [{ do: "refuse", summary: "Assertion failed", detail: reported(message) }],
+    condition === true
+      ? []
+      : [{ do: "refuse", code: "assertion-failed", summary: "Assertion failed", detail: reported(message) }],
   remove: () => [],
 };

@@ -105,6 +105,7 @@ function operateReboot(
 
 const refuse = (why: string): Operation => ({
   do: "refuse",
+  code: "reboot-unavailable",
   summary: "Cannot reboot the host",
   detail: `It was not rebooted: ${why}`,
 });

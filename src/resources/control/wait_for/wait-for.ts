@@ -43,16 +43,23 @@ function checkWaitFor(config: PlainObject): readonly Diagnostic[] {
   const { port, path, command, http } = config;
   if (port === null && path === null && command === null && http === null) {
     const detail = "Set one of port, path, command and http.";
-    return [errorDiagnostic("Nothing to wait for", detail, { attribute: at("port") })];
+    return [
+      errorDiagnostic("missing-wait-condition", "Nothing to wait for", detail, { attribute: at("port") }),
+    ];
   }
   const idle = ["http_status", "http_from"].find(
     (name) => config[name] !== null && !(config[name] instanceof Unknown),
   );
   if (http !== null || idle === undefined) return [];
   return [
-    errorDiagnostic("No URL to wait for", `${idle} says how http is asked: set that, too.`, {
-      attribute: at(idle),
-    }),
+    errorDiagnostic(
+      "missing-wait-url",
+      "No URL to wait for",
+      `${idle} says how http is asked: set that, too.`,
+      {
+        attribute: at(idle),
+      },
+    ),
   ];
 }
 

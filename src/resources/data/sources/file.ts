@@ -44,7 +44,7 @@ export const fileData = dataSource({
     const squatted = findSquatted(String(path), file, undefined);
     if (squatted === undefined) return [];
     const detail = `On the host, ${squatted} is in a directory that every user can write to, so any user could have supplied the content. Choose another path, or read the file as its owner with become_user in the ssh block.`;
-    return [{ do: "refuse", summary: "Path belongs to another user", detail }];
+    return [{ do: "refuse", code: "untrusted-path-owner", summary: "Path belongs to another user", detail }];
   },
   result(_, { content, file }) {
     if (content === undefined || file === undefined) return { exists: false };

@@ -89,6 +89,7 @@ export const mysqlGrantKind: StepKind<GrantFacts, PlainObject | null> = {
       ? [
           obstacle(
             "table",
+            "table-requires-database",
             "Table without a database",
             "A table is in one database: name that, or remove table.",
           ),

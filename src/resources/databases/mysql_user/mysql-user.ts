@@ -44,6 +44,7 @@ const presentUser: StepKind<UserFacts, PlainObject | null> = {
       ? [
           obstacle(
             "name",
+            "anonymous-database-account",
             "Anonymous account",
             'An empty name matches every user. Give a name, or set state = "absent".',
           ),
@@ -90,12 +91,14 @@ function obstacles(want: PlainObject, facts: UserFacts): readonly Diagnostic[] {
   if (unknown.length > 0) return unknown;
   if (typeof want.password === "string" && !takesPassword(pluginOf(want, facts))) {
     const detail = "The account's plugin takes no password. Set plugin to one that does, or remove password.";
-    return [lastingObstacle("password", "Password would be ignored", detail)];
+    return [lastingObstacle("password", "password-ignored", "Password would be ignored", detail)];
   }
   if (opensToAll(want, facts)) {
     const detail =
       "Anybody could log in as it. Set password, a plugin that takes none (unix_socket, auth_socket), or locked = true.";
-    return [lastingObstacle("password", "Account would have no password", detail)];
+    return [
+      lastingObstacle("password", "account-without-password", "Account would have no password", detail),
+    ];
   }
   return locksOut(want, facts) ? [lockOut] : [];
 }
@@ -144,7 +147,9 @@ function warnings(want: PlainObject, facts: UserFacts): readonly Diagnostic[] {
     ? "The server rejects hashes because of strict_password_validation"
     : "Conn3x cannot compute the hash for this plugin";
   const detail = `${cause}, so a new password is sent in clear text. The general and slow query logs are turned off for the session if the login has the privilege, but the binary log and audit plugins may record the password. To avoid this, use the plugin ed25519 or ${nativePlugin} with strict_password_validation = OFF.`;
-  return [warningAt("password", "Password may appear in the server's logs", detail)];
+  return [
+    warningAt("password", "password-may-be-logged", "Password may appear in the server's logs", detail),
+  ];
 }
 
 /**

@@ -107,6 +107,7 @@ function obstacles(
     ...unmetSettings(schema, want, fixed).map((name) =>
       lastingObstacle(
         name,
+        "in-place-update-unsupported",
         "Database cannot be changed in place",
         `Its ${name} is ${fixed[name]}, and PostgreSQL cannot change that. Set ${name} to that, or restore a dump into a new database.`,
       ),

@@ -149,7 +149,14 @@ function obstacles(grant: PlainObject, facts: GrantFacts): readonly Diagnostic[]
   const absent = missing(grant, facts);
   if (absent.length > 0) return absent;
   if (facts.all === undefined)
-    return [obstacle("database", "Database cannot be entered", "It does not accept connections.")];
+    return [
+      obstacle(
+        "database",
+        "database-connection-not-allowed",
+        "Database cannot be entered",
+        "It does not accept connections.",
+      ),
+    ];
   return unknownPrivileges(wantedPrivileges(grant, facts), facts.all);
 }
 

@@ -50,12 +50,20 @@ export function checkGrant(config: PlainObject): readonly Diagnostic[] {
     creator: on.startsWith("future_"),
   };
   if (applies.object && config.object === null)
-    return [obstacle("object", "Missing object", "A grant on one object needs its name in object.")];
+    return [
+      obstacle(
+        "object",
+        "missing-argument",
+        "Missing object",
+        "A grant on one object needs its name in object.",
+      ),
+    ];
   return Object.entries(applies)
     .filter(([setting, does]) => !does && typeof config[setting] === "string")
     .map(([setting]) =>
       obstacle(
         setting,
+        "inapplicable-setting",
         "Setting does not apply",
         `${setting} means nothing with this value of on. Remove it, or change on.`,
       ),

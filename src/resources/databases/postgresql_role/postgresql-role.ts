@@ -80,6 +80,7 @@ export const postgresqlRoleKind = droppable(presentRole, {
 
 const selfDemotion = lastingObstacle(
   "superuser",
+  lockOut.code,
   lockOut.summary,
   "This step logs in as the role that it changes, and only a superuser can undo superuser = false. Name another superuser in login_user.",
 );

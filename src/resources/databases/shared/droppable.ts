@@ -72,6 +72,7 @@ export const droppingDatabase = (system: RegExp): Dropping<unknown> => ({
       ? [
           lastingObstacle(
             "name",
+            "system-database",
             "System database",
             "The server or its clients need this database: it is not dropped.",
           ),

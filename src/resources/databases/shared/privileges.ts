@@ -54,6 +54,7 @@ export const unknownPrivileges = (wanted: readonly string[], all: readonly strin
   without(wanted, all).map((name) => ({
     ...obstacle(
       "privileges",
+      "unknown-privilege",
       "Unknown privilege",
       `privileges: ${name} cannot be granted on this. ${suggestion(name, all)}`,
     ),

@@ -45,6 +45,7 @@ export const loginSettings = (describe: { readonly host: string; readonly user: 
 
 export const lockOut = lastingObstacle(
   "login_user",
+  "database-lockout",
   "Step would lock itself out",
   "This step logs in as the account that it changes, and could not log in afterwards. Name another account in login_user.",
 );

@@ -50,5 +50,9 @@ function checkContent(config: PlainObject): readonly Diagnostic[] {
   const markers = markersOf(config).map((marker) => marker.trim());
   if (!contentLines(config.content).some((line) => markers.includes(line.trim()))) return [];
   const detail = "The markers are written around content. Leave them out of it.";
-  return [errorDiagnostic("Block contains its own marker", detail, { attribute: at("content") })];
+  return [
+    errorDiagnostic("block-contains-marker", "Block contains its own marker", detail, {
+      attribute: at("content"),
+    }),
+  ];
 }

@@ -45,5 +45,5 @@ function checkLocalhost({ name = null, aliases, addresses }: PlainObject): reado
   if (!names.some((one) => localhost.test(one)) || stringsOf(addresses).every(isLoopback)) return [];
   const detail =
     "The name or an alias is a name of localhost, which must only have the addresses 127.0.0.0/8 and ::1. If it comes from the facts of a host, set that host's name first.";
-  return [obstacle("addresses", "Invalid address for localhost", detail)];
+  return [obstacle("addresses", "invalid-localhost-address", "Invalid address for localhost", detail)];
 }

@@ -63,7 +63,7 @@ function checkContinuation(config: PlainObject): readonly Diagnostic[] {
     typeof config.path === "string" && filesWithContinuations.test(config.path) ? obstacle : warningAt;
   return ["value", "values"]
     .filter((name) => stringsOf([config[name] ?? null].flat()).some((text) => text.endsWith("\\")))
-    .map((name) => report(name, "Value ends with a backslash", detail));
+    .map((name) => report(name, "value-ends-with-backslash", "Value ends with a backslash", detail));
 }
 
 /** Reports the first setting that makes the section header or a line of the key too long. */

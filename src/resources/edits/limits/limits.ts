@@ -74,7 +74,7 @@ export const limitsKind: StepKind<LimitsFacts, PathSubject> = {
     file.observe(facts, object.id === null ? { ...object, ...parse(textOf(facts)) } : object),
   needs: namedDomain,
   planCheck: (object, found, around) => [
-    ...tooManyFiles(object, found).map(({ summary, detail }) => errorDiagnostic(summary, detail)),
+    ...tooManyFiles(object, found).map(({ code, summary, detail }) => errorDiagnostic(code, summary, detail)),
     ...(found.state === "present" && found.facts.database && around?.login
       ? findLockouts(object, found.facts.database, around.login)
       : []),
@@ -108,7 +108,7 @@ function parse(text: string): PlainObject {
 function checkLimits({ soft, hard }: PlainObject): readonly Diagnostic[] {
   const where = { attribute: at("soft") };
   if (soft === null && hard === null)
-    return [errorDiagnostic("Missing limits", "Set soft, hard, or both.", where)];
+    return [errorDiagnostic("missing-argument", "Missing limits", "Set soft, hard, or both.", where)];
   const amount = (value: Plain | undefined) =>
     typeof value !== "string" ? NaN : /^\d+$/.test(value) ? Number(value) : Infinity;
   return Object.entries(limitsIn(soft))
@@ -118,6 +118,7 @@ function checkLimits({ soft, hard }: PlainObject): readonly Diagnostic[] {
     )
     .map(([item]) => ({
       ...errorDiagnostic(
+        "soft-limit-exceeds-hard-limit",
         "Soft limit is above the hard one",
         `Logins would get the hard limit of ${item}. Raise that too.`,
         where,
@@ -137,5 +138,7 @@ function tooManyFiles(want: PlainObject, found: Found<LimitsFacts>): readonly Re
   const most = (found.state === "present" && found.facts.mostOpenFiles) || Infinity;
   if (!types.some((type) => Number(limitsIn(want[type]).nofile) > most)) return [];
   const detail = `nofile is above the host's fs.nr_open, ${most}: the kernel refuses it, and logins can fail. Lower it, or raise fs.nr_open in an earlier step.`;
-  return [{ do: "refuse", summary: "Limit of open files is too high", detail }];
+  return [
+    { do: "refuse", code: "open-files-limit-too-high", summary: "Limit of open files is too high", detail },
+  ];
 }

@@ -45,6 +45,7 @@ export function linesGo(
   const shown = goes.slice(0, mostShown).map((text) => `  ${JSON.stringify(text.slice(0, longestShown))}`);
   const more = goes.length > mostShown ? [`  (and ${goes.length - mostShown} more)`] : [];
   const found = warningDiagnostic(
+    state === "absent" ? "lines-removed" : "line-replaced",
     state === "absent" ? "Lines are removed" : "Line is replaced",
     isPrivate(file.mode) ? `${sentence}.` : [`${sentence}:`, ...shown, ...more].join("\n"),
     // What a sensitive line replaces is hidden with it.

@@ -21,6 +21,7 @@ function regexpMisses({ line, regexp, state, backrefs }: PlainObject): readonly 
   if (!isKnown || (state !== null && state !== "present") || compile(regexp).test(line)) return [];
   return [
     warningDiagnostic(
+      "regexp-does-not-match-line",
       "regexp does not match the line itself",
       "Once the line is there, regexp does not find it: when line is edited later, the new one is added and the old one stays. Write a regexp that matches both what is replaced and line.",
       { attribute: at("regexp") },
@@ -29,16 +30,22 @@ function regexpMisses({ line, regexp, state, backrefs }: PlainObject): readonly 
 }
 
 function whyWrong(config: PlainObject): readonly Diagnostic[] {
-  const wrong = (attribute: string, summary: string, detail: string) => [
-    errorDiagnostic(summary, detail, { attribute: at(attribute) }),
+  const wrong = (attribute: string, code: string, summary: string, detail: string) => [
+    errorDiagnostic(code, summary, detail, { attribute: at(attribute) }),
   ];
   const { line, regexp, state, backrefs } = config;
   if (line === null && regexp === null) {
-    return wrong("line", "Missing line", "Say which line it is with line, regexp, or both.");
+    return wrong(
+      "line",
+      "missing-argument",
+      "Missing line",
+      "Say which line it is with line, regexp, or both.",
+    );
   }
   if (line === null && state !== "absent" && (state === null || typeof state === "string")) {
     return wrong(
       "line",
+      "missing-argument",
       "Missing line",
       'A line that is to be there needs its text. To remove lines set state = "absent".',
     );
@@ -46,6 +53,7 @@ function whyWrong(config: PlainObject): readonly Diagnostic[] {
   if (typeof regexp === "string" && matchesAll(regexp)) {
     return wrong(
       "regexp",
+      "regexp-matches-every-line",
       "regexp matches each line",
       state === "absent"
         ? "Every line of the file would be removed. For an empty file write a file step with empty content."
@@ -56,6 +64,7 @@ function whyWrong(config: PlainObject): readonly Diagnostic[] {
   if (regexp === null) {
     return wrong(
       "backrefs",
+      "backreferences-without-groups",
       "References without groups",
       "backrefs needs a regexp, whose groups line refers to.",
     );
@@ -65,6 +74,7 @@ function whyWrong(config: PlainObject): readonly Diagnostic[] {
   if (unknown === undefined) return [];
   return wrong(
     "line",
+    "unknown-capture-group",
     "Reference to a group that does not exist",
     `line has ${unknown}, and regexp has no such group.`,
   ).map((found) => ({ ...found, withoutValues: "line refers to a group that regexp does not have." }));

@@ -80,6 +80,7 @@ function observeLine({ content }: TextFile, object: PlainObject): PlainObject {
 }
 
 const missingFile = (path: string) => ({
+  code: "file-not-found",
   summary: "No such file",
   detail: `There is no file ${path} on the host whose line could be set. Make it in an earlier step, or set create = true.`,
 });
@@ -94,8 +95,8 @@ function checkLinePlan(object: PlainObject, found: Found<TextFile>): readonly Di
     return checkEdit(object, content, file, isKnown);
   }
   if (isAbsence(object) || object.create === true) return [];
-  const { summary, detail } = missingFile(String(object.path));
-  return [errorDiagnostic(summary, detail, { attribute: at("path") })];
+  const { code, summary, detail } = missingFile(String(object.path));
+  return [errorDiagnostic(code, summary, detail, { attribute: at("path") })];
 }
 
 function operateLine(want: PlainObject, found: Found<TextFile>, prior?: PlainObject): readonly Operation[] {

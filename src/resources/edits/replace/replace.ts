@@ -69,7 +69,9 @@ function checkReferences({ regexp, replacement }: PlainObject): readonly Diagnos
   if (unknownReference(replacement, compile(regexp)) === undefined) return [];
   const detail = "replacement refers to a group that regexp does not have. For a backslash write two.";
   return [
-    errorDiagnostic("Reference to a group that does not exist", detail, { attribute: at("replacement") }),
+    errorDiagnostic("unknown-capture-group", "Reference to a group that does not exist", detail, {
+      attribute: at("replacement"),
+    }),
   ];
 }
 
@@ -110,6 +112,7 @@ const mayBeReplaced = (text: string, replacement: string): boolean =>
 
 const noMatch = ({ path }: PlainObject): Diagnostic =>
   warningDiagnostic(
+    "no-match-to-replace",
     "Nothing to replace",
     `On the host, ${String(path)} has neither a match of regexp nor the replacement. Unless an earlier step changes the file, check regexp, after and before.`,
     { attribute: at("regexp") },

@@ -70,6 +70,7 @@ const isToGo = ({ exists }: PlainObject, entry: Entry): entry is LinkFacts =>
 
 const notEmpty = lastingObstacle(
   "path",
+  "directory-not-empty",
   "Directory is not empty",
   "The path is a directory with something in it. To delete it with all that, set recurse = true.",
 );
@@ -78,12 +79,13 @@ function check({ path, recurse }: PlainObject): readonly Diagnostic[] {
   if (typeof path !== "string" || !path.startsWith("/")) return [];
   if (/\/(?:\/|$)/.test(path)) {
     const detail = "It ends with a slash or has two in a row, as it does when a variable in it is empty.";
-    return [obstacle("path", "Path has an empty part", detail)];
+    return [obstacle("path", "empty-path-component", "Path has an empty part", detail)];
   }
   return recurse === true && plainPath(path).lastIndexOf("/") === 0
     ? [
         obstacle(
           "recurse",
+          "path-too-close-to-root",
           "Path is too close to the root",
           "A directory directly below / is only deleted when it is empty.",
         ),

@@ -142,7 +142,7 @@ export const willBeRemoved = (
   extra: readonly string[],
   sparing = "keep",
 ) =>
-  listed(planned, extra, "purge", "Files are removed from a directory", [
+  listed(planned, extra, "purge", "directory-files-purged", "Files are removed from a directory", [
     `No step put these into ${String(path)}, and purge removes them:`,
     `Name in ${sparing} what is to stay.`,
   ]);
@@ -152,7 +152,7 @@ export const willBeSet = (
   { path, hands_on: settings, differing: planned }: PlainObject,
   names: readonly string[],
 ) =>
-  listed(planned, names, "recurse", "Owner or mode changes in a directory", [
+  listed(planned, names, "recurse", "recursive-permission-change", "Owner or mode changes in a directory", [
     `With recurse, ${Array.isArray(settings) ? settings.join(" and ") : ""} of ${String(path)} is set for these as well:`,
     "Name in keep what is to stay as it is.",
   ]);
@@ -162,6 +162,7 @@ function listed(
   planned: Plain | undefined,
   names: readonly string[],
   setting: string,
+  code: string,
   summary: string,
   [before, after]: readonly [string, string],
 ): readonly Diagnostic[] {
@@ -169,6 +170,8 @@ function listed(
   const shown = names.slice(0, namesShown).map((name) => `  ${onOneLine(name)}`);
   const more = names.length > namesShown ? [`  (and ${names.length - namesShown} more)`] : [];
   return [
-    warningDiagnostic(summary, [before, ...shown, ...more, after].join("\n"), { attribute: at(setting) }),
+    warningDiagnostic(code, summary, [before, ...shown, ...more, after].join("\n"), {
+      attribute: at(setting),
+    }),
   ];
 }

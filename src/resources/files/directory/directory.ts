@@ -128,6 +128,7 @@ function checkDirectory(object: PlainObject): readonly Diagnostic[] {
     ...(nothingSet
       ? [
           errorDiagnostic(
+            "recursion-without-attributes",
             "Nothing to set in the directory",
             "recurse is about owner, group and mode, and none of them is set.",
             { attribute: at("recurse") },
@@ -137,6 +138,7 @@ function checkDirectory(object: PlainObject): readonly Diagnostic[] {
     ...(keepsNothing
       ? [
           errorDiagnostic(
+            "keep-without-purge",
             "Nothing is removed that could be kept",
             "keep is about what purge removes and recurse sets. Set one of them to true.",
             { attribute: at("keep") },
@@ -230,6 +232,7 @@ export const onlyWhenEmpty = (path: string): Script =>
 
 const refuse = (what: "make" | "remove", problem: string): Operation => ({
   do: "refuse",
+  code: "directory-change-blocked",
   summary: `Cannot ${what} the directory`,
   detail: refusedFor(problem),
 });

@@ -15,6 +15,7 @@ export function checkBody(config: PlainObject): readonly Diagnostic[] {
   if (bodies.some((name) => config[name] !== null)) return [];
   return [
     errorDiagnostic(
+      "missing-argument",
       "Missing content",
       "A file needs one of content, content_base64, source and secret_content. To set only the mode or owner of a file, use permissions.",
       {
@@ -52,7 +53,12 @@ export function planHash(diff: ResourceDiff, local: LocalFiles): void {
     if (edited || !diff.isTheirs("source")) diff.setNew("sha256", file.sha256);
   } else {
     const why = file?.why ?? "it was not looked at";
-    diff.veto("source", "Local file cannot be read", `${source} on this machine: ${why}.`);
+    diff.veto(
+      "source",
+      "local-file-read-failed",
+      "Local file cannot be read",
+      `${source} on this machine: ${why}.`,
+    );
   }
 }
 

@@ -47,6 +47,7 @@ function leaveContent(path: string, want: PlainObject, found: Found<FileFacts>):
 
 const refuse = (problem: string): Operation => ({
   do: "refuse",
+  code: "file-change-blocked",
   summary: "Cannot write the file",
   detail: refusedFor(problem),
 });

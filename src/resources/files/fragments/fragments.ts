@@ -71,7 +71,11 @@ export const fragmentsKind: StepKind<FragmentFacts, FragmentSubject> = {
 
 function checkSources({ parts, directory }: PlainObject): readonly Diagnostic[] {
   if (parts !== null || directory !== null) return [];
-  return [errorDiagnostic("Missing parts", "Set parts, directory, or both.", { attribute: at("parts") })];
+  return [
+    errorDiagnostic("missing-argument", "Missing parts", "Set parts, directory, or both.", {
+      attribute: at("parts"),
+    }),
+  ];
 }
 
 function assemble(object: PlainObject, others: FragmentFacts["others"] = new Map()): Buffer {
@@ -122,7 +126,7 @@ function operate(want: PlainObject, found: Found<FragmentFacts>, prior?: PlainOb
   const { content, others, problem } = found.facts;
   if (problem !== undefined) {
     const detail = `On the host, ${options.path} is left as it is: ${problem}.`;
-    return [{ do: "refuse", summary: "Cannot assemble the file", detail }];
+    return [{ do: "refuse", code: "file-assembly-blocked", summary: "Cannot assemble the file", detail }];
   }
   const squatted = refuseSquattedFile(options.path, found.facts.file, want);
   if (squatted) return [squatted];

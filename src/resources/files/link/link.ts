@@ -54,7 +54,9 @@ function checkLink(object: PlainObject): readonly Diagnostic[] {
   const { target } = object;
   if (!isHard(object) || typeof target !== "string" || target.startsWith("/")) return [];
   const detail = "A hard link is to a file that is named by its absolute path.";
-  return [errorDiagnostic("Target is not absolute", detail, { attribute: at("target") })];
+  return [
+    errorDiagnostic("relative-link-target", "Target is not absolute", detail, { attribute: at("target") }),
+  ];
 }
 
 /** What stands for a target that has no name. */
@@ -123,6 +125,7 @@ function removeLink(prior: PlainObject, found: Found<LinkFacts>): readonly Opera
 
 const refuse = (verb: "make" | "remove", problem: string): Operation => ({
   do: "refuse",
+  code: "link-change-blocked",
   summary: `Cannot ${verb} the link`,
   detail: refusedFor(problem),
 });

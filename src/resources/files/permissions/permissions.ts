@@ -45,7 +45,7 @@ export const permissionsKind: StepKind<PermissionFacts, PathSubject> = {
   imported: importPath,
   check: ({ mode, owner, group }) =>
     mode === null && owner === null && group === null
-      ? [obstacle("mode", "Nothing to set", "Set at least one of mode, owner and group.")]
+      ? [obstacle("mode", "missing-argument", "Nothing to set", "Set at least one of mode, owner and group.")]
       : [],
   // Not the query that other kinds share: that hashes each file, which may be a log or a database here.
   facts: {
@@ -90,6 +90,7 @@ function observe(target: PathFacts, object: PlainObject): PlainObject {
 const missing = ({ path }: PlainObject): Diagnostic =>
   obstacle(
     "path",
+    "file-not-found",
     "No such file",
     `The host has no ${path}. Make it in an earlier step, or set ignore_missing = true.`,
   );

@@ -54,7 +54,7 @@ export function planFiles(diff: ResourceDiff, tree: LocalTree | undefined): void
   }
   const problem = "problem" in tree ? tree.problem : [...tree.entries].map(whyNotCopied).find(Boolean);
   if ("problem" in tree || problem !== undefined) {
-    diff.veto("source", "Local directory cannot be copied", `${problem}.`);
+    diff.veto("source", "local-directory-read-failed", "Local directory cannot be copied", `${problem}.`);
     return;
   }
   const [file = 0o644, directory] = [diff.get("file_mode"), diff.get("directory_mode")].map((mode) =>

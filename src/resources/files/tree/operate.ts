@@ -30,6 +30,7 @@ const rootOf = ({ path }: PlainObject): string => simplePath(String(path));
 
 const refuse = (problem: string): Refusal => ({
   do: "refuse",
+  code: "tree-change-blocked",
   summary: "Cannot change the tree",
   detail: refusedFor(problem),
 });

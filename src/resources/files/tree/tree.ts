@@ -86,7 +86,7 @@ function checkPlan(object: PlainObject, found: Found<TreeFacts>, around?: Around
   const copied = storedEntries(around?.prior ?? {});
   const extra = found.state === "present" ? extraOf(found.facts, object).map(String) : [];
   return [
-    ...(first?.do === "refuse" ? [lastingObstacle("path", first.summary, first.detail)] : []),
+    ...(first?.do === "refuse" ? [lastingObstacle("path", first.code, first.summary, first.detail)] : []),
     ...(found.state === "present" ? findLockouts(object, found.facts, around) : []),
     ...willBeRemoved(object, extra.filter((name) => !copied.has(name)).sort(), "exclude"),
   ];

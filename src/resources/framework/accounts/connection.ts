@@ -33,4 +33,4 @@ export function parseConnection(sections: Sections): SshConnection | undefined {
 export const trialLock = (): string => trialDirectory;
 
 export const lockoutWarning = (setting: string, detail: string): Diagnostic =>
-  warningAt(setting, "Takes away what this run is logged in by", detail);
+  warningAt(setting, "login-access-removed", "Takes away what this run is logged in by", detail);

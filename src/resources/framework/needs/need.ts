@@ -33,7 +33,7 @@ export function unmet<F>(
     if (facts.what !== "space" || need.bytes <= facts.bytes || need.isMet(object)) return [];
     const diagnostic = othersChange ? warningDiagnostic : errorDiagnostic;
     const detail = `${need.path} takes ${size(need.bytes)}, and its file system on the host has ${size(facts.bytes)} left.`;
-    return [diagnostic("Not enough space", detail, attribute)];
+    return [diagnostic("insufficient-space", "Not enough space", detail, attribute)];
   }
   if (facts.what === "space" || facts.exists) return [];
   if (/^\d+$/.test(need.name)) return facts.nearest === undefined ? [] : [hasName(need, facts.nearest)];
@@ -53,13 +53,19 @@ export function unmet<F>(
     meant === undefined ? "Name another, or let an earlier step make it." : `Did you mean ${quoted(meant)}?`;
   const diagnostic = mayBeRight ? warningDiagnostic : errorDiagnostic;
   return [
-    diagnostic(`No such ${need.what}`, `The host has no ${need.what} ${need.name}. ${advice}`, attribute),
+    diagnostic(
+      need.what === "user" ? "unknown-user" : "unknown-group",
+      `No such ${need.what}`,
+      `The host has no ${need.what} ${need.name}. ${advice}`,
+      attribute,
+    ),
   ];
 }
 
 /** A number needs no name, but where it has one, that is likelier to mean the same on every host. */
 const hasName = ({ what, name, attribute }: NamedNeed, meant: string): Diagnostic => ({
   ...warningDiagnostic(
+    "numeric-id-has-name",
     `Number of a ${what} that has a name`,
     `On the host, ${what} ${name} is ${quoted(meant)}; on another it may be somebody else. If that ${what} is meant, write ${attribute} = ${quoted(meant)}.`,
     { attribute: at(attribute) },

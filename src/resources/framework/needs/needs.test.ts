@@ -117,6 +117,7 @@ describe("what is not met", () => {
     expect(unmet(owner, missing, absent, false)).toEqual([
       {
         severity: "error",
+        code: "unknown-user",
         summary: "No such user",
         detail: "The host has no user www. Name another, or let an earlier step make it.",
         attribute: at("owner"),

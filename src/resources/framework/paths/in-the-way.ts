@@ -12,6 +12,7 @@ import { at } from "../../../values/path.ts";
  */
 export const inTheWay = (problem: string): Diagnostic =>
   warningDiagnostic(
+    "path-type-conflict",
     "Something else is in its place",
     `On the host, ${problem}, which is left as it is: the apply fails unless it is taken away before. Remove it or choose another path.`,
     { attribute: at("path") },

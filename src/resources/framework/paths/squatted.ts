@@ -59,6 +59,7 @@ export function refuseSquatted(
   if (squatted === undefined) return undefined;
   return {
     do: "refuse",
+    code: "untrusted-path-owner",
     summary: "Path belongs to another user",
     detail: `On the host, ${squatted} ${squattedReason(ownerSetting)}.`,
   };

@@ -74,7 +74,12 @@ export function removeFile(prior: PlainObject, found: Found<FileFacts>): readonl
   if (found.state === "absent") return [];
   if (found.state === "unreadable") {
     return [
-      { do: "refuse", summary: "Cannot remove the file", detail: `On the host, ${path} ${found.why}.` },
+      {
+        do: "refuse",
+        code: "file-removal-blocked",
+        summary: "Cannot remove the file",
+        detail: `On the host, ${path} ${found.why}.`,
+      },
     ];
   }
   const { facts } = found;

@@ -48,6 +48,7 @@ export function otherNames(object: PlainObject, names: number): readonly Diagnos
   if (names < 2 || object.unsafe_write === true) return [];
   return [
     warningDiagnostic(
+      "file-has-hard-links",
       "File has other names",
       `On the host, ${String(object.path)} is one of ${names} hard links to the same file. It is replaced by a new file, and the other names keep the old content. Set unsafe_write = true to write into the file itself.`,
       { attribute: at("path") },
@@ -63,6 +64,7 @@ export function noWritingInPlace(
   if (shared !== true || object.unsafe_write !== true) return [];
   return [
     errorDiagnostic(
+      "unsafe-file-overwrite",
       "File cannot be written over safely",
       `On the host, others than root and the acting user can change the directory of ${String(object.path)}, or one above it, and could turn the name to another file meanwhile. Leave out unsafe_write: the file is then replaced.`,
       { attribute: at("unsafe_write") },

@@ -6,7 +6,7 @@ import type { Script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { ResourceSchema } from "../../../values/schema/schema.ts";
 import type { Around, StepKind } from "../kind.ts";
-import { guarded, lasting } from "../obstacles.ts";
+import { guarded } from "../obstacles.ts";
 import type { Operation, ScriptOperation } from "../operation.ts";
 import { hasUnknown } from "../plain-settings.ts";
 
@@ -33,9 +33,7 @@ export function converging<F>(kind: Convergence<F>): Acting<F> {
   const obstacles = (object: PlainObject, facts: F, prior?: PlainObject) => {
     const want = whenKnown(schema, object);
     const error = want && kind.obstacle?.(want, facts, prior);
-    if (error === undefined) return [];
-    // A name that nearly exists is more likely a typing mistake than something that an earlier step brings.
-    return [error.detail.includes("Did you mean") ? lasting(error) : error];
+    return error === undefined ? [] : [error];
   };
   const acting = guarded({ noun, obstacles, operate: kind.operate, remove: kind.remove ?? (() => []) });
   return {

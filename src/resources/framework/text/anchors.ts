@@ -34,6 +34,7 @@ export function insertionIndex(lines: readonly TextLine[], want: PlainObject): n
 
 export const nothingMatches = ({ path }: PlainObject, setting: string, what: "line" | "block"): Diagnostic =>
   warningDiagnostic(
+    "insertion-anchor-not-found",
     "No line to insert at",
     `On the host, ${String(path)} has no line that ${setting} matches: the new ${what} is added at the end, where it may mean something else (as below a Match in sshd_config).`,
     { attribute: at(setting) },

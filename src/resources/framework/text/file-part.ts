@@ -136,6 +136,7 @@ export const refuseEdit = (path: string, { message }: EditError): Refusal =>
 
 const noSuchFile = (path: string): Refusal => ({
   do: "refuse",
+  code: "file-not-found",
   summary: "No such file",
   detail: `There is no file ${path} on the host to edit. Make it in an earlier step, or set create = true.`,
 });
@@ -162,7 +163,7 @@ export function checkWrite(
   [first]: readonly Operation[],
 ): readonly Diagnostic[] {
   if (first?.do === "refuse") {
-    const error = obstacle("path", first.summary, first.detail);
+    const error = obstacle("path", first.code, first.summary, first.detail);
     // Earlier steps often make a missing file, but seldom repair one.
     return [file === undefined ? error : lasting(error)];
   }
@@ -206,7 +207,7 @@ export const fileOfPart =
 export function checkPresence(config: PlainObject, names: readonly string[]): readonly Diagnostic[] {
   if ((config.state ?? "present") !== "present" || names.some((name) => config[name] !== null)) return [];
   const detail = `Set ${names.join(" or ")}, or state = "absent" to remove it from the file.`;
-  return [errorDiagnostic(`Missing ${names[0]}`, detail, { attribute: at(names[0]!) })];
+  return [errorDiagnostic("missing-argument", `Missing ${names[0]}`, detail, { attribute: at(names[0]!) })];
 }
 
 /** `PATH:NAME` of an import; the name is empty where there is none. */

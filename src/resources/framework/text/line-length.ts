@@ -23,5 +23,5 @@ export function checkLineLength(
   const reader = readers.find(({ files }) => files.test(simplePath(path)));
   if (reader === undefined || Buffer.byteLength(line) <= reader.maxBytes) return [];
   const detail = `${reader.name} read the rest of a long line in this file as another setting. Shorten the line to at most ${reader.maxBytes} bytes.`;
-  return [obstacle(attribute, "Line is too long", detail)];
+  return [obstacle(attribute, "line-too-long", "Line is too long", detail)];
 }

@@ -131,6 +131,7 @@ export const isMissing = (found: Found<TextFile>): boolean =>
 /** What `operate` and `remove` return for facts that are not `present`. */
 export const cannotEdit = (name: string, found: Found<unknown>): Refusal => ({
   do: "refuse",
+  code: "file-edit-blocked",
   summary: "Cannot edit the file",
   detail: `On the host, ${name} ${found.state === "unreadable" ? found.why : "cannot be seen"}.`,
 });

@@ -13,18 +13,28 @@ export function checkCommand(config: PlainObject): readonly Diagnostic[] {
     value instanceof Unknown ? null : value,
   );
   if (run === null && script === null) {
-    return [errorDiagnostic("Missing command", "A command needs run or script.", { attribute: at("run") })];
+    return [
+      errorDiagnostic("missing-argument", "Missing command", "A command needs run or script.", {
+        attribute: at("run"),
+      }),
+    ];
   }
   if (interpreter !== null && script === null) {
     return [
-      errorDiagnostic("Interpreter without a script", "run is for /bin/sh. Write the text as script.", {
-        attribute: at("interpreter"),
-      }),
+      errorDiagnostic(
+        "interpreter-requires-script",
+        "Interpreter without a script",
+        "run is for /bin/sh. Write the text as script.",
+        {
+          attribute: at("interpreter"),
+        },
+      ),
     ];
   }
   if (interpreter !== null && stdin !== null) {
     return [
       errorDiagnostic(
+        "stdin-conflict",
         "Standard input is taken",
         "The interpreter reads the script from standard input, so it cannot read anything else there.",
         { attribute: at("stdin") },
@@ -38,6 +48,7 @@ const hasCarriageReturns = (text: unknown): boolean => typeof text === "string" 
 
 const carriageReturns = (name: string): Diagnostic =>
   warningDiagnostic(
+    "carriage-returns-in-script",
     "Line ends with carriage returns",
     `${name} has lines that end with CRLF, and a shell takes the CR as part of the last word. Save the file with LF.`,
     { attribute: at(name) },

@@ -72,6 +72,7 @@ function operateCommand(
     return [
       {
         do: "refuse",
+        code: "command-blocked",
         summary: "Cannot run the command",
         detail: `On the host, ${typeof want.creates === "string" ? want.creates : "what it depends on"} ${why}.`,
       },
@@ -80,7 +81,14 @@ function operateCommand(
   const { facts } = found;
   const untrusted = findUntrustedResult(facts, want);
   if (untrusted !== undefined)
-    return [{ do: "refuse", summary: "Path belongs to another user", detail: untrusted }];
+    return [
+      {
+        do: "refuse",
+        code: "untrusted-path-owner",
+        summary: "Path belongs to another user",
+        detail: untrusted,
+      },
+    ];
   if (isDone(facts) === true || !isPossible(facts)) return [];
   return condition.hasToRun(want, prior) ? [runCommand(want)] : [];
 }

@@ -101,11 +101,18 @@ export function checkComparison(config: PlainObject, setting: string): readonly 
   if (compare === "text") {
     return stringsOf(config.ignore).length === 0
       ? []
-      : [obstacle("ignore", "Text has no paths", 'ignore names parts of JSON: set compare = "json".')];
+      : [
+          obstacle(
+            "ignore",
+            "comparison-paths-require-json",
+            "Text has no paths",
+            'ignore names parts of JSON: set compare = "json".',
+          ),
+        ];
   }
   const wanted = config[setting];
   if (typeof compare !== "string" || typeof wanted !== "string" || tryParseJson(wanted) !== undefined)
     return [];
   const detail = `${setting} is compared as JSON, and is none. Write it with jsonencode(), or set compare = "text".`;
-  return [obstacle(setting, "Invalid JSON", detail)];
+  return [obstacle(setting, "invalid-json", "Invalid JSON", detail)];
 }

@@ -80,16 +80,24 @@ function checkCustom(config: PlainObject): readonly Diagnostic[] {
     return [
       obstacle(
         "create",
+        "missing-argument",
         "Missing script",
         "Set create, update or both: one of them has to bring the wanted state about.",
       ),
     ];
   if (config.on_remove === "delete" && config.delete === null)
-    return [obstacle("on_remove", "Missing script", "Removing the object takes a script: set delete.")];
+    return [
+      obstacle(
+        "on_remove",
+        "missing-argument",
+        "Missing script",
+        "Removing the object takes a script: set delete.",
+      ),
+    ];
   if (typeof config.secret_want === "string" && config.compare === "json_subset") {
     const detail =
       "secret_want is not stored, so a refresh cannot know its members. Compare all of the JSON, and name the others in ignore.";
-    return [obstacle("compare", "A secret cannot be compared in part", detail)];
+    return [obstacle("compare", "partial-secret-comparison", "A secret cannot be compared in part", detail)];
   }
   return checkComparison(config, config.secret_want === null ? "want" : "secret_want");
 }

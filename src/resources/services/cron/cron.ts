@@ -64,12 +64,14 @@ function check({ command, crontab, environment }: PlainObject): readonly Diagnos
   if (typeof crontab === "string" && entriesOf(environment).length > 0) {
     const detail =
       "In a crontab they would apply to other jobs too. Write NAME=value before the command, or use user instead of crontab.";
-    return [obstacle("environment", "Variables need a file of their own", detail)];
+    return [
+      obstacle("environment", "cron-variables-require-file", "Variables need a file of their own", detail),
+    ];
   }
   if (typeof command !== "string" || !command.replace(/\\./g, "").includes("%")) return [];
   const detail =
     'Cron ends the command at the first %, and passes the rest as its input. For a percent sign write \\%, in quotes "date +\\\\%F".';
-  return [warningAt("command", "Percent sign in a cron command", detail)];
+  return [warningAt("command", "percent-sign-in-cron-command", "Percent sign in a cron command", detail)];
 }
 
 function findObstacle(
@@ -80,6 +82,7 @@ function findObstacle(
   if (hasDirectory || crontab !== null) return undefined;
   return obstacle(
     "name",
+    "cron-directory-not-found",
     "Host has no /etc/cron.d",
     'Its cron reads only the crontabs of users. Set crontab = "root".',
   );

@@ -15,6 +15,7 @@ import { initSystems } from "./init-systems.ts";
 /** Why what is wanted cannot be had: reported while planning, and again by an apply that finds it so. */
 interface Obstacle {
   readonly attribute: string;
+  readonly code: string;
   readonly summary: string;
   readonly detail: string;
 }
@@ -27,6 +28,7 @@ function obstacle(want: PlainObject, facts: ServiceFacts): Obstacle | undefined 
   if (!facts.exists && (want.running === true || want.enabled === true)) {
     return {
       attribute: "name",
+      code: "service-not-found",
       summary: "No such service",
       detail: noSuchService(name, facts),
     };
@@ -35,6 +37,7 @@ function obstacle(want: PlainObject, facts: ServiceFacts): Obstacle | undefined 
   if (staysMasked && (want.running === true || want.enabled === true)) {
     return {
       attribute: want.running === true ? "running" : "enabled",
+      code: "service-masked",
       summary: "Service is masked",
       detail: `${name} is masked on the host: it can be neither started nor enabled. Set masked = false, or leave the others out.`,
     };
@@ -44,6 +47,7 @@ function obstacle(want: PlainObject, facts: ServiceFacts): Obstacle | undefined 
   if (facts.maskedUntilBoot === true && (starts || enables)) {
     return {
       attribute: starts ? "running" : "enabled",
+      code: "service-runtime-masked",
       summary: "Service is masked until the next boot",
       detail: `${name} is masked on the host until that boots again: it can be neither started nor enabled. Run \`systemctl unmask --runtime ${name}\` there, or leave these settings out.`,
     };
@@ -51,6 +55,7 @@ function obstacle(want: PlainObject, facts: ServiceFacts): Obstacle | undefined 
   if (enables && !facts.canEnable) {
     return {
       attribute: "enabled",
+      code: "service-enable-unsupported",
       summary: "Service cannot be enabled",
       detail: `${name} cannot be started at boot by itself: ${whyNotEnabled(facts)}. Leave enabled out.`,
     };
@@ -58,6 +63,7 @@ function obstacle(want: PlainObject, facts: ServiceFacts): Obstacle | undefined 
   if (want.masked === true && systemOf(facts).mask === undefined) {
     return {
       attribute: "masked",
+      code: "service-masking-unsupported",
       summary: "Services cannot be masked here",
       detail: `The host's services are started by ${facts.init}, which knows no masking. Use enabled = false.`,
     };
@@ -89,7 +95,9 @@ export function checkServicePlan(want: PlainObject, found: Found<ServiceFacts>):
   if (found.state !== "present") return [];
   const problem = obstacle(want, found.facts);
   if (problem === undefined) return [];
-  return [errorDiagnostic(problem.summary, problem.detail, { attribute: at(problem.attribute) })];
+  return [
+    errorDiagnostic(problem.code, problem.summary, problem.detail, { attribute: at(problem.attribute) }),
+  ];
 }
 
 const systemOf = ({ init }: ServiceFacts): InitSystem => initSystems.find(({ name }) => name === init)!;
@@ -102,11 +110,19 @@ export function operateService(
   const name = String(want.name);
   if (found.state !== "present") {
     const why = found.state === "absent" ? "cannot be seen" : found.why;
-    return [{ do: "refuse", summary: "Cannot manage the service", detail: `${name} ${why}.` }];
+    return [
+      {
+        do: "refuse",
+        code: "service-management-unavailable",
+        summary: "Cannot manage the service",
+        detail: `${name} ${why}.`,
+      },
+    ];
   }
   const { facts } = found;
   const problem = obstacle(want, facts);
-  if (problem !== undefined) return [{ do: "refuse", summary: problem.summary, detail: problem.detail }];
+  if (problem !== undefined)
+    return [{ do: "refuse", code: problem.code, summary: problem.summary, detail: problem.detail }];
   const system = systemOf(facts);
   const operations: Operation[] = [];
   const differs = (setting: "running" | "enabled" | "masked") =>

@@ -59,6 +59,7 @@ function checkSettings(config: PlainObject): readonly Diagnostic[] {
   if (config.masked === true && (config.running === true || config.enabled === true)) {
     return [
       errorDiagnostic(
+        "conflicting-settings",
         "Settings contradict each other",
         "A masked service can be neither running nor enabled: leave these out, or set them to false.",
         { attribute: at("masked") },
@@ -68,6 +69,7 @@ function checkSettings(config: PlainObject): readonly Diagnostic[] {
   if (config.running !== null || config.enabled !== null || config.masked !== null) return [];
   return [
     warningDiagnostic(
+      "missing-argument",
       "Service without a wish",
       "None of running, enabled and masked is set, so nothing is ever done.",
       { attribute: at("name") },

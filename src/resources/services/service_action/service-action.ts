@@ -60,7 +60,9 @@ function checkReload({ name, action }: PlainObject): HostLook | undefined {
     const { exists, running, canReload } = found.facts;
     if (!exists)
       return [
-        errorDiagnostic("No such service", noSuchService(name, found.facts), { attribute: at("name") }),
+        errorDiagnostic("service-not-found", "No such service", noSuchService(name, found.facts), {
+          attribute: at("name"),
+        }),
       ];
     return running && canReload === false ? [cannotReload(name)] : [];
   };
@@ -69,6 +71,7 @@ function checkReload({ name, action }: PlainObject): HostLook | undefined {
 
 const cannotReload = (name: string): Diagnostic =>
   warningDiagnostic(
+    "service-reload-unsupported",
     "Service cannot be reloaded",
     `${name} runs on the host and knows no reload: its unit has no ExecReload=. Unless this run changes that, reloading it will fail. Use the action restart.`,
     { attribute: at("action") },

@@ -17,10 +17,15 @@ import { loadableName, type UnitFacts, unitDirectory } from "./facts.ts";
 /** What keeps unit files from being written. */
 export function unitObstacle(name: string, { unit, files }: UnitFacts): Diagnostic | undefined {
   if (unit === undefined)
-    return obstacle("name", "Host does not run systemd", "Use file, service or cron steps there.");
+    return obstacle(
+      "name",
+      "systemd-not-running",
+      "Host does not run systemd",
+      "Use file, service or cron steps there.",
+    );
   if (!files.some(({ file }) => file?.link)) return undefined;
   const detail = `The file of ${name} in ${unitDirectory} is a symbolic link, and writing it would change another file. Name the unit that it leads to, use a drop-in, or remove the link.`;
-  return obstacle("name", "Unit is an alias or a link", detail);
+  return obstacle("name", "unit-is-alias-or-link", "Unit is an alias or a link", detail);
 }
 
 export const writeUnitFile = (name: string, old: TextFile, text: string): readonly Operation[] =>

@@ -108,13 +108,13 @@ function check({ name, drop_in, content, enabled, running }: PlainObject): reado
     (typeof enabled === "boolean" || typeof running === "boolean")
   ) {
     const detail = "Leave enabled and running out, and name each instance in a service step.";
-    return [obstacle("name", "Template cannot run by itself", detail)];
+    return [obstacle("name", "template-unit-requires-instance", "Template cannot run by itself", detail)];
   }
   if (enabled !== true || drop_in !== null || typeof content !== "string" || installation(content) !== "")
     return [];
   const detail =
     "Its content does not say when it starts. Add an [Install] section with WantedBy=multi-user.target.";
-  return [obstacle("enabled", "Unit cannot be enabled", detail)];
+  return [obstacle("enabled", "unit-enable-unsupported", "Unit cannot be enabled", detail)];
 }
 
 /** The arguments for `service`: the unit as it is once its file has been written. */
@@ -139,6 +139,7 @@ function warnings(
   return [
     warningAt(
       "name",
+      "drop-in-unit-not-found",
       "Drop-in for an unknown unit",
       `The host has no ${String(name)} yet. Did you mean "${unit.similar}"?`,
     ),

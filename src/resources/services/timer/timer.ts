@@ -52,7 +52,14 @@ export const timerKind: StepKind<UnitFacts, UnitSubject> = {
   imported: importName,
   check: ({ on_calendar, interval, on_boot }) =>
     [on_calendar, interval, on_boot].every((one) => one === null)
-      ? [obstacle("on_calendar", "Timer has no schedule", "Set on_calendar, interval or on_boot.")]
+      ? [
+          obstacle(
+            "on_calendar",
+            "missing-argument",
+            "Timer has no schedule",
+            "Set on_calendar, interval or on_boot.",
+          ),
+        ]
       : [],
   plan: (diff) => planRendered(diff, timerRendering),
   facts: unitFacts((object) => [unitNames(object)[0], ...unitNames(object)]),

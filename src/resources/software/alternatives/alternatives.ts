@@ -73,6 +73,7 @@ function obstacles(
     return [
       obstacle(
         "name",
+        "unknown-alternatives-group",
         "No such alternatives",
         `The host has no alternatives for "${String(name)}".${didYouMean(String(name), names)} Set link to create them.`,
       ),
@@ -82,6 +83,7 @@ function obstacles(
   return [
     obstacle(
       "path",
+      "unknown-alternative",
       "Not among the alternatives",
       `The alternatives for ${String(name)} are ${known}. To register ${path}, set link = "${group.link}".`,
     ),

@@ -62,17 +62,27 @@ export const archiveKind: StepKind<ArchiveFacts, ArchiveSubject> = {
 
 function checkArchive(config: PlainObject): readonly Diagnostic[] {
   if (sources.every((name) => config[name] === null))
-    return [obstacle("url", "Missing archive", "An archive needs one of url, source and host_source.")];
+    return [
+      obstacle(
+        "url",
+        "missing-argument",
+        "Missing archive",
+        "An archive needs one of url, source and host_source.",
+      ),
+    ];
   if (typeof config.checksum_url === "string" && config.url === null)
     return [
       obstacle(
         "checksum_url",
+        "checksum-requires-url",
         "Checksum list without a URL",
         "checksum_url goes with url. Use checksum instead.",
       ),
     ];
   if (typeof config.path === "string" && config.path.includes("\n"))
-    return [obstacle("path", "Path has a line break", "Archives cannot be unpacked there.")];
+    return [
+      obstacle("path", "newline-in-path", "Path has a line break", "Archives cannot be unpacked there."),
+    ];
   return [];
 }
 
@@ -95,7 +105,12 @@ function planArchive(diff: ResourceDiff, local: LocalFiles): void {
   const source = diff.get("source");
   const file = typeof source === "string" ? local.get(source) : undefined;
   if (file?.state === "unreadable")
-    diff.veto("source", "Local file cannot be read", `${String(source)} on this machine: ${file.why}.`);
+    diff.veto(
+      "source",
+      "local-file-read-failed",
+      "Local file cannot be read",
+      `${String(source)} on this machine: ${file.why}.`,
+    );
   if (diff.isKnown("source")) diff.setNew("source_sha256", file?.state === "file" ? file.sha256 : null);
   else diff.setNewComputed("source_sha256");
 

@@ -57,9 +57,16 @@ export const debconfKind: StepKind<DebconfFacts> = {
 
 function checkDebconf({ type, value, password }: PlainObject): readonly Diagnostic[] {
   if (value === null && password === null)
-    return [obstacle("value", "Missing answer", "A question needs value or password.")];
+    return [obstacle("value", "missing-argument", "Missing answer", "A question needs value or password.")];
   if (type === "boolean" && typeof value === "string" && value !== "true" && value !== "false")
-    return [obstacle("value", "Not a boolean", "The answer to a question of type boolean is true or false.")];
+    return [
+      obstacle(
+        "value",
+        "invalid-boolean",
+        "Not a boolean",
+        "The answer to a question of type boolean is true or false.",
+      ),
+    ];
   return [];
 }
 
@@ -80,6 +87,7 @@ function obstacles(
     return [
       obstacle(
         "value",
+        "debconf-password-required",
         "Question asks for a password",
         "Set password instead of value, so that it is not stored in the state.",
       ),
@@ -88,6 +96,7 @@ function obstacles(
     return [
       obstacle(
         "password",
+        "debconf-password-unexpected",
         "Question asks for no password",
         "debconf would keep the answer in a file that everybody may read. Set value instead.",
       ),
@@ -102,7 +111,11 @@ function misspellings(object: PlainObject, { question, templates }: DebconfFacts
   if (template === undefined) {
     if (question !== undefined || !templates?.size) return [];
     const detail = `The package ${packageOf(object)} has no question "${name}".${didYouMean(name, templates.keys())}`;
-    return [warningDiagnostic("No such question", detail, { attribute: at("question") })];
+    return [
+      warningDiagnostic("unknown-debconf-question", "No such question", detail, {
+        attribute: at("question"),
+      }),
+    ];
   }
   const listed = template.Type === "boolean" ? "true, false" : (template["Choices-C"] ?? template.Choices);
   const { value } = object;
@@ -114,6 +127,7 @@ function misspellings(object: PlainObject, { question, templates }: DebconfFacts
   if (wrong === undefined) return [];
   return [
     warningDiagnostic(
+      "unknown-debconf-choice",
       "No such choice",
       `The answer is not among the choices of ${name}. ${suggestion(wrong, choices).trim()}`,
       { attribute: at("value") },

@@ -77,7 +77,14 @@ export const divertKind: StepKind<DivertFacts> = {
   imported: importPath,
   check: ({ path, to }) =>
     typeof to === "string" && to === path
-      ? [obstacle("to", "Diversion to itself", "to must be another path than path.")]
+      ? [
+          obstacle(
+            "to",
+            "diversion-to-same-path",
+            "Diversion to itself",
+            "to must be another path than path.",
+          ),
+        ]
       : [],
   facts: divertFacts,
   isOurs: ({ holder }) => holder === local,
@@ -95,6 +102,7 @@ function obstacles(
     return [
       lastingObstacle(
         "path",
+        "dpkg-not-found",
         "Host has no dpkg",
         "Diversions exist on Debian and its descendants only. Leave other hosts out with when.",
       ),
@@ -103,6 +111,7 @@ function obstacles(
   return [
     lastingObstacle(
       "path",
+      "file-diverted-by-package",
       "File is diverted by a package",
       `The package ${holder} diverts ${String(path)} to ${to}, and a file can have one diversion only.`,
     ),

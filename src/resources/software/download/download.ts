@@ -118,6 +118,7 @@ function operateDownload(want: PlainObject, found: Found<FileFacts>): readonly O
 
 const refuse = (problem: string): Operation => ({
   do: "refuse",
+  code: "download-blocked",
   summary: "Cannot download the file",
   detail: refusedFor(problem),
 });

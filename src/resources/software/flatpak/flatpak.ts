@@ -40,7 +40,7 @@ export const flatpakKind: StepKind<FlatpakFacts> = {
   imported: importName,
   check: ({ remote, remote_url: url }) =>
     remote === null && typeof url === "string"
-      ? [obstacle("remote", "Missing remote", "remote_url needs a name for the remote.")]
+      ? [obstacle("remote", "missing-argument", "Missing remote", "remote_url needs a name for the remote.")]
       : [],
   facts: flatpakFacts,
   isThere: ({ installed }) => installed.length > 0,
@@ -72,6 +72,7 @@ function obstacles(
   return [
     obstacle(
       "remote",
+      "unknown-flatpak-remote",
       "No such remote",
       `The host has no remote "${remote}".${didYouMean(remote, remotes)} Set remote_url to add it.`,
     ),

@@ -132,7 +132,12 @@ function unknownRef({ ref }: PlainObject, { remote }: GitFacts): readonly Diagno
     ? " A commit must be given with all of its digits, in lower case."
     : didYouMean(ref, names);
   return [
-    lastingObstacle("ref", "No such branch or tag", `The repository has no branch or tag "${ref}".${hint}`),
+    lastingObstacle(
+      "ref",
+      "unknown-git-ref",
+      "No such branch or tag",
+      `The repository has no branch or tag "${ref}".${hint}`,
+    ),
   ];
 }
 
@@ -141,7 +146,11 @@ function editedFiles(object: PlainObject, { checkout }: GitFacts): readonly Diag
   const files = checkout?.editedFiles ?? [];
   if (files.length === 0 || (object.local_changes ?? "refuse") !== "refuse") return [];
   const detail = `Edited in ${String(object.path)}: ${shortened(files).join(", ")}. The step fails rather than overwrite them, unless local_changes is "discard" or "keep".`;
-  return [warningDiagnostic("Checkout has local changes", detail, { attribute: at("local_changes") })];
+  return [
+    warningDiagnostic("git-local-changes", "Checkout has local changes", detail, {
+      attribute: at("local_changes"),
+    }),
+  ];
 }
 
 function operateGit(want: PlainObject, facts: GitFacts, prior?: PlainObject): readonly Operation[] {

@@ -84,6 +84,7 @@ export function checkBesides(
       ? []
       : [
           diagnostic(
+            "unrequested-package-removal",
             "Packages would be removed that no step names",
             `${subject}: the host's package manager would also remove ${unasked.join(", ")}. ${then}If ${unasked.length === 1 ? "it" : "they"} may go, name ${unasked.length === 1 ? "it" : "them"} in a package step with state = "absent", or set allow_removal = [${unasked.map((name) => JSON.stringify(name)).join(", ")}].`,
             { attribute },
@@ -93,6 +94,7 @@ export function checkBesides(
       ? []
       : [
           diagnostic(
+            "held-package-change",
             "Held packages would be changed",
             `${subject}: the host's package manager would also have to change ${held.join(", ")}, which ${held.length === 1 ? "is" : "are"} held on the host. ${then}Release ${held.length === 1 ? "it" : "them"} with hold = false in a package step of its own.`,
             { attribute },
@@ -101,6 +103,7 @@ export function checkBesides(
     ...(simulation !== undefined && "impossible" in simulation
       ? [
           warningDiagnostic(
+            "package-simulation-failed",
             "Package manager cannot do this as the host is now",
             `${subject}: ${simulation.impossible}`,
             { attribute },

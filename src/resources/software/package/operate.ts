@@ -31,7 +31,13 @@ export function operatePackages(
 ): readonly Operation[] {
   if (found.state !== "present") {
     const why = found.state === "absent" ? "cannot be seen" : found.why;
-    return [refusal("Cannot manage packages", `On the host, ${namesOf(want).join(", ")} ${why}.`)];
+    return [
+      refusal(
+        "package-management-unavailable",
+        "Cannot manage packages",
+        `On the host, ${namesOf(want).join(", ")} ${why}.`,
+      ),
+    ];
   }
   const { facts } = found;
   const { manager } = facts;
@@ -39,7 +45,7 @@ export function operatePackages(
   const tool = (purpose: string, body: Script) => operation(purpose, withTool(manager, patience, body));
   const change = neededChange(want, facts);
   const held = change === undefined ? [] : heldByOthers(want, change, facts, prior);
-  if (held.length > 0) return [refusal("Package is held", heldText(held, want))];
+  if (held.length > 0) return [refusal("package-held", "Package is held", heldText(held, want))];
   const { release, hold } = holding(want, facts, change, prior);
   const keep = toKeep(want, facts, change);
   const operations = [
@@ -52,7 +58,12 @@ export function operatePackages(
   return [tool("finish an interrupted installation", manager.repair), ...operations];
 }
 
-const refusal = (summary: string, detail: string): Operation => ({ do: "refuse", summary, detail });
+const refusal = (code: string, summary: string, detail: string): Operation => ({
+  do: "refuse",
+  code,
+  summary,
+  detail,
+});
 
 function changing(
   want: PlainObject,

@@ -76,13 +76,18 @@ function planPackage(diff: ResourceDiff): void {
 function checkPackage(config: PlainObject): readonly Diagnostic[] {
   const { name, names, version, state } = config;
   if (name === null && names === null) {
-    return [errorDiagnostic("Missing name", "A package needs name or names.", { attribute: at("name") })];
+    return [
+      errorDiagnostic("missing-argument", "Missing name", "A package needs name or names.", {
+        attribute: at("name"),
+      }),
+    ];
   }
   // What is not known yet may turn out to be null.
   const hasVersion = typeof version === "string";
   if (hasVersion && Array.isArray(names)) {
     return [
       errorDiagnostic(
+        "version-requires-single-package",
         "Version of several packages",
         "version is for one package: give each a step of its own.",
         {
@@ -93,16 +98,26 @@ function checkPackage(config: PlainObject): readonly Diagnostic[] {
   }
   if (config.hold === true && (state === "absent" || state === "purged")) {
     return [
-      errorDiagnostic("Hold of nothing", `A package with state = "${state}" cannot be held.`, {
-        attribute: at("hold"),
-      }),
+      errorDiagnostic(
+        "hold-on-absent-package",
+        "Hold of nothing",
+        `A package with state = "${state}" cannot be held.`,
+        {
+          attribute: at("hold"),
+        },
+      ),
     ];
   }
   if (hasVersion && (state === "absent" || state === "purged")) {
     return [
-      errorDiagnostic("Version of nothing", `A package with state = "${state}" has no version.`, {
-        attribute: at("version"),
-      }),
+      errorDiagnostic(
+        "version-on-absent-package",
+        "Version of nothing",
+        `A package with state = "${state}" has no version.`,
+        {
+          attribute: at("version"),
+        },
+      ),
     ];
   }
   return [];
@@ -111,6 +126,7 @@ function checkPackage(config: PlainObject): readonly Diagnostic[] {
 const alone: Around = { going: { named: new Set() }, others: false };
 
 const interruptedWarning = warningDiagnostic(
+  "unfinished-package-installation",
   "An installation is unfinished on the host",
   "Apply finishes it first, which may install dependencies that this plan does not show.",
 );
@@ -132,7 +148,7 @@ function checkPackagePlan(
     ...(held.length === 0
       ? []
       : [
-          diagnostic("Package is held", heldText(held, object), {
+          diagnostic("package-held", "Package is held", heldText(held, object), {
             attribute: at(typeof object.name === "string" ? "name" : "names"),
           }),
         ]),
@@ -159,9 +175,14 @@ function unknownPackages(object: PlainObject, facts: PackageFacts): readonly Dia
     const hint = available.length > 0 ? "" : didYouMean(name, facts.simulation?.similar ?? []);
     const advice = object.update_cache === false ? "" : " Apply fetches the lists anew, and looks again.";
     return [
-      diagnostic("No such package", `The package lists of the host ${what}.${hint}${advice}`, {
-        attribute: at(attribute),
-      }),
+      diagnostic(
+        "unknown-package",
+        "No such package",
+        `The package lists of the host ${what}.${hint}${advice}`,
+        {
+          attribute: at(attribute),
+        },
+      ),
     ];
   });
 }

@@ -99,6 +99,7 @@ function obstacles(
   return [
     obstacle(
       "python",
+      "interpreter-not-found",
       "No such interpreter",
       `The host has no ${pythonOf(object)}${others}. Install it in an earlier step; on Debian the package is python3-venv.`,
     ),

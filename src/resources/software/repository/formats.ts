@@ -62,6 +62,7 @@ const apt: RepositoryFormat = {
       ? [
           lastingObstacle(
             "suites",
+            "missing-argument",
             "Missing suites",
             'The host uses apt, which needs suites: ["bookworm"], or ["./"] for a flat repository.',
           ),
@@ -103,6 +104,7 @@ const rpmFormat = (
       ? [
           lastingObstacle(
             "url",
+            "comma-in-repository-url",
             "URL contains a comma",
             "The host's package manager reads a comma as the start of another URL. Write a literal comma as %2C. For several URLs, set baseurl in options.",
           ),
@@ -136,18 +138,27 @@ const apk: RepositoryFormat = {
       ? [
           lastingObstacle(
             "trusted",
+            "unsupported-apk-setting",
             "Not possible with apk",
             "apk cannot turn signatures off for one repository. Set key instead.",
           ),
         ]
       : []),
     ...(entriesOf(object.options).length > 0
-      ? [lastingObstacle("options", "Not possible with apk", "Repositories of apk have no options.")]
+      ? [
+          lastingObstacle(
+            "options",
+            "unsupported-apk-setting",
+            "Not possible with apk",
+            "Repositories of apk have no options.",
+          ),
+        ]
       : []),
     ...(hasKey(object) && object.key_name === null
       ? [
           lastingObstacle(
             "key_name",
+            "missing-argument",
             "Missing key name",
             'apk finds a key by the name of its file. Set key_name, such as "vendor.rsa.pub".',
           ),

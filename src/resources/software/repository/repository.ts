@@ -65,16 +65,25 @@ function checkRepository(config: PlainObject): readonly Diagnostic[] {
     return [
       obstacle(
         "key_url",
+        "unverified-repository-key",
         "Key is not protected",
         "Anybody on the network could replace a key that is fetched without TLS. Use https://, or set key_checksum.",
       ),
     ];
   if (url === null && typeof checksum === "string")
-    return [obstacle("key_checksum", "Checksum without a URL", "key_checksum goes with key_url.")];
+    return [
+      obstacle(
+        "key_checksum",
+        "checksum-requires-url",
+        "Checksum without a URL",
+        "key_checksum goes with key_url.",
+      ),
+    ];
   if (stringsOf(config.suites).some(isFlat) && stringsOf(config.components).length > 0)
     return [
       obstacle(
         "components",
+        "flat-repository-with-components",
         "Flat repository with components",
         "A suite that ends with a slash is a path, and has no components.",
       ),

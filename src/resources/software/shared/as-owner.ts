@@ -49,6 +49,7 @@ export const otherOwnerWarning = (object: PlainObject, found: string | undefined
   otherOwner(object, found).map((problem) =>
     warningAt(
       "owner",
+      "directory-owner-mismatch",
       "Directory has another owner",
       `${String(object.path)}: ${problem}. The step fails unless it is given to ${String(object.owner)} before: by hand, or by a directory step with recurse = true.`,
     ),

@@ -38,6 +38,7 @@ export function brokenEntryWarnings(
     .map(({ source, path, type }) =>
       warningAt(
         isFormatted ? "overwrite" : "label",
+        "fstab-entry-broken",
         `Change breaks an entry in ${fstabPath}`,
         `${fstabPath} mounts ${quoted(source)} as ${quoted(type)} on ${quoted(path)}. After this change the next boot fails, unless a mount step of this run updates that entry.`,
       ),

@@ -98,11 +98,16 @@ function check({ type, label, grow }: PlainObject): readonly Diagnostic[] {
   if (format === undefined) return [];
   if (typeof label === "string" && label.length > format.longestLabel) {
     const detail = `A label of this type of file system has at most ${format.longestLabel} characters.`;
-    return [obstacle("label", "Label is too long", detail)];
+    return [obstacle("label", "label-too-long", "Label is too long", detail)];
   }
   if (grow !== true || format.growth !== undefined) return [];
   return [
-    obstacle("grow", "File system cannot grow", "This type of file system keeps its size: leave grow out."),
+    obstacle(
+      "grow",
+      "filesystem-resize-unsupported",
+      "File system cannot grow",
+      "This type of file system keeps its size: leave grow out.",
+    ),
   ];
 }
 
@@ -113,11 +118,16 @@ function findObstacle(
 ): Diagnostic | undefined {
   const [path, type] = [String(want.device), String(want.type)];
   if (device.state === "missing")
-    return obstacle("device", "No such device", `The host has no ${path}. \`lsblk -p\` lists its devices.`);
+    return obstacle(
+      "device",
+      "device-not-found",
+      "No such device",
+      `The host has no ${path}. \`lsblk -p\` lists its devices.`,
+    );
   if (device.state === "used" && device.type === type) return undefined;
   if (device.state === "used" && device.type !== want.overwrite) {
     const detail = `${path} is not blank: it holds ${device.type}. If that and all data in it may be destroyed, set overwrite = "${device.type}".`;
-    return obstacle("device", "Device is occupied", detail);
+    return obstacle("device", "device-in-use", "Device is occupied", detail);
   }
   // A stored file system is identified by its uuid.
   const mismatch = prior === undefined ? findOverwriteMismatch(want, device) : undefined;

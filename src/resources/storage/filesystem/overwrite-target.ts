@@ -31,5 +31,5 @@ export function findOverwriteMismatch(want: PlainObject, device: Device): Diagno
   if (typeof planned !== "string" || actual === none || actual === planned) return undefined;
   const expected = planned === none ? "nothing" : planned;
   const detail = `${String(want.device)} holds ${String(want.overwrite)} with ${actual}, but the plan was to overwrite ${expected}. The device was not changed. Check its name with \`lsblk -fp\`, and plan again.`;
-  return obstacle("device", "Device has changed since the plan", detail);
+  return obstacle("device", "device-changed-since-plan", "Device has changed since the plan", detail);
 }

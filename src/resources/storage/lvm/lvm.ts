@@ -14,7 +14,7 @@ import { script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import { importName, nameId } from "../../framework/name-id.ts";
-import { obstacle, warningAt } from "../../framework/obstacles.ts";
+import { lastingIfMisspelled, obstacle, warningAt } from "../../framework/obstacles.ts";
 import { type Operation, reportKept } from "../../framework/operation.ts";
 import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
@@ -104,20 +104,29 @@ function findObstacle(want: PlainObject, facts: LvmFacts): Diagnostic | undefine
   const added = newDevices(want, facts);
   const unusable = added.flatMap((path) => whyUnusable(path, facts) ?? []);
   if (unusable.length > 0)
-    return obstacle("devices", "Device cannot join the volume group", unusable.join("\n"));
+    return obstacle(
+      "devices",
+      "unusable-physical-volume",
+      "Device cannot join the volume group",
+      unusable.join("\n"),
+    );
   if (added.length > 0) return undefined;
   const name = String(want.name);
   const group = facts.groups.get(name);
   if (group === undefined) {
-    const detail = `The host has no volume group ${name}.${didYouMean(name, facts.groups.keys())} Set devices to create it.`;
-    return obstacle("name", "No such volume group", detail);
+    const hint = didYouMean(name, facts.groups.keys());
+    const detail = `The host has no volume group ${name}.${hint} Set devices to create it.`;
+    return lastingIfMisspelled(
+      hint !== "",
+      obstacle("name", "volume-group-not-found", "No such volume group", detail),
+    );
   }
   const needed = entriesOf(want.volumes)
     .map(([volume, size]) => Math.max(0, leastSize(size, group) - (group.volumes.get(volume)?.size ?? 0)))
     .reduce((a, b) => a + b, 0);
   if (needed <= group.free) return undefined;
   const detail = `The volumes need ${formatSize(needed)} more, and ${name} has ${formatSize(group.free)} free. Add a device, or ask for less.`;
-  return obstacle("volumes", "Not enough space", detail);
+  return obstacle("volumes", "insufficient-space", "Not enough space", detail);
 }
 
 function whyUnusable(path: string, { devices }: LvmFacts): string | undefined {
@@ -143,7 +152,7 @@ function warnings(want: PlainObject, { groups }: LvmFacts): readonly Diagnostic[
     const bytes = group.volumes.get(volume)?.size ?? 0;
     if (size.includes("%") || bytes <= leastSize(size, group)) return [];
     const detail = `${volume} has ${formatSize(bytes)}, more than ${size}, and stays so: shrinking can destroy data. Write its size, or use \`lvreduce --resizefs\` on the host.`;
-    return [warningAt("volumes", "Volume is not shrunk", detail)];
+    return [warningAt("volumes", "volume-shrink-refused", "Volume is not shrunk", detail)];
   });
 }
 

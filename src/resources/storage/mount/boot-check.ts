@@ -66,12 +66,12 @@ export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic
   if (facts.sourceMissing && (live === undefined || [source, live.source].some(namesDevice))) {
     const advice = isRequired ? ' If it may be absent, set mounted = false and add the option "nofail".' : "";
     const detail = `The host has no ${source}.${consequence} \`lsblk -fp\` lists its devices with their labels and UUIDs.${advice}`;
-    return obstacle("source", "No such source", detail);
+    return obstacle("source", "mount-source-not-found", "No such source", detail);
   }
   const actual = findConflictingType(entry, facts);
   if (actual === undefined) return undefined;
   const detail = `${source} holds ${actual}, not ${type}.${consequence} Correct type or source: a mount step does not format its source.`;
-  const error = obstacle("type", "File system type does not match", detail);
+  const error = obstacle("type", "filesystem-type-mismatch", "File system type does not match", detail);
   // An earlier step cannot format a device that is mounted.
   return live === undefined ? error : lasting(error);
 }

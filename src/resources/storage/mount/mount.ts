@@ -93,9 +93,23 @@ function mayChangeUuid(diff: ResourceDiff): boolean {
 
 function check({ source, options, path, mounted, on_remove }: PlainObject): readonly Diagnostic[] {
   if (path === "/" && (mounted === false || on_remove === "delete"))
-    return [obstacle("path", "Root file system cannot be unmounted", "Leave mounted and on_remove out.")];
+    return [
+      obstacle(
+        "path",
+        "root-unmount-refused",
+        "Root file system cannot be unmounted",
+        "Leave mounted and on_remove out.",
+      ),
+    ];
   if (!isBind(stringsOf(options)) || typeof source !== "string" || source.startsWith("/")) return [];
-  return [obstacle("source", "Source is not absolute", "The source of a bind mount is an absolute path.")];
+  return [
+    obstacle(
+      "source",
+      "relative-mount-source",
+      "Source is not absolute",
+      "The source of a bind mount is an absolute path.",
+    ),
+  ];
 }
 
 function observe(facts: MountFacts, object: PlainObject): PlainObject {
@@ -128,7 +142,7 @@ function findObstacle(want: PlainObject, facts: MountFacts, prior?: PlainObject)
   const other = facts.foreign.at(-1);
   if (other !== undefined && (prior === undefined || want.path === "/")) {
     const detail = `${other.source} (${other.type}) is mounted on ${other.path}. Name that as the source, or unmount it first.`;
-    return obstacle("path", "Another file system is mounted there", detail);
+    return obstacle("path", "mount-point-in-use", "Another file system is mounted there", detail);
   }
   return mustBeMountable(want, facts) ? findEntryError(plannedEntry(want, facts), facts) : undefined;
 }
@@ -142,6 +156,7 @@ function warnings(want: PlainObject, facts: MountFacts): readonly Diagnostic[] {
   const found = misspelledOptions(options, mounts).map(([name, near]) =>
     warningAt(
       "options",
+      "unknown-mount-option",
       "Unknown mount option",
       `No mount on the host has the option "${name}". Did you mean "${near}"?`,
     ),
@@ -154,13 +169,14 @@ function warnings(want: PlainObject, facts: MountFacts): readonly Diagnostic[] {
     found.push(
       warningAt(
         "type",
+        "unknown-filesystem-type",
         "Unknown type of file system",
         `The host's kernel has not loaded "${type}". Did you mean "${near}"?`,
       ),
     );
   if (live === undefined && elsewhere.length > 0 && !options.some((one) => one.startsWith("subvol"))) {
     const detail = `${String(want.source)} is mounted on ${elsewhere[0]}, and both paths would show the same files. If that is meant, write source = "${elsewhere[0]}" with the option "bind".`;
-    found.push(warningAt("source", "Source is mounted elsewhere", detail));
+    found.push(warningAt("source", "source-already-mounted", "Source is mounted elsewhere", detail));
   }
   return found;
 }

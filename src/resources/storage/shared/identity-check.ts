@@ -31,6 +31,7 @@ export interface IdentityCheck<F> {
   readonly isDetached?: (facts: F, recorded: PlainObject) => boolean;
 }
 
+const code = "device-identity-mismatch";
 const summary = "Device identity does not match the state";
 const forget = "`conn3x state rm ADDRESS` (or `tofu state rm`)";
 
@@ -50,7 +51,7 @@ export function withIdentityCheck<F, S extends Plain>(
   const check = (found: Found<F>, prior: PlainObject, want: PlainObject, advice: string): Diagnostic[] => {
     const isSameName = kind.id.of(prior) === kind.id.of(want);
     const problem = found.state === "present" && isSameName ? mismatch(found.facts, prior, want) : undefined;
-    return problem === undefined ? [] : [errorDiagnostic(summary, `${problem} ${advice}`)];
+    return problem === undefined ? [] : [errorDiagnostic(code, summary, `${problem} ${advice}`)];
   };
   const identityError = string({
     computed: true,
@@ -88,7 +89,7 @@ export function withIdentityCheck<F, S extends Plain>(
     plan(diff, local) {
       const problem = diff.get("identity_error");
       if (typeof problem === "string" && ![setting, ...resolvedBy].some((name) => diff.hasChange(name)))
-        diff.veto(setting, summary, `${problem} ${changeAdvice}`);
+        diff.veto(setting, code, summary, `${problem} ${changeAdvice}`);
       diff.setNew("identity_error", null);
       if (isDetached !== undefined) {
         // A blank disk that an earlier step attaches gets a new identity.

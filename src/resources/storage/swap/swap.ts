@@ -38,7 +38,14 @@ const uncheckedKind: StepKind<SwapFacts> = {
   imported: importPath,
   check: ({ path, size }) =>
     typeof path === "string" && path.startsWith("/dev/") && typeof size === "string"
-      ? [obstacle("size", "Device has a size of its own", "The whole device is used: leave size out.")]
+      ? [
+          obstacle(
+            "size",
+            "swap-size-on-device",
+            "Device has a size of its own",
+            "The whole device is used: leave size out.",
+          ),
+        ]
       : [],
   facts: swapFacts,
   closer: searchForUuid(),
@@ -71,7 +78,12 @@ export const swapKind = withIdentityCheck(uncheckedKind, {
 function findObstacle(want: PlainObject, facts: SwapFacts): Diagnostic | undefined {
   const { device } = facts;
   const refuse = (problem: string) =>
-    obstacle("path", "Cannot be used as swap space", `${String(want.path)} ${problem}.`);
+    obstacle(
+      "path",
+      "unusable-swap-space",
+      "Cannot be used as swap space",
+      `${String(want.path)} ${problem}.`,
+    );
   if (device.state === "unknown") return refuse(device.why);
   if (device.state === "missing")
     return want.size === null ? refuse("does not exist. For a new swap file, set size") : undefined;

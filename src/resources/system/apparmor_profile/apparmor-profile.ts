@@ -15,7 +15,7 @@ import { lines, script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import { importName, nameId } from "../../framework/name-id.ts";
-import { obstacle } from "../../framework/obstacles.ts";
+import { lastingIfMisspelled, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { setting } from "../../framework/paths/settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
@@ -83,12 +83,17 @@ const liveModes = ({ file, loaded }: ApparmorFacts): readonly string[] =>
 function findObstacle(want: PlainObject, facts: ApparmorFacts): Diagnostic | undefined {
   if (!facts.hasParser) return missingProgram("name", "apparmor_parser", "apparmor");
   if (want.content === null && facts.file.content === undefined) {
-    const detail = `The host has no ${pathOf(want)}.${didYouMean(String(want.name), facts.names)} Set content to create it.`;
-    return obstacle("name", "No such AppArmor profile", detail);
+    const hint = didYouMean(String(want.name), facts.names);
+    const detail = `The host has no ${pathOf(want)}.${hint} Set content to create it.`;
+    return lastingIfMisspelled(
+      hint !== "",
+      obstacle("name", "unknown-apparmor-profile", "No such AppArmor profile", detail),
+    );
   }
   if (facts.loaded === undefined && want.live !== false && want.mode !== "disabled")
     return obstacle(
       "name",
+      "apparmor-disabled",
       "AppArmor is not enabled",
       "The running kernel cannot load profiles. To write the files only, set live = false.",
     );
@@ -98,6 +103,7 @@ function findObstacle(want: PlainObject, facts: ApparmorFacts): Diagnostic | und
   if (!complains || isTheirs(want, "mode") || (want.mode ?? "enforce") !== "enforce") return undefined;
   return obstacle(
     "mode",
+    "apparmor-profile-not-enforceable",
     "Profile cannot be enforced",
     'Its policy has the flag complain. Remove that, or set mode = "complain".',
   );

@@ -17,7 +17,7 @@ import { lines, script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import { importName } from "../../framework/name-id.ts";
-import { lastingObstacle, obstacle, warningAt } from "../../framework/obstacles.ts";
+import { lastingIfMisspelled, lastingObstacle, obstacle, warningAt } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
@@ -72,24 +72,32 @@ function liveChange(want: PlainObject, { loaded, builtIn }: ModuleFacts): "load"
 function findObstacle(want: PlainObject, facts: ModuleFacts): Diagnostic | undefined {
   if (want.state === "blocked" && facts.bootMount !== undefined && !facts.builtIn) {
     const detail = `/etc/fstab needs this module to mount ${quoted(facts.bootMount.path)}. If the module is blocked, the next boot can end in emergency mode, without sshd. Leave the module out on this host, or first remove the entry or add the option "nofail" to it.`;
-    return lastingObstacle("state", "Module is required at boot", detail);
+    return lastingObstacle("state", "kernel-module-required-at-boot", "Module is required at boot", detail);
   }
   const change = liveChange(want, facts);
   if (change !== undefined && !facts.hasModprobe) return missingProgram("name", "modprobe", "kmod");
   const name = kernelName(String(want.name));
   if (change !== "load" || facts.installed === undefined || facts.installed.has(name)) return undefined;
+  const hint = didYouMean(name, facts.installed);
   const advice =
     facts.installed.size === 0
       ? " It has no modules at all: reboot if it was upgraded, or in a container set live = false."
-      : didYouMean(name, facts.installed) ||
-        ` If that is an alias, \`modprobe -R ${name}\` prints the module's name.`;
-  return obstacle("name", "No such kernel module", `The running kernel has no module ${name}.${advice}`);
+      : hint || ` If that is an alias, \`modprobe -R ${name}\` prints the module's name.`;
+  return lastingIfMisspelled(
+    hint !== "",
+    obstacle(
+      "name",
+      "unknown-kernel-module",
+      "No such kernel module",
+      `The running kernel has no module ${name}.${advice}`,
+    ),
+  );
 }
 
 function warnings({ name, state, options }: PlainObject, { builtIn }: ModuleFacts): readonly Diagnostic[] {
   if (!builtIn || (state !== "blocked" && entriesOf(options).length === 0)) return [];
   const detail = `${String(name)} is part of the running kernel: it cannot be blocked, and takes its parameters from the kernel's command line. The files only affect a kernel that has it as a module.`;
-  return [warningAt("name", "Module is built in", detail)];
+  return [warningAt("name", "kernel-module-built-in", "Module is built in", detail)];
 }
 
 /** A module is listed for the boot only after it has loaded, and is blocked before it is unloaded. */

@@ -17,7 +17,7 @@ import { bool, string } from "../../../values/schema/schema.ts";
 import { matching } from "../../framework/checks.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import { importName, nameId } from "../../framework/name-id.ts";
-import { obstacle } from "../../framework/obstacles.ts";
+import { lastingIfMisspelled, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { hostResource, onRemove } from "../../framework/settings.ts";
 import { systemFile, withEntry, withVariable } from "../../framework/system/config-files.ts";
@@ -77,14 +77,18 @@ function recipe(name: string, { supported }: LocaleFacts): readonly string[] | u
 function findObstacle(want: PlainObject, facts: LocaleFacts): Diagnostic | undefined {
   const name = String(want.name);
   if ((facts.available && !facts.unlisted) || (facts.hasDefinition && recipe(name, facts))) return undefined;
+  const hint = didYouMean(
+    name,
+    facts.supported.flatMap((line) => wordsOf(line).slice(0, 1)),
+  );
   const advice =
     facts.supported.length === 0
       ? " Install locales (Debian) or its glibc-langpack (Fedora) in an earlier step."
-      : didYouMean(
-          name,
-          facts.supported.flatMap((line) => wordsOf(line).slice(0, 1)),
-        ) || " /usr/share/i18n/SUPPORTED lists them.";
-  return obstacle("name", "No such locale", `The host cannot generate ${name}.${advice}`);
+      : hint || " /usr/share/i18n/SUPPORTED lists them.";
+  return lastingIfMisspelled(
+    hint !== "",
+    obstacle("name", "unknown-locale", "No such locale", `The host cannot generate ${name}.${advice}`),
+  );
 }
 
 function operate(want: PlainObject, facts: LocaleFacts): readonly Operation[] {

@@ -15,7 +15,7 @@ import { didYouMean } from "../../../diagnostics/nearest.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { StepKind } from "../../framework/kind.ts";
-import { obstacle, warningAt } from "../../framework/obstacles.ts";
+import { lastingIfMisspelled, obstacle, warningAt } from "../../framework/obstacles.ts";
 import { missingProgram } from "../../framework/programs.ts";
 import { converging } from "../../framework/system/converge.ts";
 import { observeViews } from "../../framework/system/observe.ts";
@@ -74,7 +74,7 @@ function check(config: PlainObject): readonly Diagnostic[] {
   const { mode, boolean, enabled, files, port, type } = config;
   if ([mode, boolean, enabled, files, port, type].some((value) => value instanceof Unknown)) return [];
   const incomplete = (setting: string, detail: string) => [
-    obstacle(setting, "Settings do not fit together", detail),
+    obstacle(setting, "conflicting-settings", "Settings do not fit together", detail),
   ];
   if (mode === null && boolean === null && !isRule(config))
     return incomplete("mode", "Set one of mode, boolean, files and port.");
@@ -111,20 +111,27 @@ function findObstacle(want: PlainObject, facts: SelinuxFacts): Diagnostic | unde
   if (facts.config.content === undefined && mode !== "disabled")
     return obstacle(
       subject,
+      "selinux-not-found",
       "Host has no SELinux",
       `It has no ${configPath}. Install a policy in an earlier step, or leave the host out with when.`,
     );
   if (facts.liveMode === "disabled" && (mode === "enforcing" || boolean !== null)) {
     const detail =
       'Apply mode = "permissive" and reboot first, which labels all files. The kernel must not be booted with selinux=0.';
-    return obstacle(subject, "SELinux is disabled", detail);
+    return obstacle(subject, "selinux-disabled", "SELinux is disabled", detail);
   }
-  if (typeof boolean === "string" && facts.liveBoolean === undefined)
-    return obstacle(
-      subject,
-      "No such SELinux boolean",
-      `The host's policy has no ${boolean}.${didYouMean(boolean, facts.booleans)}`,
+  if (typeof boolean === "string" && facts.liveBoolean === undefined) {
+    const hint = didYouMean(boolean, facts.booleans);
+    return lastingIfMisspelled(
+      hint !== "",
+      obstacle(
+        subject,
+        "unknown-selinux-boolean",
+        "No such SELinux boolean",
+        `The host's policy has no ${boolean}.${hint}`,
+      ),
     );
+  }
   return isRule(want) && !facts.hasSemanage
     ? missingProgram(subject, "semanage", "policycoreutils-python-utils")
     : undefined;
@@ -135,6 +142,7 @@ function warnings({ mode }: PlainObject, facts: SelinuxFacts): readonly Diagnost
   return [
     warningAt(
       "mode",
+      "selinux-mode-requires-reboot",
       "Mode takes a reboot",
       `SELinux is ${reachableMode(mode, facts)} until the host boots again.`,
     ),

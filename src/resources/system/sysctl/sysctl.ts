@@ -13,7 +13,7 @@ import { type Script, script } from "../../../host/shell/script.ts";
 import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { Effect, StepKind } from "../../framework/kind.ts";
-import { obstacle, warningAt } from "../../framework/obstacles.ts";
+import { lastingIfMisspelled, obstacle, warningAt } from "../../framework/obstacles.ts";
 import type { CommandAnswer, Operation } from "../../framework/operation.ts";
 import { setting } from "../../framework/paths/settings.ts";
 import type { Found } from "../../framework/reading.ts";
@@ -105,13 +105,21 @@ function findObstacle(
     similar === undefined
       ? "Load its module in an earlier step, or set ignore_missing = true."
       : `Did you mean "${similar}"?`;
-  return obstacle("name", "No such kernel parameter", `The host's kernel has no ${String(name)}. ${advice}`);
+  return lastingIfMisspelled(
+    similar !== undefined,
+    obstacle(
+      "name",
+      "unknown-kernel-parameter",
+      "No such kernel parameter",
+      `The host's kernel has no ${String(name)}. ${advice}`,
+    ),
+  );
 }
 
 function warnings({ name, value }: PlainObject, { override }: SysctlFacts): readonly Diagnostic[] {
   if (override === undefined || normalValue(override.value) === normalValue(String(value))) return [];
   const detail = `${override.path} sets ${String(name)} to another value, and \`sysctl --system\` reads it later. Remove the line there.`;
-  return [warningAt("value", "Another file overrides the parameter", detail)];
+  return [warningAt("value", "kernel-parameter-overridden", "Another file overrides the parameter", detail)];
 }
 
 /** A new line may only record what the kernel has anyway. */

@@ -16,7 +16,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { string } from "../../../values/schema/schema.ts";
 import { matching } from "../../framework/checks.ts";
 import type { StepKind } from "../../framework/kind.ts";
-import { obstacle } from "../../framework/obstacles.ts";
+import { lastingIfMisspelled, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { makeLink } from "../../framework/paths/make-link.ts";
 import { hostResource } from "../../framework/settings.ts";
@@ -68,7 +68,10 @@ function findObstacle({ name }: PlainObject, { zone, choices }: TimezoneFacts): 
   const listing =
     choices.length === 0 ? "Install tzdata in an earlier step." : "`timedatectl list-timezones` lists them.";
   const advice = near === undefined ? listing : `Did you mean "${near}"?`;
-  return obstacle("name", "No such time zone", `The host has no zone ${name}. ${advice}`);
+  return lastingIfMisspelled(
+    near !== undefined,
+    obstacle("name", "unknown-time-zone", "No such time zone", `The host has no zone ${name}. ${advice}`),
+  );
 }
 
 function operate({ name }: PlainObject, { zone, recorded }: TimezoneFacts): readonly Operation[] {

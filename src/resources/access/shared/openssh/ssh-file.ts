@@ -162,7 +162,7 @@ export function editSshFile(
   if (content.equals(facts.content ?? Buffer.alloc(0))) return [];
   if (path === undefined) {
     const detail = `${location} cannot be written: the host has no such user, or its home does not exist. Let an earlier step create both.`;
-    return [asRefusal({ summary: "No home directory", detail })];
+    return [asRefusal({ code: "home-directory-not-found", summary: "No home directory", detail })];
   }
   if (facts.content !== undefined)
     return writeRemainder(facts, content, { path, follow: true, directoryOwner: account?.owner }, fileMade);
