@@ -11,7 +11,7 @@ import { isNull } from "../../values/value.ts";
 import { type Context, diagnosticOf, sessionFor } from "../context.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { privateOfRemoved } from "../stored/private-data.ts";
+import { privateOfRemoved } from "../stored/planned-data.ts";
 import { complete, failed, gone, idOf, sshOf, withNotes } from "./applied.ts";
 import { applySkipped } from "./apply-skipped.ts";
 import { applyStep } from "./apply-step.ts";
@@ -25,7 +25,7 @@ export async function applyResource(context: Context, request: ApplyRequest): Pr
   if (context.stopping.aborted) return failed(request, stoppedDiagnostic);
   if (kind.role === "action") return applyAction(context, kind, request);
   if (isNull(request.planned)) {
-    const plannedPrivate = privateOfRemoved(kind.schema, request.plannedPrivate);
+    const plannedPrivate = privateOfRemoved(request.plannedPrivate);
     return removeStep(context, kind, { ...request, plannedPrivate });
   }
   const skipped = wasSkipped(fieldsOf(request.planned));

@@ -16,6 +16,7 @@ import { plainField, plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { type AnyStep, isOurs } from "../read/ours.ts";
 import { resultOf, settled } from "../settled.ts";
+import { decodePlanned, encodePlanned } from "../stored/planned-data.ts";
 import {
   decodePrivate,
   encodePrivate,
@@ -151,12 +152,13 @@ export async function failedStep(work: Work, error: unknown, before?: Before): P
 
 /** The planned private data, with what was found on the host. */
 function privateOf({ kind, request, want }: Work, before: Before | undefined): PrivateData {
-  const { begun = false, ...planned } = privateAfter(kind, request);
+  const planned = privateAfter(kind, request);
   if (before === undefined) return planned;
   const { found, machine, anew = false } = before;
   const data = { ...(anew ? noPrivateData : planned), ...(machine && { machine }) };
   if (!anew && !isMaking(request)) return data;
   const { takesOver } = request;
+  const { begun = false } = decodePlanned(request.plannedPrivate);
   const isMade =
     begun || (takesOver !== undefined && decodePrivate(kind.schema, takesOver).existedBefore === false);
   const holderMade = (begun && planned.holderMade === true) || kind.makesHolder?.(found) === true;
@@ -174,14 +176,16 @@ export function reportBegin(work: Work, before: Before): void {
     // The plan saw the host before the earlier steps, which may have brought the object or its container since.
     const planned = decodePrivate(schema, plannedPrivate);
     if (planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade)
-      onBegin(encodePrivate(schema, { ...planned, existedBefore, holderMade }));
+      onBegin(
+        encodePlanned(schema, { ...planned, existedBefore, holderMade }, decodePlanned(plannedPrivate)),
+      );
     return;
   }
   // Under another id (a rule's new port) the stored settings will not find the object.
   const { id } = work.want;
   if (typeof id !== "string" || id === plainObject(prior).id) return;
   const origin = { existedBefore, holderMade, ...(machine && { machine }) };
-  onBegin(encodePrivate(schema, { ...noPrivateData, ...origin, creating: id }));
+  onBegin(encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id }));
 }
 
 /** Whether the host that an instance has moved to is not the one where it was made, as far as that is known. */
@@ -193,18 +197,16 @@ function isNotThere(data: PrivateData, machine: string | undefined, found: Found
 /** The answer of a partly failed update: the host may be as wanted next time, and dependents still have to see a change. */
 function unsettled(kind: AnyStep, request: ApplyRequest, failure: ApplyResponse): ApplyResponse {
   const data = decodePrivate(kind.schema, request.plannedPrivate);
-  return { ...failure, private: encodePrivate(kind.schema, { ...data, unsettled: true }) };
+  const planned = decodePlanned(request.plannedPrivate);
+  return { ...failure, private: encodePlanned(kind.schema, { ...data, unsettled: true }, planned) };
 }
 
 /** Keeps drift that is only a warning: it would count as an edit the next time. */
 function privateAfter(kind: AnyStep, request: ApplyRequest): PrivateData {
   const {
-    creating: _,
-    unsettled: __,
-    imported: ___,
-    replaced: ____,
-    shown: _____,
-    readAt: ______,
+    unsettled: _unsettled,
+    imported: _imported,
+    readAt: _readAt,
     ...data
   } = decodePrivate(kind.schema, request.plannedPrivate);
   const planned = fieldsOf(request.planned)!;

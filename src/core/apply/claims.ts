@@ -8,6 +8,7 @@ import { type PlainObject, toPlain } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { Context } from "../context.ts";
 import type { AnyStep } from "../read/ours.ts";
+import type { PlannedData } from "../stored/planned-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
 /** The stored object, with `null` for settings that were only found so: see `StepKind.claims`. */
@@ -48,5 +49,5 @@ export const goingOf = (
   { plannedChanges }: Context,
   host: string,
   { type }: AnyStep,
-  { shown }: Pick<PrivateData, "shown"> = {},
+  { shown }: PlannedData = {},
 ): Going => ({ named: plannedChanges.takenAway(host, type), ...(shown === undefined ? {} : { shown }) });

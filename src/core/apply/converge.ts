@@ -19,6 +19,7 @@ import { expectAdoptable } from "../objects/adoption.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { type AnyStep, exactNames } from "../read/ours.ts";
+import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { lockKey } from "./apply-lock.ts";
 import { beginWriting } from "./as-planned.ts";
@@ -81,7 +82,7 @@ export async function decideOperations(work: Work, found: Found<unknown>) {
   const { context, session, kind, request } = work;
   const stored = storedOf(kind, request);
   const prior = stored && withoutSharedMembers(work, stored);
-  const going = goingOf(context, hostOf(session), kind, decodePrivate(kind.schema, request.plannedPrivate));
+  const going = goingOf(context, hostOf(session), kind, decodePlanned(request.plannedPrivate));
   const changing = prior && (await changingOf(context.hashes, kind, request));
   const want = found.state === "present" ? withoutOthers(work, found.facts) : work.want;
   const operations = kind.operate(

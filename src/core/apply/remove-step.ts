@@ -13,6 +13,7 @@ import { recordRemovedMembers, withDeclaredMembers, withRemovableMembers } from 
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { AnyStep } from "../read/ours.ts";
+import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate, isAnotherMachine, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withIntact } from "../stored/write-only.ts";
 import { failed, gone, sshOf, withNotes } from "./applied.ts";
@@ -86,7 +87,7 @@ async function remove(
       withRemovableMembers({ context, session, kind }, withClaims(kind, now, data), data),
       withDeclaredMembers({ context, session, kind }, prior, found),
       data.holderMade,
-      goingOf(context, hostOf(session), kind, data),
+      goingOf(context, hostOf(session), kind, decodePlanned(request.plannedPrivate)),
     );
   };
   const first = await decide();

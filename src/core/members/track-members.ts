@@ -20,6 +20,7 @@ import { type Context, Failure, sessionFor } from "../context.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest, PlanRequest } from "../provider.ts";
 import type { AnyStep } from "../read/ours.ts";
+import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 
 /** An instance's kind and host. */
@@ -145,7 +146,7 @@ export function recordAppliedMembers(
   // An existing member may come from an interrupted create, or from a later instance that this process has not seen yet.
   const isOriginUnknown = (member: string) =>
     isNull(prior)
-      ? decodePrivate(kind.schema, plannedPrivate).begun === true
+      ? decodePlanned(plannedPrivate).begun === true
       : !registry.hasWholePlan && !former.includes(member);
   const isSameObject = (member: string) =>
     isNull(prior) &&

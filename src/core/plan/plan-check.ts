@@ -30,7 +30,7 @@ import { plainObject, withPlain } from "../objects.ts";
 import type { Existing, ExistingRequest } from "../provider.ts";
 import { type AnyStep, isOurs } from "../read/ours.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
-import { decodePrivate, noPrivateData, type PrivateData } from "../stored/private-data.ts";
+import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only.ts";
 import { aroundRun } from "./around-run.ts";
 import { lookAt } from "./host-look.ts";
@@ -258,23 +258,4 @@ function sessionOf(context: Context, planned: Value): Session | PlanOutlook | un
     if (error instanceof Failure) return { diagnostics: [error.diagnostic] };
     throw error;
   }
-}
-
-/**
- * Private data of a planned create. An object that an interrupted run had begun to create is ours although it exists: the
- * plan of that run, given as the prior private data, was about the same object and saw that it did not exist.
- * In the second plan of a replacement the prior private data is that of the old object, and says nothing of the new one.
- *
- * @param id of the object to create; undefined when it is not known yet
- */
-export function privateOfCreate(
-  before: PrivateData,
-  id: string | undefined,
-  { existedBefore }: PlanOutlook,
-): PrivateData {
-  if (id === undefined) return noPrivateData;
-  const begun = before.creating === id && before.existedBefore === false;
-  const { holderMade = false } = before;
-  if (begun) return { ...noPrivateData, creating: id, existedBefore: false, holderMade, begun };
-  return { ...noPrivateData, creating: id, existedBefore };
 }

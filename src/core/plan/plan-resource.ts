@@ -22,9 +22,10 @@ import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { localFilesOf } from "../read/local-files.ts";
 import { localTreeOf } from "../read/local-tree.ts";
 import { visibleSideEffects } from "../read/untrusted-reads.ts";
-import { decodePrivate, encodePrivate, lastApplied, privateOfBegun } from "../stored/private-data.ts";
+import { decodePlanned, encodePlanned, privateOfCreate, privateOfDelete } from "../stored/planned-data.ts";
+import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import { planIntact, sameSecrets, writeOnlyEdits } from "../stored/write-only.ts";
-import { checkPlan, privateOfCreate } from "./plan-check.ts";
+import { checkPlan } from "./plan-check.ts";
 import { nothingSeen, type PlanOutlook } from "./plan-outlook.ts";
 import { checkRemoval } from "./removal-check.ts";
 
@@ -100,9 +101,12 @@ function applyDeletesData(
 /** What the plan shows to go besides goes with it; what an earlier one showed does not count. */
 function withShown(kind: Kind, bytes: Uint8Array, shown: readonly string[] | undefined): Uint8Array {
   if (kind.role === "action" || kind.besides === undefined) return bytes;
-  const { shown: before, ...data } = decodePrivate(kind.schema, bytes);
+  const { shown: before, ...planned } = decodePlanned(bytes);
   if (before === undefined && shown === undefined) return bytes;
-  return encodePrivate(kind.schema, { ...data, ...(shown === undefined ? {} : { shown }) });
+  return encodePlanned(kind.schema, decodePrivate(kind.schema, bytes), {
+    ...planned,
+    ...(shown && { shown }),
+  });
 }
 
 function plannedPrivate(
@@ -111,15 +115,15 @@ function plannedPrivate(
   { decision, planned }: Outcome,
   outlook: PlanOutlook,
 ): Uint8Array {
-  if (decision.action === "delete") return privateOfBegun(kind.schema, priorPrivate);
+  if (decision.action === "delete") return privateOfDelete(kind.schema, priorPrivate);
   if (decision.action !== "create" || kind.role === "action") return priorPrivate;
   const id = fieldsOf(planned)?.get("id")?.data;
-  const before = decodePrivate(kind.schema, priorPrivate);
-  const known = typeof id === "string" ? id : undefined;
-  // Of a create that was begun it is what was planned then, of any other the old object's.
-  const replaced =
-    before.creating !== undefined || priorPrivate.length === 0 ? {} : { replaced: priorPrivate };
-  return encodePrivate(kind.schema, { ...privateOfCreate(before, known, outlook), ...replaced });
+  return privateOfCreate(
+    kind.schema,
+    priorPrivate,
+    typeof id === "string" ? id : undefined,
+    outlook.existedBefore,
+  );
 }
 
 async function decideAbout(

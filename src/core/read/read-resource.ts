@@ -16,9 +16,9 @@ import { hostWarning } from "../hosts/host-diagnostics.ts";
 import { recordRefresh } from "../members/track-members.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
+import { decodePlanned, encodePlanned, type PlannedData } from "../stored/planned-data.ts";
 import {
   decodePrivate,
-  encodePrivate,
   isAnotherMachine,
   isReadablePrivate,
   lastApplied,
@@ -135,8 +135,13 @@ const unread = (request: ReadRequest, why: Diagnostic): ReadResponse => ({
 });
 
 /** Whether a killed create got as far as the object's container: a live mount that has no entry in fstab yet. */
-const isPartlyMade = (kind: AnyStep, data: PrivateData, found: Found<unknown>): boolean =>
-  data.creating !== undefined &&
+const isPartlyMade = (
+  kind: AnyStep,
+  data: PrivateData,
+  planned: PlannedData,
+  found: Found<unknown>,
+): boolean =>
+  planned.creating !== undefined &&
   data.holderMade === true &&
   found.state === "present" &&
   kind.makesHolder?.(found) === false;
@@ -162,8 +167,10 @@ async function observed(
   }
   if (found.state === "present" && kind.isOnTrial?.(found.facts))
     return withWarning(unchanged(request), onTrial);
+  // It is empty unless an interrupted run had started to create the object.
+  const planned = decodePlanned(request.private);
   if (found.state === "absent" || !isOurs(kind, found.facts, object, data.existedBefore === false)) {
-    if (isPartlyMade(kind, data, found)) return unchanged(request);
+    if (isPartlyMade(kind, data, planned, found)) return unchanged(request);
     return { state: nullValue(request.current.type), private: new Uint8Array(), diagnostics: [] };
   }
   // Spelled as it was last applied where that means the same, so that drift which went away leaves no trace.
@@ -172,10 +179,11 @@ async function observed(
   return {
     state,
     ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
-    private: encodePrivate(kind.schema, {
-      ...rememberApplied(kind.schema, applied, state, data),
-      exact: exactNames(kind, found.facts, seen),
-    }),
+    private: encodePlanned(
+      kind.schema,
+      { ...rememberApplied(kind.schema, applied, state, data), exact: exactNames(kind, found.facts, seen) },
+      planned,
+    ),
     diagnostics: [],
   };
 }

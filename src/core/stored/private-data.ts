@@ -1,17 +1,18 @@
 /**
- * @module The private data of an instance: how the object was last applied where the host has
- * drifted from it since, whether the object was there before Conn3x, and which machine it is on.
+ * @module The persistent private data of an instance, which the state stores beside its object.
  *
- * The plugin protocol gives a plan only the refreshed object, so without it edits could not be distinguished from drift.
+ * The plugin protocol gives a plan only the refreshed object, so without this data edits could not be distinguished from drift.
+ * The data that lasts only from a plan to its apply is in `planned-data.ts`.
  */
 import { fieldsOf } from "../../revision/proposal.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { fromJson, type Json, jsonText, parseJson, toJson } from "../../values/json/json.ts";
-import { isJsonObject } from "../../values/json/json-text.ts";
+import { isJsonObject, isStringArray, type JsonObject } from "../../values/json/json-text.ts";
 import { memoizeByText } from "../../values/memoize.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 
+/** The origin of an object, and the record of its last apply. */
 export interface PrivateData {
   /** Last applied values of the attributes that have drifted since, by name. */
   readonly applied: ReadonlyMap<string, Value>;
@@ -21,15 +22,6 @@ export interface PrivateData {
   readonly added?: readonly string[];
   /** Whether the container of the object was created with it: the file of a line. */
   readonly holderMade?: boolean;
-  /** For a planned create: `id` of the object. */
-  readonly creating?: string;
-  /** For a planned create: an interrupted run had begun it, so an existing object may be its work. */
-  readonly begun?: boolean;
-  /**
-   * For a planned create that replaces an object: the private data of the old one. Core plans a replacement twice, keeps
-   * the answer of the second plan, and passes it to the delete of the old object as well.
-   */
-  readonly replaced?: Uint8Array;
   /** The machine that it was created on, as `Machines.idOf` gives it; undefined when not known. */
   readonly machine?: string;
   /** Where it was read since it was applied, if that is not where it is stored to be: its host has another address now. */
@@ -40,8 +32,6 @@ export interface PrivateData {
   readonly exact?: ReadonlyMap<string, string>;
   /** An update failed after it may have changed the host: the revision is renewed, whatever is found now. */
   readonly unsettled?: boolean;
-  /** Names of what the plan showed to go besides: see `Going.shown`. */
-  readonly shown?: readonly string[];
   /** The settings of `StepKind.claims` that the configuration has set. */
   readonly claimed?: readonly string[];
   /** It was imported and not applied since: a difference from the configuration is not an edit. */
@@ -54,18 +44,18 @@ export const noPrivateData: PrivateData = {
   secrets: new Map(),
 };
 
-/** Bytes for whoever stores the instance, who must not change them. */
-export function encodePrivate(schema: ResourceSchema, data: PrivateData): Uint8Array {
+/** Encodes private data for the state. The result is shared between instances, so callers must not modify it. */
+export const encodePrivate = (schema: ResourceSchema, data: PrivateData): Uint8Array =>
+  encodePrivateField(privateToJson(schema, data));
+
+/** Returns the JSON members that represent the data. Members that have their default value are omitted. */
+export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonObject {
   const json: Record<string, Json> = {};
   if (data.existedBefore !== undefined) json.existed_before = data.existedBefore;
   if (data.added !== undefined) json.added = [...data.added];
   if (data.holderMade === true) json.holder_made = true;
-  if (data.creating !== undefined) json.creating = data.creating;
-  if (data.begun === true) json.begun = true;
-  if (data.replaced !== undefined) json.replaced = Buffer.from(data.replaced).toString("utf8");
   if (data.unsettled === true) json.unsettled = true;
   if (data.imported === true) json.imported = true;
-  if (data.shown !== undefined) json.shown = [...data.shown];
   if (data.claimed !== undefined && data.claimed.length > 0) json.claimed = [...data.claimed];
   if (data.machine !== undefined) json.machine = data.machine;
   if (data.readAt !== undefined) json.read_at = data.readAt;
@@ -76,17 +66,20 @@ export function encodePrivate(schema: ResourceSchema, data: PrivateData): Uint8A
       [...data.applied].map(([name, value]) => [name, toJson(value, schema.attributes[name]!.type)]),
     );
   }
-  return bytesOf(Object.keys(json).length === 0 ? "" : jsonText(json));
+  return json;
 }
+
+/** Encodes the protocol's `private` field: a JSON object with sorted keys, or no bytes if it has no members. */
+export const encodePrivateField = (json: JsonObject): Uint8Array =>
+  bytesOf(Object.keys(json).length === 0 ? "" : jsonText(json));
 
 /** Shared by instances with the same data, as most on a host are. A copy: a small Buffer keeps the 8 KB of its pool. */
 const bytesOf = memoizeByText(1000, (text) => new Uint8Array(Buffer.from(text)));
 
 /** Data in an unknown form counts as none: it only serves to describe drift. */
 export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): PrivateData {
-  if (bytes.length === 0) return noPrivateData;
-  const json = readJson(bytes);
-  if (!isJsonObject(json)) return noPrivateData;
+  const json = decodePrivateField(bytes);
+  if (json === undefined) return noPrivateData;
   const applied = new Map<string, Value>();
   for (const [name, inner] of Object.entries(isJsonObject(json.applied) ? json.applied : {})) {
     const attribute = schema.attributes[name];
@@ -100,21 +93,14 @@ export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): Privat
     secrets: textsIn(json.secrets),
     ...(json.exact === undefined ? {} : { exact: textsIn(json.exact) }),
     ...(json.holder_made === true ? { holderMade: true } : {}),
-    ...(typeof json.creating === "string" ? { creating: json.creating } : {}),
-    ...(json.begun === true ? { begun: true } : {}),
-    ...(typeof json.replaced === "string" ? { replaced: Buffer.from(json.replaced, "utf8") } : {}),
     ...(json.unsettled === true ? { unsettled: true } : {}),
     ...(json.imported === true ? { imported: true } : {}),
     ...(typeof json.machine === "string" ? { machine: json.machine } : {}),
-    ...(isTexts(json.added) ? { added: json.added } : {}),
-    ...(isTexts(json.shown) ? { shown: json.shown } : {}),
-    ...(isTexts(json.claimed) ? { claimed: json.claimed } : {}),
+    ...(isStringArray(json.added) ? { added: json.added } : {}),
+    ...(isStringArray(json.claimed) ? { claimed: json.claimed } : {}),
     ...(typeof json.read_at === "string" ? { readAt: json.read_at } : {}),
   };
 }
-
-const isTexts = (json: Json | undefined): json is readonly string[] =>
-  Array.isArray(json) && json.every((entry) => typeof entry === "string");
 
 const textsIn = (json: Json | undefined): ReadonlyMap<string, string> =>
   new Map(
@@ -123,28 +109,16 @@ const textsIn = (json: Json | undefined): ReadonlyMap<string, string> =>
     ),
   );
 
-/** The private data of an object that is deleted, also when it is the old one of a replacement. */
-export function privateOfRemoved(schema: ResourceSchema, bytes: Uint8Array): Uint8Array {
-  const { creating, replaced } = decodePrivate(schema, bytes);
-  return replaced ?? (creating === undefined ? bytes : new Uint8Array());
-}
-
-/**
- * The private data of an object whose create an interrupted run had begun, for its removal: {@link privateOfRemoved} would
- * take what was planned for that create for the plan of one that replaces the object. That of other objects is as it was.
- */
-export function privateOfBegun(schema: ResourceSchema, bytes: Uint8Array): Uint8Array {
-  const { creating, begun: _, replaced: __, ...data } = decodePrivate(schema, bytes);
-  return creating === undefined ? bytes : encodePrivate(schema, data);
-}
-
 /** Whether the private data can be read. */
 export const isReadablePrivate = (bytes: Uint8Array): boolean =>
-  bytes.length === 0 || isJsonObject(readJson(bytes));
+  bytes.length === 0 || decodePrivateField(bytes) !== undefined;
 
-function readJson(bytes: Uint8Array): Json | undefined {
+/** Decodes the protocol's `private` field. Returns undefined if it is empty or is not a JSON object. */
+export function decodePrivateField(bytes: Uint8Array): JsonObject | undefined {
+  if (bytes.length === 0) return undefined;
   try {
-    return parseJson(Buffer.from(bytes).toString("utf8"));
+    const json = parseJson(Buffer.from(bytes).toString("utf8"));
+    return isJsonObject(json) ? json : undefined;
   } catch {
     return undefined;
   }

@@ -32,6 +32,9 @@ export function isJsonArray(json: Json | undefined): json is readonly Json[] {
   return Array.isArray(json);
 }
 
+export const isStringArray = (json: unknown): json is readonly string[] =>
+  Array.isArray(json) && json.every((entry) => typeof entry === "string");
+
 /**
  * The tree of a JSON text. Of equal keys the last one counts.
  *

@@ -1,0 +1,94 @@
+/**
+ * @module The per-run private data of an instance, which a plan passes to its apply.
+ *
+ * The plugin protocol has one `private` field, so this data shares a JSON object with the persistent {@link PrivateData}. Each
+ * codec ignores the other's members. A successful apply returns only the persistent part. After an interrupted run, the
+ * embedded engine recovers both parts from its journal and passes them to the next refresh and plan.
+ */
+import { isStringArray } from "../../values/json/json-text.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
+import {
+  decodePrivate,
+  decodePrivateField,
+  encodePrivate,
+  encodePrivateField,
+  noPrivateData,
+  type PrivateData,
+  privateToJson,
+} from "./private-data.ts";
+
+/** The decisions of a plan that its apply needs, and that the planned object does not show. */
+export interface PlannedData {
+  /** The `id` of the object that a create will make. */
+  readonly creating?: string;
+  /** Whether an interrupted run had started this create, so that an existing object may be its work. */
+  readonly begun?: boolean;
+  /**
+   * The encoded private data of the object that a create replaces. OpenTofu plans a replacement twice, keeps the response to the
+   * second plan, and passes it to the delete of the old object as well.
+   */
+  readonly replaced?: Uint8Array;
+  /** The names of the other objects that the plan showed as removed by side effect. */
+  readonly shown?: readonly string[];
+}
+
+/** Encodes both parts of the private data. The result is shared between instances, so callers must not modify it. */
+export function encodePlanned(schema: ResourceSchema, data: PrivateData, planned: PlannedData): Uint8Array {
+  const { creating, begun, replaced, shown } = planned;
+  return encodePrivateField({
+    ...privateToJson(schema, data),
+    ...(creating !== undefined && { creating }),
+    ...(begun === true && { begun }),
+    ...(replaced !== undefined && { replaced: Buffer.from(replaced).toString("utf8") }),
+    ...(shown !== undefined && { shown }),
+  });
+}
+
+/** Decodes the per-run part of the private data. Invalid members are ignored. */
+export function decodePlanned(bytes: Uint8Array): PlannedData {
+  const { creating, begun, replaced, shown } = decodePrivateField(bytes) ?? {};
+  return {
+    ...(typeof creating === "string" && { creating }),
+    ...(begun === true && { begun }),
+    ...(typeof replaced === "string" && { replaced: Buffer.from(replaced, "utf8") }),
+    ...(isStringArray(shown) && { shown }),
+  };
+}
+
+/**
+ * Returns the private data of a planned create.
+ *
+ * @param prior the planned data of an interrupted create, or the private data of the object that is being replaced
+ * @param id the `id` of the new object, or undefined if it is not known yet
+ * @param existedBefore whether the plan found the object on the host
+ */
+export function privateOfCreate(
+  schema: ResourceSchema,
+  prior: Uint8Array,
+  id: string | undefined,
+  existedBefore: boolean | undefined,
+): Uint8Array {
+  const { creating } = decodePlanned(prior);
+  const replaced = creating !== undefined || prior.length === 0 ? {} : { replaced: prior };
+  if (id === undefined) return encodePlanned(schema, noPrivateData, replaced);
+  const before = decodePrivate(schema, prior);
+  // The interrupted run found no such object, so Conn3x owns it even if it exists now.
+  const begun = creating === id && before.existedBefore === false;
+  const origin = begun ? { existedBefore: false, holderMade: before.holderMade === true } : { existedBefore };
+  return encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id, begun, ...replaced });
+}
+
+/** Returns the private data of the object that a delete removes. In a replacement, that is the old object. */
+export function privateOfRemoved(bytes: Uint8Array): Uint8Array {
+  const { creating, replaced } = decodePlanned(bytes);
+  return replaced ?? (creating === undefined ? bytes : new Uint8Array());
+}
+
+/**
+ * Returns the private data of a planned delete. It drops the planned data of an interrupted create, which
+ * {@link privateOfRemoved} would mistake for the plan of a replacement.
+ */
+export function privateOfDelete(schema: ResourceSchema, prior: Uint8Array): Uint8Array {
+  const isInterrupted = decodePlanned(prior).creating !== undefined;
+  return isInterrupted ? encodePrivate(schema, decodePrivate(schema, prior)) : prior;
+}
