@@ -3,7 +3,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { registerConfiguredSecrets } from "../configuration/register-secrets.ts";
+import { registerConfiguredSecrets } from "../../engine/external/register-secrets.ts";
 import { type AskedSecrets, askedSecrets, isUnanswered } from "../terminal/asked-secrets.ts";
 import { type HostLog, type HostLogTo, isLogProblem, openHostLog } from "../terminal/host-log.ts";
 import type { Options } from "./option.ts";

@@ -12,7 +12,7 @@ import {
   type StoredInstance,
   storedInstances,
   storedValue,
-} from "../../engine/json/stored-instances.ts";
+} from "../../engine/state/stored-instances.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options } from "../command-line/option.ts";
 import type {

@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { StoredInstance } from "../../engine/json/stored-instances.ts";
+import type { StoredInstance } from "../../engine/state/stored-instances.ts";
 import {
   formatAddress,
   type InstanceAddress,
@@ -17,7 +17,7 @@ import {
 import type { Context, ExitCode } from "../command.ts";
 import type { StateEditOption } from "../state/edit-stored.ts";
 import { editStored } from "../state/edit-stored.ts";
-import { addressesOf, selectInstances } from "../state/stored.ts";
+import { addressesOf, selectInstances } from "../../engine/state/select-instances.ts";
 
 /** An instance and where it goes. */
 interface Move {

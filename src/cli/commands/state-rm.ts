@@ -2,11 +2,11 @@
  * @module `conn3x state rm`
  */
 
-import type { StoredInstance } from "../../engine/json/stored-instances.ts";
+import type { StoredInstance } from "../../engine/state/stored-instances.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { StateEditOption } from "../state/edit-stored.ts";
 import { editStored } from "../state/edit-stored.ts";
-import { addressesOf, selectInstances } from "../state/stored.ts";
+import { addressesOf, selectInstances } from "../../engine/state/select-instances.ts";
 
 export function runStateRm(context: Context<StateEditOption>): Promise<ExitCode> {
   const { terminal, args } = context;

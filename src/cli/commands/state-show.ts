@@ -2,11 +2,11 @@
  * @module `conn3x state show`
  */
 
-import { storedInstances } from "../../engine/json/stored-instances.ts";
+import { storedInstances } from "../../engine/state/stored-instances.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";
 import { readStored } from "../state/state-backend.ts";
-import { selectInstances } from "../state/stored.ts";
+import { selectInstances } from "../../engine/state/select-instances.ts";
 import { showInstances } from "./show.ts";
 
 export async function runStateShow({

@@ -9,7 +9,7 @@ import { at } from "../../values/path.ts";
 import { isNull, isUnknown, objectValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { entriesOf } from "../render/value-lines.ts";
-import type { SnapshotFile } from "./read-snapshot.ts";
+import type { SnapshotFile } from "../../engine/json/read-snapshot.ts";
 
 export interface Difference {
   readonly address: string;

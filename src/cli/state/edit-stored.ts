@@ -5,7 +5,7 @@
 
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { editState, type State, type StateStore } from "../../engine/index.ts";
-import { type StoredInstance, storedInstances } from "../../engine/json/stored-instances.ts";
+import { type StoredInstance, storedInstances } from "../../engine/state/stored-instances.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
 import type { EngineOption, LockOption, StateOption } from "../command-line/shared-options.ts";

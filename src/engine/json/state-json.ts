@@ -8,7 +8,7 @@ import { exactJson } from "./exact-json.ts";
 import { objectText, plainText } from "./json-object.ts";
 import { type InstanceName, memberItems, modulesJson, urnMember } from "./modules-json.ts";
 import { outputsMember } from "./output-json.ts";
-import { isProblem, type StoredInstance, storedInstances, storedValue } from "./stored-instances.ts";
+import { isProblem, type StoredInstance, storedInstances, storedValue } from "../state/stored-instances.ts";
 import type { UrnOf } from "./urn-of.ts";
 import { sensitiveMask } from "./value-mask.ts";
 

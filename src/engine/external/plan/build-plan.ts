@@ -31,7 +31,7 @@ import {
   storedResources,
   variablesIn,
 } from "./plan-facts.ts";
-import { type PlanValue, planValue, unknownSchema } from "./plan-values.ts";
+import { type PlanValue, planValue, unknownSchema } from "../../json/plan-values.ts";
 import { actionFrom, actionsOf, isForgotten } from "./planned-action.ts";
 import { isOurType, resourceOf, type Subjects } from "./subjects.ts";
 

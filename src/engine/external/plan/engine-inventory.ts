@@ -4,7 +4,7 @@
  */
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { Inventory, inventoryOf, type Loaded, type SelectionNames } from "../../index.ts";
-import type { Engine } from "../program/engine.ts";
+import type { Engine } from "../program/program-runner.ts";
 import { type RunSettings, variableArguments } from "../run/plan-run.ts";
 
 /** By circuit, then by host. */

@@ -16,7 +16,7 @@ import {
   type PriorInstance,
 } from "../../index.ts";
 import { arrayAt, fieldOf, type Json, numberAt, objectAt, textAt } from "../program/json.ts";
-import { planValue } from "./plan-values.ts";
+import { planValue } from "../../json/plan-values.ts";
 
 const storedFacts: WantedJson = {
   address: true,

@@ -7,7 +7,7 @@ import { providerSchema } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { type VariableInput, validateHosts } from "../../index.ts";
 import { takeInJournal } from "../state/external-state.ts";
-import type { Engine } from "./engine.ts";
+import type { Engine } from "./program-runner.ts";
 
 const provider = { schema: providerSchema };
 

@@ -15,7 +15,7 @@ import { stateText } from "../state/external-state.ts";
 import type { ImportSource } from "../state/import-logins.ts";
 import { type StoredForRead, storedForReads } from "../state/stored-for-reads.ts";
 import type { ReadLogins } from "../state/stored-logins.ts";
-import { type Engine, openEngine } from "./engine.ts";
+import { type Engine, openEngine } from "./program-runner.ts";
 import { initialise, needsInitialising } from "./prepare.ts";
 import { type EngineProgram, findProgram } from "./program.ts";
 

@@ -9,7 +9,7 @@ import { withMark } from "../../../values/marks.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue, type Value } from "../../../values/value.ts";
 import type { ApplyOutcome, Event, FailedInstance, Plan, PlannedChange } from "../../index.ts";
-import type { Streamed } from "../program/engine.ts";
+import type { Streamed } from "../program/program-runner.ts";
 import { fieldOf } from "../program/json.ts";
 
 /** @param events of the apply, in their order */

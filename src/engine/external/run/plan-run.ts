@@ -19,7 +19,7 @@ import { buildPlan } from "../plan/build-plan.ts";
 import { isPlan, planParts } from "../plan/plan-facts.ts";
 import { isOurType, resourceOf, subjectsOf } from "../plan/subjects.ts";
 import { plainComplaint } from "../program/complaint.ts";
-import type { Engine, Streamed } from "../program/engine.ts";
+import type { Engine, Streamed } from "../program/program-runner.ts";
 import { type Json, parsedPart } from "../program/json.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { type StoredLogins, storedLogins } from "../state/stored-logins.ts";

@@ -3,7 +3,7 @@ import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Action } from "../../../revision/decision.ts";
 import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { Streamed } from "../program/engine.ts";
+import type { Streamed } from "../program/program-runner.ts";
 import { changeOf, planOf } from "../testing/changes.ts";
 import type { Stage } from "./rollout.ts";
 import { applyInStages } from "./staged-apply.ts";

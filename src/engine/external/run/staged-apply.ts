@@ -12,7 +12,7 @@ import {
 } from "../../index.ts";
 import { resourceOf } from "../plan/subjects.ts";
 import { targetsFor } from "../plan/targets.ts";
-import type { Streamed } from "../program/engine.ts";
+import type { Streamed } from "../program/program-runner.ts";
 import { applyOutcome } from "./apply-outcome.ts";
 import { deviation, isChanging, outOfTurn, pauseBefore, type Stage, whyNot } from "./rollout.ts";
 

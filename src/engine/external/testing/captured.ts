@@ -22,7 +22,7 @@ import { knownConfiguration } from "../plan/known-configuration.ts";
 import { planParts } from "../plan/plan-facts.ts";
 import { subjectsOf } from "../plan/subjects.ts";
 import { diagnosticReader } from "../program/diagnostics.ts";
-import type { Streamed } from "../program/engine.ts";
+import type { Streamed } from "../program/program-runner.ts";
 import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
 import { readUiLines } from "../run/ui-lines.ts";
 

@@ -4,7 +4,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { nearest } from "../../diagnostics/nearest.ts";
-import type { StoredInstance } from "../../engine/json/stored-instances.ts";
+import type { StoredInstance } from "./stored-instances.ts";
 import { moduleText, parseAddress } from "../../values/address.ts";
 
 /** The addresses without repetitions. */

@@ -3,10 +3,10 @@
  * the same shape.
  * Source: https://opentofu.org/docs/internals/json-format/#change-representation
  */
-import { BigFloat } from "../../../values/big-float.ts";
-import { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../../values/json/json-text.ts";
-import { withMark } from "../../../values/marks.ts";
-import { dynamicType, mapOf, type Type } from "../../../values/type.ts";
+import { BigFloat } from "../../values/big-float.ts";
+import { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../values/json/json-text.ts";
+import { withMark } from "../../values/marks.ts";
+import { dynamicType, mapOf, type Type } from "../../values/type.ts";
 import {
   boolValue,
   listValue,
@@ -19,9 +19,9 @@ import {
   tupleValue,
   unknownValue,
   type Value,
-} from "../../../values/value.ts";
-import { stepType } from "../../../values/walk.ts";
-import { fieldOf } from "../program/json.ts";
+} from "../../values/value.ts";
+import { stepType } from "../../values/walk.ts";
+import { fieldOf } from "../external/program/json.ts";
 
 export interface PlanValue {
   readonly known: Json | undefined;

@@ -1,7 +1,7 @@
 /** The three trees of a JSON plan, by hand. */
 import { expect, test } from "vitest";
-import { parseJson } from "../../../values/json/json-text.ts";
-import { withMark } from "../../../values/marks.ts";
+import { parseJson } from "../../values/json/json-text.ts";
+import { withMark } from "../../values/marks.ts";
 import {
   dynamicType,
   listOf,
@@ -11,7 +11,7 @@ import {
   setOf,
   stringType,
   type Type,
-} from "../../../values/type.ts";
+} from "../../values/type.ts";
 import {
   isNull,
   listValue,
@@ -24,7 +24,7 @@ import {
   tupleValue,
   unknownValue,
   type Value,
-} from "../../../values/value.ts";
+} from "../../values/value.ts";
 import { planValue, unknownSchema } from "./plan-values.ts";
 
 const value = (known: string, type: Type, unknown = "false", sensitive = "false"): Value =>
