@@ -2,9 +2,9 @@
  * @module `conn3x/analyzer`: what an analyzer is given and what it returns, in whatever form it is written. Types only.
  */
 
-import type { JsonObject, ResourceChange, Snapshot } from "../engine/json/snapshot.ts";
+import type { JsonObject, ResourceChange, Snapshot } from "../engine/json/index.ts";
 
-export type { Json, JsonObject, ResourceChange, Snapshot, WrittenSetting } from "../engine/json/snapshot.ts";
+export type { Json, JsonObject, ResourceChange, Snapshot, WrittenSetting } from "../engine/json/index.ts";
 
 /** The default export of an analyzer's file. */
 export interface Analyzer {

@@ -3,14 +3,13 @@
  */
 
 import { errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { chosenEngine } from "../engine/external/program/program.ts";
-import { type Plan, planHasChanges, readSavedPlan } from "../engine/index.ts";
+import { type Plan, planHasChanges } from "../engine/index.ts";
 import type { Context, ExitCode } from "./command.ts";
 import type { FlagSpec } from "./command-line/option.ts";
 import { optionsOfPlanning, variablesOfPlanning } from "./command-line/saved-plan-options.ts";
 import type { PlanModeOption, RunOption, SessionOption } from "./command-line/shared-options.ts";
 import { nothingLeftUnread } from "./render/unread-hosts.ts";
-import { type Planned, type Planning, withPlan } from "./run-session.ts";
+import { type Planned, withPlan } from "./run-session.ts";
 import { isApproved, nobodyToAsk, type Question } from "./terminal/approval.ts";
 
 /** What a person is asked about a plan. */
@@ -21,24 +20,18 @@ export async function applySaved(
   context: Context<RunOption | PlanModeOption>,
   path: string,
 ): Promise<ExitCode> {
-  const embedded = chosenEngine(context.options.value("engine"), process.env) === undefined;
   const misplaced = optionsOfPlanning(context.options, path);
   if (misplaced !== undefined) {
     context.terminal.report([misplaced]);
     return 1;
   }
-  if (!embedded) {
-    const planning: Planning = { mode: "normal", operation: "OperationTypeApply", savedFile: path };
-    return withPlan(context, planning, applyAsMade);
-  }
-  const { plan: saved, problem } = await readSavedPlan(path);
-  const wrong = saved === undefined ? problem : variablesOfPlanning(context.options, saved.options, path);
-  if (saved === undefined || wrong !== undefined) {
-    context.terminal.report(wrong === undefined ? [] : [wrong]);
+  const saved = await context.engine.openPlanFile(path);
+  const problem = "problem" in saved ? saved.problem : variablesOfPlanning(context.options, saved, path);
+  if ("problem" in saved || problem !== undefined) {
+    context.terminal.report(problem === undefined ? [] : [problem]);
     return 1;
   }
-  const planning: Planning = { mode: saved.options.mode, operation: "OperationTypeApply", saved };
-  return withPlan(context, planning, applyAsMade);
+  return withPlan(context, { mode: saved.mode, operation: "OperationTypeApply", saved }, applyAsMade);
 }
 
 function applyAsMade(planned: Planned): Promise<ExitCode> {

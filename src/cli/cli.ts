@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import { embeddedEngine, selectEngine } from "../engine/index.ts";
 import { optimizeLater } from "../platform/v8/flags.ts";
 import { keepHeapSmall } from "../platform/v8/heap.ts";
 import { settingsFile } from "../plugins/settings-file.ts";
@@ -12,7 +13,7 @@ import type { ExitCode } from "./command.ts";
 import { type Parsed, parseCommandLine } from "./command-line/command-line.ts";
 import { environmentArgumentsProblem } from "./command-line/environment-arguments.ts";
 import type { Options } from "./command-line/option.ts";
-import type { GlobalOption } from "./command-line/shared-options.ts";
+import type { EngineOption, GlobalOption } from "./command-line/shared-options.ts";
 import { commandSet } from "./commands.ts";
 import { checkDirectoryChange, confineCommand } from "./confinement.ts";
 import { limitPrograms } from "./programs.ts";
@@ -56,24 +57,28 @@ async function called(parsed: Parsed, terminal: Terminal): Promise<ExitCode> {
     terminal.report([errorDiagnostic("directory-not-found", "No such directory", detail)]);
     return 1;
   }
+  const engineOption = options.declaring<EngineOption>("engine");
+  const engine =
+    engineOption === undefined ? embeddedEngine : selectEngine(engineOption.value("engine"), process.env);
   const refused =
-    limitPrograms(command, options) ??
+    limitPrograms(command, options, engine) ??
     confineCommand(command, options, args) ??
-    environmentArgumentsProblem(command, options, process.env);
+    environmentArgumentsProblem(command, options, engine, process.env);
   if (refused !== undefined) {
     terminal.report([refused]);
     return 1;
   }
+  const context = { terminal, options, args, engine, cli: { commandSet, run: runCli } };
   if (command.isWithoutConfiguration !== true && existsSync(settingsFile)) {
     const { preparePlugins } = await import("./plugins/prepare.ts");
-    const problems = await preparePlugins({ terminal, options, args });
+    const problems = await preparePlugins(context);
     if (problems.length > 0) {
       terminal.report(problems);
       return 1;
     }
   }
   const run = await command.load();
-  return run({ terminal, options, args });
+  return run(context);
 }
 
 function enter(directory: string): boolean {

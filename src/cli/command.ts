@@ -1,6 +1,7 @@
 /**
  * @module The interface of a command.
  */
+import type { Engine } from "../engine/index.ts";
 import type { FlagSpec, ListSpec, OptionSpec, Options, ValueSpec } from "./command-line/option.ts";
 import type { GlobalOption } from "./command-line/shared-options.ts";
 import type { Terminal } from "./terminal/terminal.ts";
@@ -14,6 +15,16 @@ export interface Context<Spec extends OptionSpec = never> {
   readonly options: Options<Spec>;
   /** The arguments without options, in order. */
   readonly args: readonly string[];
+  /** The selected engine. Commands without the `-engine` option get the embedded engine. */
+  readonly engine: Engine;
+  readonly cli: Cli;
+}
+
+/** The program that a command belongs to, for commands that describe or call other commands. */
+export interface Cli {
+  readonly commandSet: CommandSet;
+  /** Runs another command line in this process. `argv` excludes the name of the program. */
+  run(argv: readonly string[]): Promise<ExitCode>;
 }
 
 /** Something that is given without a name. */
@@ -68,6 +79,13 @@ export const command = <const Spec extends OptionSpec>(
 export interface CommandGroup {
   readonly name: string;
   readonly summary: string;
+}
+
+/** Everything that can be called. */
+export interface CommandSet {
+  readonly commands: readonly Command[];
+  readonly groups: readonly CommandGroup[];
+  readonly globals: readonly OptionSpec[];
 }
 
 /** `[options] ADDRESS [NAME...]`: what comes after the command's name. */

@@ -2,9 +2,8 @@
  * @module All commands in the order of the help. The code of a command is loaded when it is called.
  */
 import { circuitsCommands } from "./circuits-commands.ts";
-import { type Command, type CommandGroup, command } from "./command.ts";
+import { type Command, type CommandGroup, type CommandSet, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
-import type { CommandSet } from "./command-line/command-line.ts";
 import { oneOf } from "./command-line/option.ts";
 import {
   askBecomePass,

@@ -4,11 +4,11 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { chosenEngine } from "../engine/external/program/program.ts";
+import type { Engine } from "../engine/index.ts";
 import { startNoPrograms } from "../platform/process/start.ts";
 import type { Command } from "./command.ts";
 import type { Options } from "./command-line/option.ts";
-import type { EngineOption, GlobalOption, HostLogOption } from "./command-line/shared-options.ts";
+import type { GlobalOption, HostLogOption } from "./command-line/shared-options.ts";
 
 /** Its throw-away host is a process of this machine. */
 const runsItsOwn = ["demo"];
@@ -20,17 +20,20 @@ export function noExecFlag(options: Options<never>): "-untrusted" | "-no-exec" |
 }
 
 /** Called before a command is: nothing of a configuration was read yet. @returns why it cannot be called so */
-export function limitPrograms({ name }: Command, options: Options<GlobalOption>): Diagnostic | undefined {
-  const engines = options.declaring<EngineOption>("engine");
-  const engine = engines && chosenEngine(engines.value("engine"), process.env);
+export function limitPrograms(
+  { name }: Command,
+  options: Options<GlobalOption>,
+  engine: Engine,
+): Diagnostic | undefined {
+  const { startsPrograms } = engine.capabilities;
   const flag = noExecFlag(options);
   const [logsIn, isRefused] = [options.declaring<HostLogOption>("no-exec") !== undefined, flag !== undefined];
-  if (isRefused && engine !== undefined)
+  if (isRefused && startsPrograms)
     return errorDiagnostic(
       "conflicting-options",
       `${flag} and -engine exclude each other`,
-      `${engine} is a program, and starts others: providers, and what a configuration has it run. -engine=embedded starts none.`,
+      `${engine.name} is a program, and starts others: providers, and what a configuration has it run. -engine=embedded starts none.`,
     );
-  if (isRefused || (!logsIn && engine === undefined && !runsItsOwn.includes(name))) startNoPrograms();
+  if (isRefused || (!logsIn && !startsPrograms && !runsItsOwn.includes(name))) startNoPrograms();
   return undefined;
 }

@@ -2,19 +2,21 @@
  * @module A command's connections to hosts, the provider that uses them, and what ^C does to both: opened together, and
  * closed whatever happens.
  */
-import { createProvider, type Provider } from "../core/index.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { createSessionPool, type SessionPool, type SessionPoolOptions } from "../host/ssh/index.ts";
-import { sshWarnings } from "./configuration/ssh-warnings.ts";
+
+import { createProvider } from "../core/index.ts";
+import { type Diagnostic, type DiagnosticTitle, warningDiagnostic } from "../diagnostics/diagnostic.ts";
+import type { Connections, Project } from "../engine/index.ts";
+import { createSessionPool, type LoginWarning, type SessionPoolOptions } from "../host/ssh/index.ts";
+import type { Context } from "./command.ts";
+import type { LoginOption } from "./command-line/shared-options.ts";
+import { type AskedSecrets, askedSecrets, isUnanswered } from "./terminal/asked-secrets.ts";
+import { type HostLog, isLogProblem, openHostLog } from "./terminal/host-log.ts";
 import { type Interrupts, listenForInterrupts } from "./terminal/interrupts.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
-export interface Sessions {
-  readonly sessions: SessionPool;
-  readonly provider: Provider;
+/** The connections of a command, with its interrupt handling. */
+export interface Sessions extends Connections {
   readonly interrupts: Interrupts;
-  /** Aborted by the second ^C. */
-  readonly hurry: AbortSignal;
 }
 
 export interface SessionsUse {
@@ -42,10 +44,48 @@ export async function withSessions<T>(
     if (interrupts.phase() === "reading") void sessions.close();
   });
   try {
-    return await act({ sessions, provider, interrupts, hurry: hurry.signal });
+    const { signal } = interrupts;
+    const onDelegated = () => interrupts.enter("waiting");
+    return await act({ sessions, provider, interrupts, signal, hurry: hurry.signal, onDelegated });
   } finally {
     interrupts.close();
     await provider.close();
     await sessions.close();
   }
 }
+
+/**
+ * Prepares the options of a command's session pool. Prompts for the requested secrets and opens the log.
+ *
+ * @param report receives later warnings about the log
+ * @returns the options, or an unreported error if a prompt is not answered or the log cannot be opened
+ */
+export async function poolOptions(
+  { options, terminal, engine }: Pick<Context<LoginOption>, "options" | "terminal" | "engine">,
+  { configuration, variables }: Pick<Project, "configuration" | "variables">,
+  report: (diagnostics: readonly Diagnostic[]) => void,
+): Promise<{ readonly pool: AskedSecrets & HostLog } | { readonly problem: Diagnostic }> {
+  const secrets = await askedSecrets(options);
+  if (isUnanswered(secrets)) return { problem: secrets };
+  await engine.registerSecrets({ configuration, variables });
+  const hidesCommands = !engine.capabilities.reportsSensitiveValues;
+  const log = openHostLog(options, { configuration, variables, report, err: terminal.err, hidesCommands });
+  return isLogProblem(log) ? { problem: log } : { pool: { ...secrets, ...log } };
+}
+
+/** Returns the pool option that reports login warnings as diagnostics. */
+export function sshWarnings(report: (diagnostics: readonly Diagnostic[]) => void): {
+  readonly warn: (warning: LoginWarning) => void;
+} {
+  return {
+    warn({ about, text }) {
+      const { code, summary } = titles[about];
+      report([warningDiagnostic(code, summary, text)]);
+    },
+  };
+}
+
+const titles: Readonly<Record<LoginWarning["about"], DiagnosticTitle>> = {
+  ssh_config: { code: "ssh-config-setting-ignored", summary: "Setting of ssh_config is not honoured" },
+  algorithms: { code: "weak-ssh-algorithms", summary: "Weak algorithms are allowed" },
+};

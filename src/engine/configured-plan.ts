@@ -1,6 +1,8 @@
 /**
  * @module What a configuration says by itself, without a state and without hosts: for analyzers.
  */
+
+import type { Configuration } from "../compiler/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
 import type { Expression } from "../lang/hcl/tree.ts";
@@ -9,11 +11,15 @@ import { convert, isConversionError } from "../values/convert.ts";
 import { markPaths } from "../values/marks.ts";
 import { at } from "../values/path.ts";
 import { sensitiveIn } from "../values/schema/sensitive-parts.ts";
+import { textsOf } from "../values/secrets/texts.ts";
 import { nullValue, type Value } from "../values/value.ts";
 import { getPath } from "../values/walk.ts";
+import { functionsFor } from "./evaluate/names/functions.ts";
 import { createWorld } from "./evaluate/names/world.ts";
 import { Problems } from "./evaluate/problems.ts";
 import { nothingKnown } from "./evaluate/resources/resource-values.ts";
+import type { VariableInput } from "./evaluate/variables/variable-input.ts";
+import { constraintOf, loadVariables } from "./evaluate/variables/variables.ts";
 import type { Plan, PlannedChange } from "./plan.ts";
 import {
   type HostsOptions,
@@ -87,4 +93,20 @@ export function rootEvaluator(options: HostsOptions, plan: Pick<Plan, "variables
     const { value, diagnostics } = evaluate(expression, world.scope({}));
     return { value, diagnostics: [...problems.splice(0), ...diagnostics] };
   };
+}
+
+/** Returns the strings in the values of the root module's sensitive and ephemeral variables. */
+export function secretVariableStrings(
+  configuration: Configuration,
+  inputs: readonly VariableInput[],
+): readonly string[] {
+  // The operation that uses the variables reports invalid values.
+  const problems = new Problems();
+  const declared = configuration.variables;
+  const functions = functionsFor(configuration.directory, { planTime: new Date() });
+  const constraints = new Map([...declared.values()].map((one) => [one, constraintOf(one, problems)]));
+  const values = loadVariables(declared, inputs, { functions, constraints, unset: "unknown" }, problems);
+  return [...declared.values()]
+    .filter(({ sensitive, ephemeral }) => sensitive || ephemeral)
+    .flatMap(({ name }) => [...textsOf(values.get(name)!)]);
 }

@@ -72,3 +72,13 @@ export type Event =
   | { readonly kind: "diagnostic"; readonly diagnostic: Diagnostic; readonly at: number };
 
 export type EventSink = (event: Event) => void;
+
+/** Returns the current time of the clock that events use, in milliseconds. */
+export const now = (): number => performance.now();
+
+/** Returns a sink that drops the refresh events. A saved plan replays its reads and does not contact the hosts. */
+export const withoutReads =
+  (events: EventSink): EventSink =>
+  (event) => {
+    if (event.kind !== "refresh_start" && event.kind !== "refresh_complete") events(event);
+  };

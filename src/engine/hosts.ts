@@ -3,12 +3,21 @@
  */
 
 import type { Configuration } from "../compiler/index.ts";
-import { configuredLogin, type NoLogin, type Provider, type ProviderLogins } from "../core/index.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import {
+  configuredLogin,
+  isUnreachable,
+  type NoLogin,
+  type Provider,
+  type ProviderLogins,
+} from "../core/index.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
+import { didYouMean } from "../diagnostics/nearest.ts";
+import type { SessionPool } from "../host/ssh/index.ts";
 import { inModule } from "../values/address.ts";
 import { groupBy } from "../values/group-by.ts";
 import { isNull } from "../values/value.ts";
 import { isEntries } from "../values/walk.ts";
+import { isLeft } from "./evaluate/hosts/host-pattern.ts";
 import { Inventory, inventoryOf } from "./evaluate/hosts/inventory.ts";
 import { type Loaded, type LoadedResource, load } from "./evaluate/load.ts";
 import { configurationsOf } from "./evaluate/modules/module-tree.ts";
@@ -18,26 +27,30 @@ import { Problems } from "./evaluate/problems.ts";
 import { expandResource, keysOf } from "./evaluate/resources/expansion.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { nothingKnown } from "./evaluate/resources/resource-values.ts";
-import { subjectOf } from "./evaluate/resources/subject.ts";
+import { circuitNames, subjectOf } from "./evaluate/resources/subject.ts";
 import type { VariableInput } from "./evaluate/variables/variable-input.ts";
 import { hostWindow } from "./plan/host-window.ts";
 import { configuredLogins } from "./plan/logins.ts";
-import type { SelectionNames } from "./select/names.ts";
+import { patternsIn, type SelectionNames, selectionNames } from "./select/names.ts";
 import { selectionOf } from "./select/selection.ts";
+import { limitProblems } from "./select/unknown-names.ts";
 
 /** As the session pool takes it. */
 type Login = Exclude<ReturnType<typeof configuredLogin>, NoLogin>;
 
-export interface HostName {
+interface HostName {
   readonly circuit: string;
   readonly host: string;
 }
 
-export interface CircuitHost extends HostName {
+interface CircuitHost extends HostName {
   readonly login: Login;
   /** Whether its circuit has `on_unreachable = "skip"`. */
   readonly isOptional: boolean;
 }
+
+/** A host of a circuit. It has no `login` if a part of the login is known only after an apply. */
+export type TargetHost = CircuitHost | HostName;
 
 export interface HostsOptions {
   readonly configuration: Configuration;
@@ -52,7 +65,7 @@ export interface HostsOptions {
  *
  * @param names only hosts that these choose, of a configuration for any engine
  */
-export function circuitHosts(
+function circuitHosts(
   options: HostsOptions,
   names?: SelectionNames,
 ): {
@@ -120,13 +133,92 @@ export function circuitHosts(
 }
 
 /**
+ * Returns the hosts that `-circuit` and `-limit` select, each once, without connecting to any of them. An empty result is an
+ * error.
+ */
+export function selectHosts(
+  options: HostsOptions,
+  { circuits, limits }: { readonly circuits: readonly string[]; readonly limits: readonly string[] },
+): { readonly hosts: readonly TargetHost[]; readonly diagnostics: readonly Diagnostic[] } {
+  const { hosts, withoutLogin, inventory, diagnostics } = circuitHosts(options);
+  // After an error the list may be incomplete, so a name that matches no host is not reported.
+  if (hasErrors(diagnostics)) return { hosts: [], diagnostics };
+  const { hosts: selected, problem } = filterHosts([...hosts, ...withoutLogin], inventory, circuits, limits);
+  return { hosts: selected, diagnostics: problem === undefined ? diagnostics : [...diagnostics, problem] };
+}
+
+/** A host that several circuits have is one host. */
+function filterHosts(
+  hosts: readonly TargetHost[],
+  inventory: Inventory,
+  circuits: readonly string[],
+  limits: readonly string[],
+) {
+  const names = [...new Set(hosts.flatMap(({ circuit }) => circuitNames(circuit)))];
+  const unknown = circuits.find((circuit) => !names.includes(circuit));
+  if (hosts.length > 0 && unknown !== undefined) {
+    const detail = `There is no circuit "${unknown}".${didYouMean(unknown, names)}`;
+    return { hosts: [], problem: errorDiagnostic("unknown-circuit", "No such circuit", detail) };
+  }
+  const patterns = patternsIn(limits);
+  const all = [...new Set(hosts.map(({ host }) => host))];
+  const [problem] = limitProblems(patterns, all, inventory);
+  if (hosts.length > 0 && problem !== undefined) return { hosts: [], problem };
+  const chosen = hosts.filter(
+    ({ circuit, host }) =>
+      (circuits.length === 0 || circuitNames(circuit).some((name) => circuits.includes(name))) &&
+      isLeft(patterns, host, inventory.groupsOf(host)),
+  );
+  const once = new Map(chosen.map((one) => [targetKey(one), one]));
+  // A host may only be skipped if all its circuits allow that.
+  for (const one of chosen) if ("login" in one && !one.isOptional) once.set(targetKey(one), one);
+  if (once.size > 0) return { hosts: [...once.values()] };
+  const detail =
+    hosts.length === 0
+      ? "The configuration has no circuit with hosts and steps."
+      : `No host fits. There are: ${all.join(", ")}.`;
+  return {
+    hosts: [],
+    problem: errorDiagnostic("no-hosts-selected", "There is no host to run it on", detail),
+  };
+}
+
+const targetKey = (target: TargetHost): string =>
+  "login" in target
+    ? `${target.host} ${target.login.address}:${target.login.port}`
+    : `${target.host} of ${target.circuit}`;
+
+/** Returns a function that finds a host's name by its address and port. Only logins that are known before planning count. */
+export function createHostNameLookup(options: HostsOptions): (endpoint: Endpoint) => string | undefined {
+  // Blocks that only an external engine supports must not prevent the evaluation of the hosts.
+  const configuration = { ...options.configuration, foreign: [], backend: undefined, diagnostics: [] };
+  const { hosts } = circuitHosts({ ...options, configuration });
+  const names = new Map(hosts.toReversed().map(({ host, login }) => [endpointKey(login), host]));
+  return (endpoint) => names.get(endpointKey(endpoint));
+}
+
+type Endpoint = Pick<Login, "address" | "port">;
+
+const endpointKey = ({ address, port }: Endpoint): string => `${address}:${port}`;
+
+/** Returns the selection with `skipped` set to the unreachable hosts that `on_unreachable = "skip"` excludes. */
+export async function skipUnreachableHosts(
+  { configuration, variables }: Omit<HostsOptions, "provider">,
+  selection: SelectionNames,
+  { provider, sessions }: { readonly provider: Provider; readonly sessions: SessionPool },
+): Promise<SelectionNames> {
+  const names = selectionNames(selection);
+  return { ...names, skipped: await skippedHosts({ configuration, variables, provider }, names, sessions) };
+}
+
+/**
  * The hosts that a run leaves out: they do not answer, and each chosen circuit that has them says `on_unreachable = "skip"`.
  * Costs nothing where no circuit does. What is wrong with the configuration is left for the run to report.
  */
-export async function skippedHosts(
+async function skippedHosts(
   options: HostsOptions,
   names: SelectionNames,
-  isUnreachable: (login: Login) => Promise<boolean>,
+  sessions: SessionPool,
 ): Promise<readonly string[]> {
   const circuits = [...configurationsOf(options.configuration)].flatMap(
     ({ configuration }) => configuration.circuits,
@@ -136,7 +228,9 @@ export async function skippedHosts(
   const byName = groupBy(circuitHosts(options, names).hosts, ({ host }) => host);
   const skipped = [...byName].map(async ([host, entries]) => {
     if (!entries.every(({ isOptional }) => isOptional)) return [];
-    const away = await window.run(host, () => Promise.all(entries.map(({ login }) => isUnreachable(login))));
+    const away = await window.run(host, () =>
+      Promise.all(entries.map(({ login }) => isUnreachable(sessions, login))),
+    );
     return away.includes(false) ? [] : [host];
   });
   return (await Promise.all(skipped)).flat();

@@ -83,6 +83,19 @@ export function validateConfiguration(options: ValidateOptions, visit?: Visit): 
   );
 }
 
+/** Adds an unknown value for each variable without an input, because an unreadable source may have set that variable. */
+export function withUnreadVariables(
+  inputs: readonly VariableInput[],
+  { variables }: Configuration,
+): readonly VariableInput[] {
+  const given = new Set(inputs.map(({ name }) => name));
+  const unread = [...variables.keys()].filter((name) => !given.has(name));
+  return [
+    ...inputs,
+    ...unread.map((name): VariableInput => ({ name, text: "", form: "broken", source: "" })),
+  ];
+}
+
 /** Is given each instance that could be evaluated. */
 type Visit = (loaded: LoadedResource, subject: Subject, key: InstanceKey, object: ConfiguredObject) => void;
 

@@ -14,7 +14,7 @@
  * name just one instance.
  */
 
-import type { InstanceAddress, InstanceKey, ModuleStep } from "./address.ts";
+import { type InstanceAddress, type InstanceKey, type ModuleStep, parseAddress } from "./address.ts";
 
 /** What a name says. */
 export interface InstanceName {
@@ -77,3 +77,14 @@ function keyOf({ each, count }: Readonly<Record<string, string | undefined>>): I
   if (each !== undefined) return decodeURIComponent(each);
   return count === undefined ? undefined : Number(count);
 }
+
+/** The name of an address; undefined for what is none: a part of a state that is kept aside (`… (deposed 1a2b3c4d)`). */
+export type UrnOf = (address: string) => string | undefined;
+
+/** Names of what a workspace has; the embedded engine stores everything in `default`. */
+export const urnsIn =
+  (workspace: string = defaultWorkspace): UrnOf =>
+  (address) => {
+    const parsed = parseAddress(address);
+    return parsed && formatUrn({ namespace: workspace, address: parsed });
+  };

@@ -18,13 +18,18 @@ import {
   rootEvaluator,
   type VariableInput,
 } from "../../engine/index.ts";
-import { type Declarations, declarationsOf, providerLogin } from "../../engine/json/declarations.ts";
-import { exactJson } from "../../engine/json/exact-json.ts";
-import { inOrder } from "../../engine/json/modules-json.ts";
-import { changeJson, planJson } from "../../engine/json/plan-json.ts";
-import { outputChanges } from "../../engine/json/plan-outputs-json.ts";
-import { runData } from "../../engine/json/run-data.ts";
-import { type UrnOf, urnsIn } from "../../engine/json/urn-of.ts";
+import {
+  changeJson,
+  type Declarations,
+  declarationsOf,
+  exactJson,
+  inOrder,
+  outputChanges,
+  planJson,
+  providerLogin,
+  runData,
+} from "../../engine/json/index.ts";
+import { type UrnOf, urnsIn } from "../../values/urn.ts";
 import type { ResourceChange, Snapshot } from "../analyzer.ts";
 import { sensitiveValue } from "../json.ts";
 import { secretsIn } from "../secret-patterns.ts";

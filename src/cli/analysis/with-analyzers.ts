@@ -1,18 +1,19 @@
 /**
  * @module Analyzers between a plan and whatever is done with it, whichever engine made it.
  */
+
 import { type Analyzers, openAnalyzers } from "../../analyzers/analyze.ts";
 import type { AnalyzerSelection } from "../../analyzers/choose.ts";
 import { type Analysis, notAnalyzed, openFindings } from "../../analyzers/finding.ts";
 import type { PlanSource } from "../../analyzers/input/deployment.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import type { Plan } from "../../engine/index.ts";
 import type { ExitCode } from "../command.ts";
-import type { AnalyzerOption } from "../command-line/analyzer-options.ts";
-import { selectedAnalyzers } from "../command-line/analyzer-options.ts";
+import { type AnalyzerOption, selectedAnalyzers } from "../command-line/analyzer-options.ts";
 import type { Options } from "../command-line/option.ts";
 import type { ReadConfiguration } from "../configuration/configuration.ts";
-import type { Planned } from "../run-session.ts";
+import type { Interrupts } from "../terminal/interrupts.ts";
 import type { View } from "../terminal/view.ts";
 import { writeFindings } from "./findings-file.ts";
 
@@ -22,7 +23,7 @@ export async function withAnalyzers(
   source: PlanSource & ReadConfiguration,
   view: View,
   run: (
-    accepts: (planned: Planned) => Promise<boolean>,
+    accepts: (planned: { readonly plan: Plan; readonly interrupts: Interrupts }) => Promise<boolean>,
     onPlanned: Analyzers["onPlanned"],
   ) => Promise<ExitCode>,
 ): Promise<ExitCode> {

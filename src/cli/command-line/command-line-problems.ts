@@ -4,9 +4,8 @@
 import type { CommanderError } from "commander";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
-import { type Command, usageOf } from "../command.ts";
+import { type Command, type CommandSet, usageOf } from "../command.ts";
 import { absentOptions, ansibleOptions } from "./absent-options.ts";
-import type { CommandSet } from "./command-line.ts";
 
 /** @param argv as typed; `normal` the same in the parser's spelling */
 export function problemOf(

@@ -1,9 +1,10 @@
 /**
  * @module Parses a command line into a command, its options and its arguments.
  */
+
 import { CommanderError, InvalidArgumentError, Option, Command as Parser } from "commander";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { type ArgumentSpec, type Command, type CommandGroup, usageOf } from "../command.ts";
+import { type ArgumentSpec, type Command, type CommandSet, usageOf } from "../command.ts";
 import { normalizeArguments, type Spellings } from "./arguments.ts";
 import { noCommand, problemOf, unknownHelp } from "./command-line-problems.ts";
 import type { GivenLists, OptionSpec, Options } from "./option.ts";
@@ -17,13 +18,6 @@ export type Parsed =
     }
   | { readonly kind: "help"; readonly text: string; readonly asked: boolean }
   | { readonly kind: "problem"; readonly problem: Diagnostic };
-
-/** Everything that can be called. */
-export interface CommandSet {
-  readonly commands: readonly Command[];
-  readonly groups: readonly CommandGroup[];
-  readonly globals: readonly OptionSpec[];
-}
 
 /** @param argv without the names of interpreter and program */
 export function parseCommandLine(argv: readonly string[], set: CommandSet): Parsed {

@@ -2,8 +2,7 @@
  * @module Scripts that complete commands and options in a shell.
  * Source: bash(1) "Programmable Completion", zshcompsys(1), fish-completions(1).
  */
-import type { Command } from "../command.ts";
-import type { CommandSet } from "./command-line.ts";
+import type { Command, CommandSet } from "../command.ts";
 import { shownOptions } from "./option.ts";
 
 const shells = ["bash", "zsh", "fish"] as const;

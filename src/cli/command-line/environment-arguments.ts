@@ -2,8 +2,9 @@
  * @module Rejects options in `TF_CLI_ARGS` that the embedded engine would otherwise ignore.
  * Source: https://opentofu.org/docs/cli/config/environment-variables/#tf_cli_args-and-tf_cli_args_name
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { chosenEngine } from "../../engine/external/program/program.ts";
+import type { Engine } from "../../engine/index.ts";
 import type { Command } from "../command.ts";
 import type { Options } from "./option.ts";
 import type { EngineOption } from "./shared-options.ts";
@@ -28,17 +29,17 @@ const harmlessOptions: ReadonlySet<string> = new Set([
  * Checks `TF_CLI_ARGS` and `TF_CLI_ARGS_command`. Ignoring `-target` or `-var-file` there would apply changes that the user
  * did not request.
  *
- * @returns an error that names the first such option without its value, or undefined if there is none or the
- *   command does not use the embedded engine
+ * @returns an error that names the first such option without its value, or undefined if there is none, the
+ *   command uses no engine, or the engine honors these variables
  */
 export function environmentArgumentsProblem(
   command: Pick<Command, "name">,
   given: Options<never>,
+  engine: Engine,
   environment: NodeJS.ProcessEnv,
 ): Diagnostic | undefined {
-  const engineOption = given.declaring<EngineOption>("engine");
-  if (engineOption === undefined || chosenEngine(engineOption.value("engine"), environment) !== undefined)
-    return undefined;
+  const usesEngine = given.declaring<EngineOption>("engine") !== undefined;
+  if (!usesEngine || engine.capabilities.readsEnvironmentArguments) return undefined;
   for (const variable of ["TF_CLI_ARGS", `TF_CLI_ARGS_${command.name.replace(/[ -]/g, "_")}`]) {
     const options = [...(environment[variable] ?? "").matchAll(/(?:^|\s)["']?--?([a-z][a-z-]*)/g)];
     const name = options.map((match) => match[1]!).find((option) => !harmlessOptions.has(option));

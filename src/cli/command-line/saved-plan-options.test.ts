@@ -12,7 +12,7 @@ function refused(...args: readonly string[]): string | undefined {
   const parsed = parseCommandLine(["apply", ...args, "p"], commandSet);
   if (parsed.kind !== "command") throw new Error(JSON.stringify(parsed));
   const { options } = parsed;
-  return (optionsOfPlanning(options, "p") ?? variablesOfPlanning(options, inputs, "p"))?.summary;
+  return (optionsOfPlanning(options, "p") ?? variablesOfPlanning(options, { inputs }, "p"))?.summary;
 }
 
 test.each([

@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { InputsOfPlan } from "../../engine/index.ts";
+import type { PlanFile } from "../../engine/index.ts";
 import { readOption } from "../configuration/variables.ts";
 import type { GivenLists, Options } from "./option.ts";
 import type { PlanModeOption, RunOption } from "./shared-options.ts";
@@ -36,9 +36,11 @@ export function optionsOfPlanning(
  */
 export function variablesOfPlanning(
   { lists: given }: GivenLists,
-  { ephemeral, variables }: InputsOfPlan,
+  { inputs }: Pick<PlanFile, "inputs">,
   path: string,
 ): Diagnostic | undefined {
+  if (inputs === undefined) return undefined;
+  const { ephemeral, variables } = inputs;
   const planned = new Map(variables.map(({ name, text }) => [name, text]));
   const counts = given.filter((option) =>
     readOption(option)?.inputs.some(

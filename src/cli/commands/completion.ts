@@ -5,9 +5,8 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { completionScript, isShell } from "../command-line/completion-script.ts";
-import { commandSet } from "../commands.ts";
 
-export async function runCompletion({ terminal, args }: Context): Promise<ExitCode> {
+export async function runCompletion({ terminal, args, cli }: Context): Promise<ExitCode> {
   const [shell = ""] = args;
   if (!isShell(shell)) {
     terminal.report([
@@ -19,6 +18,6 @@ export async function runCompletion({ terminal, args }: Context): Promise<ExitCo
     ]);
     return 1;
   }
-  terminal.data(completionScript(shell, commandSet));
+  terminal.data(completionScript(shell, cli.commandSet));
   return 0;
 }

@@ -2,12 +2,11 @@
  * @module `conn3x demo`
  */
 
-import { runCli } from "../cli.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { GlobalOption } from "../command-line/shared-options.ts";
 import { playDemo } from "../demo/demo.ts";
 
-export function runDemo({ terminal, options }: Context<GlobalOption>): Promise<ExitCode> {
+export function runDemo({ terminal, options, cli }: Context<GlobalOption>): Promise<ExitCode> {
   const looks = options.flag("no-color") ? ["-no-color"] : [];
-  return playDemo({ ...terminal, conn3x: (args) => runCli([...args, ...looks]) });
+  return playDemo({ ...terminal, conn3x: (args) => cli.run([...args, ...looks]) });
 }

@@ -4,13 +4,10 @@
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
-import { chosenEngine } from "../../engine/external/program/program.ts";
-import { externalLook } from "../../engine/external/state/external-look.ts";
-import { defaultParallelism, look, type Plan } from "../../engine/index.ts";
-import { type UrnOf, urnsIn } from "../../engine/json/urn-of.ts";
+import type { Plan } from "../../engine/index.ts";
 import { formatPath } from "../../values/path.ts";
+import { type UrnOf, urnsIn } from "../../values/urn.ts";
 import type { Context, ExitCode } from "../command.ts";
-import { poolOptions } from "../command-line/pool-options.ts";
 import type {
   EngineOption,
   json,
@@ -20,15 +17,12 @@ import type {
   shownDriftOptions,
 } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
-import { engineVariables } from "../configuration/variables.ts";
+import { selectionOf, toProject } from "../engine-requests.ts";
 import { shownJson } from "../json/value-json.ts";
 import { type Drifted, driftedOf, renderDrift } from "../render/drift.ts";
 import { planReport } from "../render/report.ts";
 import { wasReached } from "../render/unread-hosts.ts";
-import { reachableSelection } from "../run-session.ts";
-import { withSessions } from "../sessions.ts";
-import { urnsFor } from "../state/instance-name.ts";
-import { stateBackendOf } from "../state/state-backend.ts";
+import { poolOptions, withSessions } from "../sessions.ts";
 import { type Publish, withDocument } from "../terminal/document.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { createReporter } from "../terminal/reporter.ts";
@@ -45,57 +39,30 @@ type DriftOption =
 export const runDrift = (context: Context<DriftOption>): Promise<ExitCode> =>
   withDocument(context, (terminal, publish) => showDrift({ ...context, terminal }, publish));
 
-async function showDrift({ terminal, options }: Context<DriftOption>, publish: Publish): Promise<ExitCode> {
+async function showDrift(context: Context<DriftOption>, publish: Publish): Promise<ExitCode> {
+  const { terminal, options, engine } = context;
   const json = options.flag("json");
   const report = createReporter(json ? { report: () => {} } : terminal);
   const { configuration, variables, diagnostics } = await readConfiguration(options);
   report(diagnostics);
   if (hasErrors(diagnostics)) return failed(terminal, json, diagnostics);
-  const engine = chosenEngine(options.value("engine"), process.env);
-  const opened = await poolOptions(options, {
-    configuration,
-    variables,
-    report,
-    err: terminal.err,
-    otherEngine: engine !== undefined,
-  });
+  const project = toProject(options, { configuration, variables });
+  const opened = await poolOptions(context, project, report);
   if ("problem" in opened) {
     report([opened.problem]);
     return failed(terminal, json, [opened.problem]);
   }
   const use = { terminal, report, pool: opened.pool };
-  return withSessions(use, async ({ sessions, provider, interrupts, hurry }) => {
-    concealVariables(sessions, configuration, variables);
-    const selection = await reachableSelection(options, { configuration, variables }, { provider, sessions });
-    const found = await (engine === undefined
-      ? look({
-          configuration,
-          provider,
-          variables,
-          statePath: await stateBackendOf(options, configuration),
-          events: () => {},
-          ...selection,
-        })
-      : externalLook({
-          engine,
-          configuration,
-          sessions,
-          inputs: variables,
-          variables: engineVariables(options),
-          statePath: options.value("state"),
-          lockTimeout: 0,
-          parallelism: defaultParallelism,
-          signal: interrupts.signal,
-          hurry,
-          ...selection,
-        }));
+  return withSessions(use, async (connections) => {
+    concealVariables(connections.sessions, configuration, variables);
+    const found = await engine.detectDrift({ project, connections, selection: selectionOf(options) });
     const all = [...diagnostics, ...found.diagnostics];
-    if (interrupts.signal.aborted) return failed(terminal, json, all);
+    if (connections.interrupts.signal.aborted) return failed(terminal, json, all);
     report(found.diagnostics);
     const { plan } = found;
     if (plan === undefined) return failed(terminal, json, all);
     const drifted = driftedOf(plan.changes);
-    if (json) terminal.json(`${driftJson(plan, drifted, all, urnsFor(options))}\n`);
+    if (json) terminal.json(`${driftJson(plan, drifted, all, urnsIn(engine.workspace()))}\n`);
     else terminal.out(renderDrift(plan, { ...terminal, expand: options.flag("expand") }));
     publish(() => planReport(plan));
     if (drifted.length > 0) return 2;

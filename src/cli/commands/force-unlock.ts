@@ -2,40 +2,22 @@
  * @module `conn3x force-unlock`
  */
 
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";
-import { stateEngineOf, unlockStateWith } from "../state/engine-state.ts";
-import { stateBackendOf } from "../state/state-backend.ts";
+import { reportStateResult, stateRequest } from "../engine-requests.ts";
 import { isApproved, nobodyToAsk } from "../terminal/approval.ts";
 
 type UnlockOption = StateOption | EngineOption | FlagSpec<"force">;
 
 export async function runForceUnlock(context: Context<UnlockOption>): Promise<ExitCode> {
-  const { terminal, options, args } = context;
-  const engine = stateEngineOf(options);
-  if (engine !== undefined) {
-    if (options.value("state") !== undefined) {
-      terminal.report([ownBackendOnly]);
-      return 1;
-    }
-    return (await isWanted(context, "the state")) ? unlockStateWith(engine, context) : 1;
-  }
-  const [id = ""] = args;
-  const backend = await stateBackendOf(options);
-  if (!(await isWanted(context, backend.name))) return 1;
-  try {
-    const problem = await backend.forceUnlock(id);
-    if (problem === undefined) {
-      terminal.out(`The state is unlocked: ${backend.name}.\n`);
-      return 0;
-    }
-    terminal.report([problem]);
-    return 1;
-  } finally {
-    await backend.close();
-  }
+  const { terminal, args, engine } = context;
+  const [lockId = ""] = args;
+  const confirm = (stateName: string) => isWanted(context, stateName);
+  const result = await engine.forceUnlock({ ...stateRequest(context), lockId, confirm });
+  if (result === undefined) return 1;
+  if (result.unlocked !== undefined) terminal.out(`The state is unlocked: ${result.unlocked}.\n`);
+  return reportStateResult(terminal, result);
 }
 
 async function isWanted({ terminal, options }: Context<UnlockOption>, name: string): Promise<boolean> {
@@ -50,9 +32,3 @@ async function isWanted({ terminal, options }: Context<UnlockOption>, name: stri
   terminal.report([nobodyToAsk(question)]);
   return false;
 }
-
-const ownBackendOnly: Diagnostic = errorDiagnostic(
-  "option-requires-embedded-engine",
-  "-state is for the embedded engine",
-  "Other engines end locks only where the configuration has the state. Leave -state out, or -engine.",
-);

@@ -6,7 +6,7 @@ import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import { visible } from "../../diagnostics/visible.ts";
 import { outputValue, outputValues, type StateOutput } from "../../engine/index.ts";
-import { compactJson, outputsJson } from "../../engine/json/output-json.ts";
+import { compactJson, outputsJson } from "../../engine/json/index.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { showValue } from "../../values/show.ts";
@@ -14,14 +14,14 @@ import { stringType } from "../../values/type.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";
+import { stateRequest } from "../engine-requests.ts";
 import { outputText } from "../render/state.ts";
-import { readStored } from "../state/state-backend.ts";
 
 type OutputOption = StateOption | EngineOption | FlagSpec<"json" | "raw">;
 
 export async function runOutput(context: Context<OutputOption>): Promise<ExitCode> {
-  const { terminal, options, args } = context;
-  const { file, problem } = await readStored(options);
+  const { terminal, args, engine } = context;
+  const { file, problem } = await engine.readState(stateRequest(context));
   if (file === undefined) {
     terminal.report([problem]);
     return 1;

@@ -4,16 +4,15 @@
 
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { chosenEngine } from "../../engine/external/program/program.ts";
 import { type Plan, planHasChanges } from "../../engine/index.ts";
-import { planJson } from "../../engine/json/plan-json.ts";
+import { planJson } from "../../engine/json/index.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
+import { urnsIn } from "../../values/urn.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options, ValueSpec } from "../command-line/option.ts";
-import type { EngineOption, PlanModeOption, RunOption } from "../command-line/shared-options.ts";
+import type { PlanModeOption, RunOption } from "../command-line/shared-options.ts";
 import { wasReached } from "../render/unread-hosts.ts";
 import { withPlan } from "../run-session.ts";
-import { urnsFor } from "../state/instance-name.ts";
 
 type PlanOption =
   | RunOption
@@ -22,7 +21,7 @@ type PlanOption =
   | ValueSpec<"out" | "plan-json" | "diff">;
 
 export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
-  const { terminal, options } = context;
+  const { terminal, options, engine } = context;
   const mode = modeOf(options);
   if (mode === undefined) {
     terminal.report([bothModes]);
@@ -48,13 +47,15 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
       if (hasErrors(problems)) return 1;
       if (!options.flag("json"))
         view.terminal.out(
-          `\nSaved to ${out}. To do exactly this: conn3x apply ${engineOption(options)}${out}\n`,
+          `\nSaved to ${out}. To do exactly this: conn3x apply ${[...engine.selectingOptions, out].join(" ")}\n`,
         );
     }
     const file = options.value("plan-json");
     if (file !== undefined) {
       try {
-        await replaceFile(file, `${planJson(plan, configuration, urnsFor(options))}\n`, { mode: 0o600 });
+        await replaceFile(file, `${planJson(plan, configuration, urnsIn(engine.workspace()))}\n`, {
+          mode: 0o600,
+        });
       } catch (error) {
         view.report([
           errorDiagnostic(
@@ -69,12 +70,6 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
     if (!options.flag("detailed-exitcode")) return 0;
     return planHasChanges(plan) ? 2 : wasReached(plan) ? 0 : 3;
   });
-}
-
-/** A plan is for the engine that made it. */
-function engineOption(options: Options<EngineOption>): string {
-  const engine = options.value("engine");
-  return chosenEngine(engine, process.env) === undefined || engine === undefined ? "" : `-engine=${engine} `;
 }
 
 /** Undefined when they exclude each other. */

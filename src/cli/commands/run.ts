@@ -3,26 +3,15 @@
  */
 
 import { createProvider, hostError } from "../../core/index.ts";
-import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../diagnostics/nearest.ts";
-import {
-  type CircuitHost,
-  circuitHosts,
-  circuitNames,
-  type HostName,
-  Inventory,
-  isLeft,
-  limitProblems,
-  patternsIn,
-} from "../../engine/index.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { selectHosts, type TargetHost } from "../../engine/index.ts";
 import { createSessionPool, HostError, type SessionPool } from "../../host/ssh/index.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, ListSpec, ValueSpec } from "../command-line/option.ts";
-import { poolOptions } from "../command-line/pool-options.ts";
 import type { LoginOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
-import { sshWarnings } from "../configuration/ssh-warnings.ts";
 import { type HostOutput, hostOutputJson, hostOutputText } from "../render/host-output.ts";
+import { poolOptions, sshWarnings } from "../sessions.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { listenForInterrupts } from "../terminal/interrupts.ts";
 
@@ -33,7 +22,8 @@ type HostCommandOption =
   | FlagSpec<"json">;
 
 /** Runs a command on hosts side by side; 1 when it failed on one. */
-export async function runRun({ terminal, options, args }: Context<HostCommandOption>): Promise<ExitCode> {
+export async function runRun(context: Context<HostCommandOption>): Promise<ExitCode> {
+  const { terminal, options } = context;
   const json = options.flag("json");
   const reported: Diagnostic[] = [];
   const report = (found: readonly Diagnostic[]): void => {
@@ -43,7 +33,7 @@ export async function runRun({ terminal, options, args }: Context<HostCommandOpt
   const relay = (output: HostOutput): void => {
     if (!json) terminal.out(hostOutputText(output, terminal.colors));
   };
-  const { outputs, stopped } = await runOnHosts({ options, args }, terminal, { report, relay: relay });
+  const { outputs, stopped } = await runOnHosts(context, { report, relay: relay });
   if (json) terminal.json(`${hostOutputJson(outputs, reported)}\n`);
   const failed =
     stopped || hasErrors(reported) || outputs.some(({ status, skipped }) => status !== 0 && !skipped);
@@ -63,20 +53,11 @@ interface Ran {
   readonly stopped: boolean;
 }
 
-async function runOnHosts(
-  { options, args }: Pick<Context<HostCommandOption>, "options" | "args">,
-  terminal: Context["terminal"],
-  { report, relay }: RunOutput,
-): Promise<Ran> {
+async function runOnHosts(context: Context<HostCommandOption>, { report, relay }: RunOutput): Promise<Ran> {
+  const { terminal, options, args } = context;
   const nothing: Ran = { outputs: [], stopped: false };
   const { configuration, variables, diagnostics } = await readConfiguration(options);
-  const opened = await poolOptions(options, {
-    configuration,
-    variables,
-    report,
-    err: terminal.err,
-    otherEngine: false,
-  });
+  const opened = await poolOptions(context, { configuration, variables }, report);
   if ("problem" in opened) {
     report([opened.problem]);
     return nothing;
@@ -84,14 +65,11 @@ async function runOnHosts(
   const sessions = createSessionPool({ ...sshWarnings(report), ...opened.pool });
   concealVariables(sessions, configuration, variables);
   const provider = createProvider({ sessions });
-  const found = hasErrors(diagnostics)
-    ? { hosts: [], withoutLogin: [], inventory: new Inventory(new Map()), diagnostics: [] }
-    : circuitHosts({ configuration, provider, variables });
-  const every = [...found.hosts, ...found.withoutLogin];
-  const { hosts, problem } = selected(every, found.inventory, options.list("circuit"), options.list("limit"));
-  const before = [...diagnostics, ...found.diagnostics];
-  // Where the hosts could not be found out nothing is known of who is missing.
-  const all = hasErrors(before) || problem === undefined ? before : [...before, problem];
+  const selection = { circuits: options.list("circuit"), limits: options.list("limit") };
+  const { hosts, diagnostics: hostProblems } = hasErrors(diagnostics)
+    ? { hosts: [], diagnostics: [] }
+    : selectHosts({ configuration, provider, variables }, selection);
+  const all = [...diagnostics, ...hostProblems];
   report(all);
   if (hasErrors(all)) return nothing;
 
@@ -116,15 +94,13 @@ async function runOnHosts(
   return { outputs, stopped: interrupts.signal.aborted };
 }
 
-const notRun = ({ circuit, host }: HostName): HostOutput => ({
+const notRun = ({ circuit, host }: TargetHost): HostOutput => ({
   circuit,
   host,
   status: undefined,
   stdout: Buffer.alloc(0),
   stderr: Buffer.alloc(0),
 });
-
-type Target = CircuitHost | HostName;
 
 const noLogin = (host: string): HostError =>
   new HostError(
@@ -134,49 +110,8 @@ const noLogin = (host: string): HostError =>
     "A part of its login comes from something that is known only after an apply.",
   );
 
-/** A host that several circuits have is one host. */
-function selected(
-  hosts: readonly Target[],
-  inventory: Inventory,
-  circuits: readonly string[],
-  limits: readonly string[],
-) {
-  const names = [...new Set(hosts.flatMap(({ circuit }) => circuitNames(circuit)))];
-  const unknown = circuits.find((circuit) => !names.includes(circuit));
-  if (hosts.length > 0 && unknown !== undefined) {
-    const detail = `There is no circuit "${unknown}".${didYouMean(unknown, names)}`;
-    return { hosts: [], problem: errorDiagnostic("unknown-circuit", "No such circuit", detail) };
-  }
-  const patterns = patternsIn(limits);
-  const all = [...new Set(hosts.map(({ host }) => host))];
-  const [problem] = limitProblems(patterns, all, inventory);
-  if (hosts.length > 0 && problem !== undefined) return { hosts: [], problem };
-  const chosen = hosts.filter(
-    ({ circuit, host }) =>
-      (circuits.length === 0 || circuitNames(circuit).some((name) => circuits.includes(name))) &&
-      isLeft(patterns, host, inventory.groupsOf(host)),
-  );
-  const once = new Map(chosen.map((one) => [targetKey(one), one]));
-  // A host may only be skipped if all its circuits allow that.
-  for (const one of chosen) if ("login" in one && !one.isOptional) once.set(targetKey(one), one);
-  if (once.size > 0) return { hosts: [...once.values()] };
-  const detail =
-    hosts.length === 0
-      ? "The configuration has no circuit with hosts and steps."
-      : `No host fits. There are: ${all.join(", ")}.`;
-  return {
-    hosts: [],
-    problem: errorDiagnostic("no-hosts-selected", "There is no host to run it on", detail),
-  };
-}
-
-const targetKey = (target: Target): string =>
-  "login" in target
-    ? `${target.host} ${target.login.address}:${target.login.port}`
-    : `${target.host} of ${target.circuit}`;
-
 async function runOn(
-  to: Target,
+  to: TargetHost,
   script: string,
   sessions: SessionPool,
   { report, relay }: RunOutput,

@@ -3,16 +3,16 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { chosenEngine } from "../../engine/external/program/program.ts";
-import { outputValues, readSavedPlan, type StateFile, subjectOf } from "../../engine/index.ts";
-import { planJson } from "../../engine/json/plan-json.ts";
-import { stateJson } from "../../engine/json/state-json.ts";
 import {
-  isProblem,
+  outputValues,
+  type StateFile,
   type StoredInstance,
   storedInstances,
   storedValue,
-} from "../../engine/state/stored-instances.ts";
+  subjectOf,
+} from "../../engine/index.ts";
+import { planJson, stateJson } from "../../engine/json/index.ts";
+import { urnsIn } from "../../values/urn.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options } from "../command-line/option.ts";
 import type {
@@ -21,18 +21,17 @@ import type {
   ShownPlanOption,
   StateOption,
 } from "../command-line/shared-options.ts";
+import { stateRequest } from "../engine-requests.ts";
 import { fullName } from "../render/member-name.ts";
 import { renderState, type ShownInstance } from "../render/state.ts";
 import { type Planning, withPlan } from "../run-session.ts";
-import { urnsFor } from "../state/instance-name.ts";
-import { readStored } from "../state/state-backend.ts";
 import { isDocument } from "../terminal/document.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 type ShowOption = StateOption | EngineOption | ShownPlanOption | FlagSpec<"json">;
 
 export async function runShow(context: Context<ShowOption>): Promise<ExitCode> {
-  const { terminal, options, args } = context;
+  const { terminal, options, args, engine } = context;
   const [path] = args;
   const asDocument = isDocument(options.value("format")) || options.value("out") !== undefined;
   if (asDocument && (path === undefined || options.flag("json"))) {
@@ -40,13 +39,13 @@ export async function runShow(context: Context<ShowOption>): Promise<ExitCode> {
     return 1;
   }
   if (path !== undefined) return showPlan(context, path);
-  const { file, problem } = await readStored(options);
+  const { file, problem } = await engine.readState(stateRequest(context));
   if (file === undefined) {
     terminal.report([problem]);
     return 1;
   }
   if (options.flag("json")) {
-    terminal.json(`${stateJson(file, urnsFor(options))}\n`);
+    terminal.json(`${stateJson(file, urnsIn(engine.workspace()))}\n`);
     return 0;
   }
   return showInstances(terminal, storedInstances(file), file);
@@ -60,27 +59,22 @@ const onlyPlans = errorDiagnostic(
 
 /** Makes the plan again from what its file holds: no host is asked. */
 async function showPlan(context: Context<ShowOption>, path: string): Promise<ExitCode> {
-  const { options } = context;
-  if (chosenEngine(options.value("engine"), process.env) !== undefined)
-    return showMade(context, { mode: "normal", operation: "OperationTypePlan", savedFile: path });
-  const { plan: saved, problem } = await readSavedPlan(path);
-  if (saved === undefined) {
-    context.terminal.report([problem]);
+  const saved = await context.engine.openPlanFile(path);
+  if ("problem" in saved) {
+    context.terminal.report([saved.problem]);
     return 1;
   }
-  return showMade(context, { mode: saved.options.mode, operation: "OperationTypePlan", saved });
+  return showMade(context, { mode: saved.mode, operation: "OperationTypePlan", saved });
 }
 
 async function showMade(context: Context<ShowOption>, planning: Planning): Promise<ExitCode> {
-  const { terminal, options } = context;
+  const { terminal, options, engine } = context;
   const asSaved: Options<SessionOption | FlagSpec<"refresh">> = {
     flag: (name) =>
       name === "refresh" ||
       (name === "expand" || name === "verbose" || name === "show-replace-steps" ? options.flag(name) : false),
     value: (name) =>
-      name === "state" || name === "engine" || name === "format" || name === "out"
-        ? options.value(name)
-        : undefined,
+      name === "state" || name === "format" || name === "out" ? options.value(name) : undefined,
     list: () => [],
     declaring: () => undefined,
     lists: [],
@@ -88,7 +82,7 @@ async function showMade(context: Context<ShowOption>, planning: Planning): Promi
   const json = options.flag("json");
   const shown = { ...context, options: asSaved, terminal: json ? withoutWarnings(terminal) : terminal };
   return withPlan(shown, planning, async ({ plan, configuration, view }) => {
-    if (json) terminal.json(`${planJson(plan, configuration, urnsFor(options))}\n`);
+    if (json) terminal.json(`${planJson(plan, configuration, urnsIn(engine.workspace()))}\n`);
     else view.planned(plan);
     return 0;
   });
@@ -111,7 +105,7 @@ export function showInstances(
   for (const instance of instances) {
     const object = storedValue(instance);
     const title = fullName(subjectOf(undefined, instance.resource, instance.stored.key));
-    if (isProblem(object)) problems.push(object);
+    if ("severity" in object) problems.push(object);
     else shown.push({ ...instance, ...instance.stored, title, object });
   }
   terminal.report(problems);

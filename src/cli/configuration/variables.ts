@@ -6,14 +6,9 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { VariableInput } from "../../engine/index.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { GivenLists } from "../command-line/option.ts";
 import { nothingRead, type ReadVariables, readVariablesFile } from "./variables-file.ts";
-
-/** `-var` and `-var-file` as given, which another engine takes the same: all other values it finds itself. */
-export const engineVariables = ({ lists }: GivenLists): GivenLists["lists"] =>
-  lists.filter(({ name }) => name === "var" || name === "var-file");
 
 const environmentPrefix = "TF_VAR_";
 
@@ -42,21 +37,6 @@ export function collectVariables(
 export function readOption({ name, value }: GivenLists["lists"][number]): ReadVariables | undefined {
   if (name === "var") return fromOption(value);
   return name === "var-file" ? readVariablesFile(value, true) : undefined;
-}
-
-/**
- * The inputs, with one of which nothing is known for every variable that may have been given in what could not be read.
- *
- * @param declared names of variables
- */
-export function readAsFarAsPossible(
-  { inputs, incomplete }: ReadVariables,
-  declared: Iterable<string>,
-): readonly VariableInput[] {
-  if (!incomplete) return inputs;
-  const given = new Set(inputs.map(({ name }) => name));
-  const lost = [...declared].filter((name) => !given.has(name));
-  return [...inputs, ...lost.map((name): VariableInput => ({ name, text: "", form: "broken", source: "" }))];
 }
 
 function fromEnvironment(environment: Readonly<Record<string, string | undefined>>): ReadVariables {

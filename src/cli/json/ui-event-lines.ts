@@ -2,9 +2,8 @@
  * @module What happens to instances as lines of OpenTofu's machine-readable UI.
  */
 import type { Event, EventSubject } from "../../engine/index.ts";
-import type { reasonData } from "../../engine/json/action-words.ts";
-import { plainText } from "../../engine/json/json-object.ts";
-import type { UrnOf } from "../../engine/json/urn-of.ts";
+import { plainText, type reasonData } from "../../engine/json/index.ts";
+import type { UrnOf } from "../../values/urn.ts";
 import { type Line, resourceData } from "./ui-line.ts";
 
 export type Acting = Extract<Event, { kind: "apply_start" }>["action"];

@@ -2,9 +2,9 @@
  * @module One line of OpenTofu's machine-readable UI: the frame that all have, and how an instance is named in it.
  */
 import type { EventSubject } from "../../engine/index.ts";
-import { objectText, plainText } from "../../engine/json/json-object.ts";
-import type { UrnOf } from "../../engine/json/urn-of.ts";
+import { objectText, plainText } from "../../engine/json/index.ts";
 import { formatAddress, moduleText, parseAddress, withoutDeposedKey } from "../../values/address.ts";
+import type { UrnOf } from "../../values/urn.ts";
 
 type Level = "info" | "warn" | "error";
 

@@ -6,9 +6,8 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson } from "../../diagnostics/json.ts";
 import type { ApplyOutcome, Plan } from "../../engine/index.ts";
-import { reasonData } from "../../engine/json/action-words.ts";
-import { plainText } from "../../engine/json/json-object.ts";
-import type { UrnOf } from "../../engine/json/urn-of.ts";
+import { plainText, reasonData } from "../../engine/json/index.ts";
+import type { UrnOf } from "../../values/urn.ts";
 import { type EventLines, eventLines } from "./ui-event-lines.ts";
 import { lineAt } from "./ui-line.ts";
 import { outcomeLines } from "./ui-outcome-lines.ts";

@@ -2,8 +2,7 @@
  * @module What an apply did as lines of OpenTofu's machine-readable UI: a summary and outputs.
  */
 import { type ApplyOutcome, isComplete, type Plan } from "../../engine/index.ts";
-import { exactJson } from "../../engine/json/exact-json.ts";
-import { objectText, plainText } from "../../engine/json/json-object.ts";
+import { exactJson, objectText, plainText } from "../../engine/json/index.ts";
 import { typeToJson } from "../../values/json/json.ts";
 import { isMarked, type Value } from "../../values/value.ts";
 import type { Line } from "./ui-line.ts";

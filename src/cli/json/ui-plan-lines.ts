@@ -2,10 +2,9 @@
  * @module A plan as lines of OpenTofu's machine-readable UI: drift, changes, a summary and outputs.
  */
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
-import { actionWord, reasonData, shortReason } from "../../engine/json/action-words.ts";
-import { plainText } from "../../engine/json/json-object.ts";
-import type { UrnOf } from "../../engine/json/urn-of.ts";
+import { actionWord, plainText, reasonData, shortReason } from "../../engine/json/index.ts";
 import { valuesEqual } from "../../values/equal.ts";
+import type { UrnOf } from "../../values/urn.ts";
 import type { Value } from "../../values/value.ts";
 import { type Line, resourceData } from "./ui-line.ts";
 

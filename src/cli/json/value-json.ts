@@ -1,7 +1,7 @@
 /**
  * @module Values as JSON that is meant to be shown: what is sensitive is not in it.
  */
-import type { Json } from "../../engine/json/snapshot.ts";
+import type { Json } from "../../engine/json/index.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";

@@ -2,9 +2,9 @@
 import pico from "picocolors";
 import { expect, test } from "vitest";
 import { planJson } from "../../engine/json/plan-json.ts";
-import { urnsIn } from "../../engine/json/urn-of.ts";
 import type { PlannedChange } from "../../engine/plan.ts";
 import { configurationOf } from "../../engine/testing/configuration.ts";
+import { urnsIn } from "../../values/urn.ts";
 import { uiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";
 import { change, type Given, plan } from "./testing/planned.ts";

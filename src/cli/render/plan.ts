@@ -5,7 +5,7 @@
 import type { Colors } from "picocolors/types";
 import { visible, wrapped } from "../../diagnostics/visible.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
-import { changesHost } from "../../engine/json/effect.ts";
+import { changesHost } from "../../engine/json/index.ts";
 import type { Action } from "../../revision/decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { withMark } from "../../values/marks.ts";

@@ -5,7 +5,7 @@
 import type { Colors } from "picocolors/types";
 import { visible } from "../../diagnostics/visible.ts";
 import type { Event, EventSubject } from "../../engine/index.ts";
-import type { Effect } from "../../engine/json/effect.ts";
+import type { Effect } from "../../engine/json/index.ts";
 import { parseAddress } from "../../values/address.ts";
 import { fullName } from "./member-name.ts";
 

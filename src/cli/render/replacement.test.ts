@@ -2,10 +2,10 @@
 import pico from "picocolors";
 import { describe, expect, it } from "vitest";
 import { planJson } from "../../engine/json/plan-json.ts";
-import { urnsIn } from "../../engine/json/urn-of.ts";
 import { configurationOf } from "../../engine/testing/configuration.ts";
 import { at } from "../../values/path.ts";
 import { stringType } from "../../values/type.ts";
+import { urnsIn } from "../../values/urn.ts";
 import { unknownValue } from "../../values/value.ts";
 import { uiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";

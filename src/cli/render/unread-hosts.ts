@@ -2,7 +2,7 @@
  * @module Which hosts of a plan were not read, and which in part only. What was not chosen counts as neither.
  */
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
-import { changesHost } from "../../engine/json/effect.ts";
+import { changesHost } from "../../engine/json/index.ts";
 import { kinds } from "../../resources/index.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { compareText } from "../../values/set-order.ts";

@@ -2,14 +2,14 @@
  * @module How the deployment that a plan leads to differs from a snapshot. Pure.
  */
 import { providerSchema } from "../../core/index.ts";
-import { type Plan, schemaMarks, sensitiveIn, withFollowing } from "../../engine/index.ts";
-import { exactJson } from "../../engine/json/exact-json.ts";
+import type { Plan } from "../../engine/index.ts";
+import { exactJson, type SnapshotFile } from "../../engine/json/index.ts";
 import { markPaths, unmarkDeep } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
+import { schemaMarks, sensitiveIn, withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { isNull, isUnknown, objectValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { entriesOf } from "../render/value-lines.ts";
-import type { SnapshotFile } from "../../engine/json/read-snapshot.ts";
 
 export interface Difference {
   readonly address: string;

@@ -3,11 +3,11 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Plan } from "../../engine/index.ts";
+import { readSnapshot } from "../../engine/json/index.ts";
 import type { FlagSpec, Options, ValueSpec } from "../command-line/option.ts";
 import { isDocument } from "../terminal/document.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { compareWithSnapshot } from "./compare.ts";
-import { readSnapshot } from "../../engine/json/read-snapshot.ts";
 import { comparisonLine, comparisonText } from "./show-comparison.ts";
 
 /** Reads the snapshot now, before any host is asked. @returns what shows the comparison, or why there can be none */

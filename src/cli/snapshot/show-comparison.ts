@@ -3,7 +3,7 @@
  */
 import type { Colors } from "picocolors/types";
 import { subjectOf } from "../../engine/index.ts";
-import { plainText } from "../../engine/json/json-object.ts";
+import { plainText } from "../../engine/json/index.ts";
 import { formatAddress, parseAddress, withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { lineAt } from "../json/ui-line.ts";

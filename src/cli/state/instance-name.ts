@@ -2,22 +2,9 @@
  * @module Names of instances in arguments and output: an address, or the longer name that includes the workspace.
  */
 
-import { chosenEngine } from "../../engine/external/program/program.ts";
-import { selectedWorkspace } from "../../engine/external/program/workspace.ts";
-import { type UrnOf, urnsIn } from "../../engine/json/urn-of.ts";
+import { selectedWorkspace } from "../../engine/index.ts";
 import { formatAddress } from "../../values/address.ts";
 import { defaultWorkspace, parseUrn } from "../../values/urn.ts";
-import type { Options } from "../command-line/option.ts";
-import type { EngineOption } from "../command-line/shared-options.ts";
-
-/** Names in the workspace that a command is about: that of the engine that its options choose. */
-export function urnsFor(options: Options<EngineOption>): UrnOf {
-  return urnsIn(
-    chosenEngine(options.value("engine"), process.env) === undefined
-      ? defaultWorkspace
-      : selectedWorkspace(process.env),
-  );
-}
 
 /** What is wrong with a name that begins as one of ours; undefined when it is fine, or an address. */
 function checkName(text: string): string | undefined {

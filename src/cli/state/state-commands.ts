@@ -22,14 +22,14 @@ export const stateCommands: readonly Command[] = [
     summary: "List what the state holds",
     args: [{ ...address, many: true }],
     options: [state, stateEngine],
-    load: async () => (await import("../commands/state-list.ts")).runStateList,
+    load: async () => (await import("../commands/state.ts")).runStateList,
   }),
   command({
     name: "state show",
     summary: "Show instances of the state",
     args: [{ ...address, required: true, many: true }],
     options: [state, stateEngine],
-    load: async () => (await import("../commands/state-show.ts")).runStateShow,
+    load: async () => (await import("../commands/state.ts")).runStateShow,
   }),
   command({
     name: "state rm",
@@ -38,7 +38,7 @@ export const stateCommands: readonly Command[] = [
       "What they stand for stays on the hosts. Where they are still configured, the next plan creates them again.",
     args: [{ ...address, required: true, many: true }],
     options: [state, changing, ...lockOptions, dryRun],
-    load: async () => (await import("../commands/state-rm.ts")).runStateRm,
+    load: async () => (await import("../commands/state.ts")).runStateRm,
   }),
   command({
     name: "state mv",
@@ -49,13 +49,13 @@ export const stateCommands: readonly Command[] = [
       { ...address, name: "DESTINATION", describe: "The new address, of the same type", required: true },
     ],
     options: [state, changing, ...lockOptions, dryRun],
-    load: async () => (await import("../commands/state-mv.ts")).runStateMv,
+    load: async () => (await import("../commands/state.ts")).runStateMv,
   }),
   command({
     name: "state pull",
     summary: "Print the state as it is stored",
     options: [state, stateEngine],
-    load: async () => (await import("../commands/state-pull.ts")).runStatePull,
+    load: async () => (await import("../commands/state.ts")).runStatePull,
   }),
   command({
     name: "state push",
@@ -63,6 +63,6 @@ export const stateCommands: readonly Command[] = [
     describe: "Refuses a state of another lineage, or an older one, unless -force is given.",
     args: [{ name: "PATH", describe: "File to take it from; - is standard input", required: true }],
     options: [state, changing, ...lockOptions, flag("force", "Also another state's, or an older one")],
-    load: async () => (await import("../commands/state-push.ts")).runStatePush,
+    load: async () => (await import("../commands/state.ts")).runStatePush,
   }),
 ];

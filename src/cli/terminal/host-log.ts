@@ -6,17 +6,8 @@ import type { Configuration } from "../../compiler/index.ts";
 import { createProvider, version } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import {
-  type CircuitHost,
-  circuitHosts,
-  constraintOf,
-  functionsFor,
-  loadVariables,
-  Problems,
-  type VariableInput,
-} from "../../engine/index.ts";
+import { createHostNameLookup, secretVariableStrings, type VariableInput } from "../../engine/index.ts";
 import { createSessionPool, type SessionPool, type Tracing } from "../../host/ssh/index.ts";
-import { textsOf } from "../../values/secrets/texts.ts";
 import type { Options } from "../command-line/option.ts";
 import type { HostLogOption } from "../command-line/shared-options.ts";
 import type { ReadConfiguration } from "../configuration/configuration.ts";
@@ -32,13 +23,13 @@ export interface HostLogTo extends Pick<ReadConfiguration, "configuration" | "va
   /** Writes on standard error. */
   readonly err: (text: string) => void;
   readonly report: (diagnostics: readonly Diagnostic[]) => void;
-  /** Whether another engine plans: it does not report to the provider what is sensitive. */
-  readonly otherEngine: boolean;
+  /** Whether to omit the user's commands from the log, because they may contain secrets that cannot be masked. */
+  readonly hidesCommands: boolean;
 }
 
 /** @returns an error when the directory cannot be had */
 export function openHostLog(options: Options<HostLogOption>, to: HostLogTo): HostLog | Diagnostic {
-  const { err, report, otherEngine } = to;
+  const { configuration, variables, err, report, hidesCommands } = to;
   const path = options.value("log");
   const speaks = options.flag("v");
   if (path === undefined && !speaks) return {};
@@ -55,10 +46,12 @@ export function openHostLog(options: Options<HostLogOption>, to: HostLogTo): Hos
   } catch (error) {
     return notWritten(error);
   }
+  // The lookup sends no requests, so this pool never opens a connection.
+  const provider = createProvider({ sessions: createSessionPool() });
   return {
     tracing: {
-      hidesCommands: otherEngine,
-      nameOf: namesOf(to),
+      hidesCommands,
+      nameOf: createHostNameLookup({ configuration, variables, provider }),
       report(event) {
         if (speaks) err(hostEventLine(event));
         try {
@@ -75,20 +68,6 @@ export function openHostLog(options: Options<HostLogOption>, to: HostLogTo): Hos
 
 export const isLogProblem = (log: HostLog | Diagnostic): log is Diagnostic => "severity" in log;
 
-/** Names of hosts by where they are, as far as that is known before anything is planned. */
-function namesOf({ configuration, variables }: HostLogTo): (login: Endpoint) => string | undefined {
-  const provider = createProvider({ sessions: createSessionPool() });
-  // What other providers have is nothing to us.
-  const ours = { ...configuration, foreign: [], backend: undefined, diagnostics: [] };
-  const { hosts } = circuitHosts({ configuration: ours, provider, variables });
-  const names = new Map([...hosts].reverse().map(({ host, login }) => [endpointText(login), host]));
-  return (login) => names.get(endpointText(login));
-}
-
-type Endpoint = Pick<CircuitHost["login"], "address" | "port">;
-
-const endpointText = ({ address, port }: Endpoint): string => `${address}:${port}`;
-
 /** No log shows the values of sensitive and ephemeral variables, wherever they turn up. */
 export function concealVariables(
   { conceal }: SessionPool,
@@ -96,12 +75,5 @@ export function concealVariables(
   inputs: readonly VariableInput[],
 ): void {
   if (conceal === undefined) return;
-  // What is wrong with them is reported by who needs their values.
-  const problems = new Problems();
-  const declared = configuration.variables;
-  const functions = functionsFor(configuration.directory, { planTime: new Date() });
-  const constraints = new Map([...declared.values()].map((one) => [one, constraintOf(one, problems)]));
-  const values = loadVariables(declared, inputs, { functions, constraints, unset: "unknown" }, problems);
-  for (const { name, sensitive, ephemeral } of declared.values())
-    if (sensitive || ephemeral) for (const text of textsOf(values.get(name)!)) conceal(text);
+  for (const text of secretVariableStrings(configuration, inputs)) conceal(text);
 }

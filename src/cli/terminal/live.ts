@@ -1,7 +1,7 @@
 /**
  * @module Draws the progress of a run at the bottom of a terminal, while everything else scrolls above it.
  */
-import { type EventSink, now, type Plan } from "../../engine/index.ts";
+import type { EventSink, Plan } from "../../engine/index.ts";
 import { LiveModel } from "../render/live.ts";
 import type { Terminal } from "./terminal.ts";
 
@@ -38,7 +38,7 @@ function drawing(terminal: Terminal): Live {
     drawn = 0;
   };
   const draw = (): void => {
-    const lines = model.lines(now(), terminal.width, terminal.colors, terminal.height);
+    const lines = model.lines(performance.now(), terminal.width, terminal.colors, terminal.height);
     if (lines.length === 0 && drawn === 0) return;
     // In one write, or it flickers. The model has made its texts safe to show.
     terminal.data(clearing(drawn) + lines.map((line) => `${line}\n`).join(""));

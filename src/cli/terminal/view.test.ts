@@ -2,6 +2,7 @@ import pico from "picocolors";
 import { expect, test } from "vitest";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { EventSubject } from "../../engine/event.ts";
+import { embeddedEngine } from "../../engine/index.ts";
 import type { Options } from "../command-line/option.ts";
 import type { SessionOption } from "../command-line/shared-options.ts";
 import type { Terminal } from "./terminal.ts";
@@ -46,7 +47,7 @@ function open() {
     declaring: () => undefined,
     lists: [],
   };
-  return { view: openView({ terminal, options, args: [] }), text: () => text };
+  return { view: openView({ terminal, options, engine: embeddedEngine }), text: () => text };
 }
 
 test("what is said between two lines of progress stands apart from both", () => {

@@ -11,7 +11,8 @@ import {
   type Plan,
   planHasChanges,
 } from "../../engine/index.ts";
-import { type Effect, effectOf } from "../../engine/json/effect.ts";
+import { type Effect, effectOf } from "../../engine/json/index.ts";
+import { urnsIn } from "../../values/urn.ts";
 import type { Context } from "../command.ts";
 import type { Options } from "../command-line/option.ts";
 import type { SessionOption } from "../command-line/shared-options.ts";
@@ -22,7 +23,6 @@ import { renderPlan } from "../render/plan.ts";
 import { progressLine, repeatedSkips, stillLine } from "../render/progress.ts";
 import { applyReport, planReport } from "../render/report.ts";
 import { outputText } from "../render/state.ts";
-import { urnsFor } from "../state/instance-name.ts";
 import type { Publish } from "./document.ts";
 import { openLive } from "./live.ts";
 import { createReporter, type Reporter } from "./reporter.ts";
@@ -42,12 +42,14 @@ export interface View {
   close(): void;
 }
 
+type ViewContext = Pick<Context<SessionOption>, "terminal" | "options" | "engine">;
+
 /** @param publish is given the plan, and then what became of it */
-export function openView(context: Context<SessionOption>, publish: Publish = () => {}): View {
+export function openView(context: ViewContext, publish: Publish = () => {}): View {
   return context.options.flag("json") ? jsonView(context) : textView(context, publish);
 }
 
-function textView({ terminal: plain, options }: Context<SessionOption>, publish: Publish): View {
+function textView({ terminal: plain, options }: ViewContext, publish: Publish): View {
   const live = openLive(plain);
   const { terminal } = live;
   const compact = options.flag("compact-warnings");
@@ -125,8 +127,8 @@ const shownFormat = (options: Options<SessionOption>): "circuits" | "resources" 
     ? "resources"
     : "circuits";
 
-function jsonView({ terminal, options }: Context<SessionOption>): View {
-  const lines = uiLines(urnsFor(options));
+function jsonView({ terminal, engine }: ViewContext): View {
+  const lines = uiLines(urnsIn(engine.workspace()));
   const still = reportStillRunning(({ subject, action }, elapsed) =>
     terminal.json(lines.progress(subject, action, elapsed)),
   );

@@ -3,10 +3,11 @@
  */
 import { allDirectories, type Configuration } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
-import { type VariableInput, validateConfiguration } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { markPaths } from "../../values/marks.ts";
 import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
+import type { VariableInput } from "../evaluate/variables/variable-input.ts";
+import { validateConfiguration } from "../validate.ts";
 
 /**
  * Evaluates the configuration without contacting hosts and registers its sensitive values, so that the attached provider

@@ -6,7 +6,7 @@
 import { describeDataLoss } from "../../core/index.ts";
 import type { Action, Reason } from "../../revision/decision.ts";
 import { formatPath } from "../../values/path.ts";
-import type { PlannedChange } from "../index.ts";
+import type { PlannedChange } from "../plan.ts";
 
 /** In the lines of the machine-readable UI. */
 export const actionWord: Record<Action, string> = {

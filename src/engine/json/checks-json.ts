@@ -4,7 +4,7 @@
  */
 
 import { moduleText, parseAddress } from "../../values/address.ts";
-import type { CheckResult, ConfiguredCheck } from "../index.ts";
+import type { CheckResult, ConfiguredCheck } from "../state/check-results.ts";
 
 /** Data for JSON; undefined where there are none. */
 export function checksData(checks: readonly ConfiguredCheck[] | undefined): readonly object[] | undefined {

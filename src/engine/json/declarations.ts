@@ -9,7 +9,7 @@ import type { Body, Expression } from "../../lang/hcl/tree.ts";
 import { callPathText, inModule, parseAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
-import { settingRange } from "../index.ts";
+import { settingRange } from "../evaluate/resources/setting-range.ts";
 import type { WrittenSetting } from "./snapshot.ts";
 
 export interface Declaration {

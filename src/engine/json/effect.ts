@@ -9,7 +9,7 @@ import { at } from "../../values/path.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
-import type { PlannedChange } from "../index.ts";
+import type { PlannedChange } from "../plan.ts";
 
 /**
  * - `new`, `updated`, `replaced`, `removed`: as the word says

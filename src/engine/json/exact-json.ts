@@ -8,7 +8,7 @@ import { sortedEntries } from "../../values/set-order.ts";
 import { numberType } from "../../values/type.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
-import { escapeLikeGo, jsonString } from "../index.ts";
+import { escapeLikeGo, jsonString } from "../state/json-layout.ts";
 
 /** JSON text on one line. What is unknown is left out of objects and null in lists. */
 export function exactJson(value: Value | undefined): string {

@@ -5,9 +5,9 @@
 import { providerSource } from "../../compiler/index.ts";
 import { type InstanceAddress, type ModuleStep, moduleText, parseAddress } from "../../values/address.ts";
 import { compareText } from "../../values/set-order.ts";
-import { compareKeys } from "../index.ts";
+import type { UrnOf } from "../../values/urn.ts";
+import { compareKeys } from "../state/write-state.ts";
 import { listText, objectText, plainText } from "./json-object.ts";
-import type { UrnOf } from "./urn-of.ts";
 
 /** What says which instance something is about. */
 export interface InstanceName {

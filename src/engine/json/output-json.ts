@@ -3,7 +3,8 @@
  */
 
 import { compareText } from "../../values/set-order.ts";
-import { escapeLikeGo, jsonString, layOut, type StateOutput } from "../index.ts";
+import { escapeLikeGo, jsonString, layOut } from "../state/json-layout.ts";
+import type { StateOutput } from "../state/state.ts";
 
 /** All: name → sensitive, type, value; laid out. */
 export function outputsJson(outputs: ReadonlyMap<string, StateOutput>): string {

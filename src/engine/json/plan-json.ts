@@ -9,9 +9,11 @@ import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import type { Decision, PropertyChange } from "../../revision/decision.ts";
 import { at, type Path } from "../../values/path.ts";
+import type { UrnOf } from "../../values/urn.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
-import { type Plan, type PlannedChange, planHasChanges, stateToolVersion } from "../index.ts";
+import { type Plan, type PlannedChange, planHasChanges } from "../plan.ts";
+import { stateToolVersion } from "../state/state.ts";
 import { actionReason, actionsOf, reasonData } from "./action-words.ts";
 import { checksData } from "./checks-json.ts";
 import { configurationJson } from "./configuration-json.ts";
@@ -24,7 +26,6 @@ import { outputChanges, plannedOutputs, priorOutputs } from "./plan-outputs-json
 import { relevantAttributes } from "./relevant-attributes.ts";
 import { runData } from "./run-data.ts";
 import { stateValues, storedJson } from "./state-json.ts";
-import type { UrnOf } from "./urn-of.ts";
 import { sensitiveMask, unknownMask } from "./value-mask.ts";
 
 /** One line. Sensitive values are in it, as in OpenTofu's. */

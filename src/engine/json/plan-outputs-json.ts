@@ -7,7 +7,7 @@ import { valuesEqual } from "../../values/equal.ts";
 import { typeToJson } from "../../values/json/json.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import type { OutputChange } from "../index.ts";
+import type { OutputChange } from "../plan.ts";
 import { exactJson } from "./exact-json.ts";
 import { objectText, plainText } from "./json-object.ts";
 import { unknownMask } from "./value-mask.ts";

@@ -3,6 +3,7 @@
  * the same shape.
  * Source: https://opentofu.org/docs/internals/json-format/#change-representation
  */
+
 import { BigFloat } from "../../values/big-float.ts";
 import { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../values/json/json-text.ts";
 import { withMark } from "../../values/marks.ts";
@@ -21,7 +22,7 @@ import {
   type Value,
 } from "../../values/value.ts";
 import { stepType } from "../../values/walk.ts";
-import { fieldOf } from "../external/program/json.ts";
+import { arrayAt, fieldOf, textAt } from "../external/program/json.ts";
 
 export interface PlanValue {
   readonly known: Json | undefined;
@@ -85,3 +86,13 @@ function entries(from: PlanValue, known: JsonObject, type: Type): Value {
 
 const item = (json: Json | undefined, index: number): Json | undefined =>
   isJsonArray(json) ? json[index] : undefined;
+
+/** Whether it is a plan, in a form that is known: later minor versions only add to it. */
+export const isPlan = (json: Json | undefined): json is Json =>
+  /^1\./.test(textAt(json, "format_version") ?? "");
+
+/** The stored resources of a module and of the modules in it. */
+export const storedResources = (module: Json): readonly Json[] => [
+  ...arrayAt(module, "resources"),
+  ...arrayAt(module, "child_modules").flatMap(storedResources),
+];

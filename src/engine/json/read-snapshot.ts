@@ -5,13 +5,12 @@
 import { providerSchema } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { isPlan, storedResources } from "../../engine/external/plan/plan-facts.ts";
-import { planValue, unknownSchema } from "./plan-values.ts";
-import { arrayAt, fieldOf, type Json, objectAt, textAt } from "../../engine/external/program/json.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
+import { arrayAt, fieldOf, type Json, objectAt, textAt } from "../external/program/json.ts";
+import { isPlan, planValue, storedResources, unknownSchema } from "./plan-values.ts";
 
 export interface SnapshotFile {
   readonly file: string;

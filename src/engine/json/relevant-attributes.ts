@@ -9,7 +9,7 @@ import type { Expression } from "../../lang/hcl/tree.ts";
 import { formatAddress, inModule, type ModuleStep, parseAddress, withKey } from "../../values/address.ts";
 import type { PathStep } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
-import type { Plan } from "../index.ts";
+import type { Plan } from "../plan.ts";
 
 export interface RelevantAttribute {
   /** Address of a resource, or of an instance where the expression names one. */

@@ -2,14 +2,16 @@
  * @module A state in the form of `tofu show -json`.
  * Source: https://opentofu.org/docs/internals/json-format/#state-representation
  */
-import { readCheckResults, type StateFile, stateToolVersion } from "../index.ts";
+
+import type { UrnOf } from "../../values/urn.ts";
+import { readCheckResults } from "../state/check-results.ts";
+import { type StateFile, stateToolVersion } from "../state/state.ts";
+import { type StoredInstance, storedInstances, storedValue } from "../state/stored-instances.ts";
 import { checksData } from "./checks-json.ts";
 import { exactJson } from "./exact-json.ts";
 import { objectText, plainText } from "./json-object.ts";
 import { type InstanceName, memberItems, modulesJson, urnMember } from "./modules-json.ts";
 import { outputsMember } from "./output-json.ts";
-import { isProblem, type StoredInstance, storedInstances, storedValue } from "../state/stored-instances.ts";
-import type { UrnOf } from "./urn-of.ts";
 import { sensitiveMask } from "./value-mask.ts";
 
 /** One line. Sensitive values are in it, as in OpenTofu's. A state that was never written has no `values`. */
@@ -41,9 +43,10 @@ export const stateValues = (members: {
 function resourceJson(instance: StoredInstance & InstanceName, urnOf: UrnOf): string {
   const { stored } = instance;
   const value = storedValue(instance);
-  const texts = isProblem(value)
-    ? { values: stored.attributes, sensitive_values: "{}" }
-    : { values: exactJson(value), sensitive_values: plainText(sensitiveMask(value)) };
+  const texts =
+    "severity" in value
+      ? { values: stored.attributes, sensitive_values: "{}" }
+      : { values: exactJson(value), sensitive_values: plainText(sensitiveMask(value)) };
   return storedJson(instance, stored, urnOf, { deposed: stored.deposed, ...texts });
 }
 

@@ -19,7 +19,7 @@ export interface SelectionNames {
   readonly exclude?: readonly string[];
   /** Patterns of hosts and groups: `web*`, `!db1`, `&canary`. */
   readonly limit?: readonly string[];
-  /** Names of hosts that `on_unreachable = "skip"` leaves out, as `exclude` would. No option: see `skippedHosts`. */
+  /** Names of hosts that `on_unreachable = "skip"` leaves out, as `exclude` would. No option: see `skipUnreachableHosts`. */
   readonly skipped?: readonly string[];
   /** Whether `step` and `tags` also bring everything that their steps and handlers come after. Default false. */
   readonly withEarlier?: boolean;

@@ -1,8 +1,8 @@
 /** Where `state mv` puts what is in modules. */
 import { describe, expect, test } from "vitest";
-import type { StoredInstance } from "./stored-instances.ts";
 import { parseAddress } from "../../values/address.ts";
-import { planMoves } from "../../cli/commands/state-mv.ts";
+import { planMoves } from "./instance-edits.ts";
+import type { StoredInstance } from "./stored-instances.ts";
 
 const stored = (address: string): StoredInstance => {
   const { type, name, key } = parseAddress(address)!;

@@ -1,16 +1,11 @@
 /**
- * @module The instances of a state that the arguments of a command name.
+ * @module Selects instances of a state by address.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { nearest } from "../../diagnostics/nearest.ts";
-import type { StoredInstance } from "./stored-instances.ts";
 import { moduleText, parseAddress } from "../../values/address.ts";
-
-/** The addresses without repetitions. */
-export const addressesOf = (instances: readonly { readonly address: string }[]): readonly string[] => [
-  ...new Set(instances.map(({ address }) => address)),
-];
+import type { StoredInstance } from "./stored-instances.ts";
 
 /**
  * The instances that addresses name. Those of resources and modules stand for all of their instances.
@@ -35,7 +30,7 @@ const namesOf = ({ address, resource }: StoredInstance): readonly string[] => [
 ];
 
 /** Every module that contains a resource, with its key and without: `module.a`, `module.a["x"]`. */
-export function modulesOf(resource: string): readonly string[] {
+function modulesOf(resource: string): readonly string[] {
   if (!resource.startsWith("module.")) return [];
   const { modules = [] } = parseAddress(resource) ?? {};
   return modules.flatMap(({ name, key }, at) => {

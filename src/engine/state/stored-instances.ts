@@ -9,17 +9,12 @@ import { isConversionError } from "../../values/convert.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import { markPaths } from "../../values/marks.ts";
 import { schemaType } from "../../values/schema/schema.ts";
+import { schemaMarks, sensitiveIn, withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Value } from "../../values/value.ts";
-import {
-  compareKeys,
-  readSensitivePaths,
-  type StateFile,
-  type StateInstance,
-  schemaMarks,
-  sensitiveIn,
-  withFollowing,
-} from "../index.ts";
+import { readSensitivePaths } from "./sensitive-paths.ts";
+import type { StateFile, StateInstance } from "./state.ts";
+import { compareKeys } from "./write-state.ts";
 
 /** An instance, or a deposed object, which has the address of its instance. */
 export interface StoredInstance {
@@ -56,8 +51,6 @@ export function storedValue({ address, type, stored }: StoredInstance): Value | 
   ];
   return markPaths(read.value, withFollowing(schema, marks));
 }
-
-export const isProblem = (value: Value | Diagnostic): value is Diagnostic => "severity" in value;
 
 const notOurs = (address: string): Diagnostic =>
   errorDiagnostic(

@@ -1,24 +1,21 @@
 /**
  * @module A run of the embedded engine for a program: its plan, to be looked at, and then applied or not.
  */
+
 import type { PlanSource } from "../../analyzers/input/deployment.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
 import { loadConfiguration, nativeText, parseJson } from "../../compiler/index.ts";
-import { createProvider, isUnreachable } from "../../core/index.ts";
+import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import {
   type ApplyOutcome,
-  defaultParallelism,
   type EventSink,
+  embeddedEngine,
   type Plan,
   type PlanPart,
   patternsIn,
   type SelectionNames,
-  selectionNames,
-  skippedHosts,
-  startRun,
-  usableBackend,
   type VariableInput,
 } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
@@ -34,7 +31,7 @@ export interface PlanOptions extends Omit<SelectionNames, "skipped"> {
   readonly refresh?: boolean;
   /** Addresses of instances that are replaced in any case. */
   readonly replace?: readonly string[];
-  /** How many instances are worked on at once. Default {@link defaultParallelism}. */
+  /** How many instances are worked on at once. Default 64. */
   readonly parallelism?: number;
   /** How many milliseconds to wait for a lock on the state. Default 0. */
   readonly lockTimeout?: number;
@@ -106,29 +103,23 @@ async function openRun(
   options: PlanOptions,
   onPlanned?: (part: PlanPart) => void,
 ): Promise<OpenPlan> {
-  const { mode = "normal", refresh = true } = options;
+  const { mode = "normal", refresh = true, signal } = options;
   const sessions = createSessionPool();
-  const run = await closingOnError(sessions, async () => {
-    const input = { configuration, provider: createProvider({ sessions }), variables };
-    const names = { ...selectionNames(options), limit: patternsIn(options.limit ?? []) };
-    const skipped = refresh
-      ? await skippedHosts(input, names, (login) => isUnreachable(sessions, login))
-      : [];
-    return startRun({
-      ...input,
-      ...names,
-      skipped,
-      statePath: await usableBackend(configuration, process.env),
+  const run = await closingOnError(sessions, () =>
+    embeddedEngine.startRun({
+      project: { configuration, variables, variableOptions: [], statePath: undefined },
+      connections: { sessions, provider: createProvider({ sessions }), ...(signal && { signal }) },
+      selection: { ...options, limit: patternsIn(options.limit ?? []) },
+      operation: "OperationTypeApply",
       mode,
       refresh,
       onPlanned,
       replace: options.replace ?? [],
       lockTimeout: options.lockTimeout ?? 0,
-      parallelism: options.parallelism ?? defaultParallelism,
+      parallelism: options.parallelism,
       events: options.events ?? (() => undefined),
-      ...(options.signal === undefined ? {} : { signal: options.signal }),
-    });
-  });
+    }),
+  );
   const close = async () => {
     const left = await run.close();
     await sessions.close();

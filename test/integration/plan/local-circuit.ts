@@ -13,7 +13,9 @@ import { applyReport, plainStyle } from "../../../src/cli/render/report.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider, type Provider } from "../../../src/core/index.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { look, type Plan, type Run, startRun } from "../../../src/engine/index.ts";
+import type { Plan, Run } from "../../../src/engine/index.ts";
+import { look } from "../../../src/engine/look.ts";
+import { startRun } from "../../../src/engine/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
 

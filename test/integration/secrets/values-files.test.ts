@@ -1,18 +1,19 @@
 /**
  * Files with values of variables, whose lines are shown only as far as they are known not to be secret.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import picocolors from "picocolors";
 import { afterAll, describe, expect, it } from "vitest";
-import { collectVariables, readAsFarAsPossible } from "../../../src/cli/configuration/variables.ts";
+import { collectVariables } from "../../../src/cli/configuration/variables.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { diagnosticJson } from "../../../src/diagnostics/json.ts";
 import { renderDiagnostic } from "../../../src/diagnostics/render.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { validateConfiguration } from "../../../src/engine/validate.ts";
+import { validateConfiguration, withUnreadVariables } from "../../../src/engine/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 
@@ -46,7 +47,7 @@ function said(name: string, text: string): { readonly lines: string; readonly js
   const found = validateConfiguration({
     configuration,
     provider: createProvider({ sessions: createSessionPool() }),
-    variables: readAsFarAsPossible(given, ["tok", "once", "n", "list"]),
+    variables: given.incomplete ? withUnreadVariables(given.inputs, configuration) : given.inputs,
   });
   const all = [...given.diagnostics, ...found];
   const options = { colors: picocolors.createColors(false), width: 120 };

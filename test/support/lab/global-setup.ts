@@ -5,11 +5,11 @@
 import { existsSync } from "node:fs";
 import type { TestProject } from "vitest/node";
 import { whyNoLab } from "./available.ts";
-// Its types say what `provide` takes.
-import type {} from "./for-tests.ts";
 import { namesFor, openLab, removeLab } from "./lab.ts";
 import { type Lock, takeLock } from "./lock.ts";
 import { LabError } from "./run.ts";
+
+// Its types say what `provide` takes.
 
 /** Labs for tests that one checkout can have at once, over all runs. */
 const slots = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16];

@@ -4,7 +4,7 @@
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
-import type { Effect } from "../../../engine/json/effect.ts";
+import type { Effect } from "../../../engine/json/index.ts";
 import { kinds } from "../../../resources/index.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
 import { containsHidden } from "../../../values/marks.ts";

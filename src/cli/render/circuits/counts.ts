@@ -6,7 +6,7 @@
 import type { Colors } from "picocolors/types";
 import { wrap } from "../../../diagnostics/visible.ts";
 import type { Plan, PlannedChange } from "../../../engine/index.ts";
-import { type Effect, effectOf } from "../../../engine/json/effect.ts";
+import { type Effect, effectOf } from "../../../engine/json/index.ts";
 import { hostCount, hostsOf, unreadHosts, unreadText } from "../unread-hosts.ts";
 import { appearances } from "./marks.ts";
 import type { Result } from "./results.ts";

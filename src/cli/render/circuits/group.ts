@@ -4,7 +4,7 @@
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
-import { effectOf } from "../../../engine/json/effect.ts";
+import { effectOf } from "../../../engine/json/index.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import type { Line } from "../line.ts";

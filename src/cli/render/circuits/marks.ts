@@ -1,7 +1,7 @@
 /**
  * @module The states that an instance is shown in, each with its mark and its name.
  */
-import type { Effect } from "../../../engine/json/effect.ts";
+import type { Effect } from "../../../engine/json/index.ts";
 import type { Status } from "./results.ts";
 
 /** What is planned for an instance, what became of that, or what was found on its host. */

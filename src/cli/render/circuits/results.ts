@@ -2,7 +2,7 @@
  * @module What became of each planned change in an apply, in the words of the plan.
  */
 import type { ApplyOutcome, Event, Plan, PlannedChange } from "../../../engine/index.ts";
-import { type Effect, effectOf } from "../../../engine/json/effect.ts";
+import { type Effect, effectOf } from "../../../engine/json/index.ts";
 
 /**
  * - `done`: it had its effect

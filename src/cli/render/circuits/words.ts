@@ -4,7 +4,7 @@
  */
 import { describeDataLoss } from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
-import type { Effect } from "../../../engine/json/effect.ts";
+import type { Effect } from "../../../engine/json/index.ts";
 import { kinds } from "../../../resources/index.ts";
 import type { Reason } from "../../../revision/decision.ts";
 import { formatPath, type Path } from "../../../values/path.ts";

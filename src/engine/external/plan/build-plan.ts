@@ -14,24 +14,19 @@ import { isJsonArray, type Json } from "../../../values/json/json-text.ts";
 import { markPaths, unmarkDeep, withMark } from "../../../values/marks.ts";
 import { at, within } from "../../../values/path.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
+import { withFollowing } from "../../../values/schema/sensitive-parts.ts";
 import { dynamicType, type Type } from "../../../values/type.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import { movedFrom, type OutputChange, type Plan, type PlannedChange, withFollowing } from "../../index.ts";
+import { type PlanValue, planValue, storedResources, unknownSchema } from "../../json/plan-values.ts";
+import { movedFrom } from "../../plan/stored/moved-host.ts";
+import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
 import { arrayAt, fieldOf, type Json as JsonValue, keyAt, objectAt, textAt } from "../program/json.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { decisionAbout, nothing, type PlannedAction } from "./decision.ts";
 import { type ConfiguredOrder, withDependencies } from "./dependencies.ts";
 import { engineOrder } from "./engine-order.ts";
-import {
-  checksIn,
-  deferredReadsIn,
-  planTimeIn,
-  priorInstances,
-  storedResources,
-  variablesIn,
-} from "./plan-facts.ts";
-import { type PlanValue, planValue, unknownSchema } from "../../json/plan-values.ts";
+import { checksIn, deferredReadsIn, planTimeIn, priorInstances, variablesIn } from "./plan-facts.ts";
 import { actionFrom, actionsOf, isForgotten } from "./planned-action.ts";
 import { isOurType, resourceOf, type Subjects } from "./subjects.ts";
 

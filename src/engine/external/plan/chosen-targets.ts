@@ -4,13 +4,10 @@
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
-import {
-  type Inventory,
-  isSelective,
-  lostNotifications,
-  type Plan,
-  type SelectionNames,
-} from "../../index.ts";
+import type { Inventory } from "../../evaluate/hosts/inventory.ts";
+import { lostNotifications } from "../../plan/left-out.ts";
+import type { Plan } from "../../plan.ts";
+import { isSelective, type SelectionNames } from "../../select/names.ts";
 import type { EngineSession } from "../program/session.ts";
 import { enginePlan, planFrom, planJsonOf, type RunSettings } from "../run/plan-run.ts";
 import type { ExternalRunOptions } from "../run/run-options.ts";

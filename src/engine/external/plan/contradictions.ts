@@ -5,7 +5,8 @@ import { contradictions, type Holder, providerSchema } from "../../../core/index
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
-import type { Loaded, PlannedChange } from "../../index.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import type { PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { resourceOf } from "./subjects.ts";
 

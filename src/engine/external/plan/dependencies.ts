@@ -4,7 +4,7 @@
  */
 
 import { isChanging, type Referred, withCauses } from "../../../revision/causes.ts";
-import type { PlannedChange } from "../../index.ts";
+import type { PlannedChange } from "../../plan.ts";
 import { resourceOf } from "./subjects.ts";
 
 /** Configured resources by address, dependencies first. */

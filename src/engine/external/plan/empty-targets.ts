@@ -4,7 +4,7 @@
  */
 
 import { instanceAddress } from "../../../values/address.ts";
-import type { Loaded } from "../../index.ts";
+import type { Loaded } from "../../evaluate/load.ts";
 import { addressParts, resourceOf } from "./subjects.ts";
 
 /** No such step has this key: theirs are `HOST/KEY`. */

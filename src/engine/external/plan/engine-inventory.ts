@@ -3,8 +3,10 @@
  * these, and a plan has no local values: its console is asked, which knows what the state has.
  */
 import { hostsLocalName } from "../../../compiler/index.ts";
-import { Inventory, inventoryOf, type Loaded, type SelectionNames } from "../../index.ts";
-import type { Engine } from "../program/program-runner.ts";
+import { Inventory, inventoryOf } from "../../evaluate/hosts/inventory.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import type { SelectionNames } from "../../select/names.ts";
+import type { ProgramRunner } from "../program/program-runner.ts";
 import { type RunSettings, variableArguments } from "../run/plan-run.ts";
 
 /** By circuit, then by host. */
@@ -12,7 +14,7 @@ type Groups = Readonly<Record<string, Readonly<Record<string, readonly string[]>
 
 /** Starts the engine only where a group may be named and is not known without it. What it cannot say stays unknown. */
 export async function engineInventory(
-  engine: Engine,
+  engine: ProgramRunner,
   loaded: Loaded,
   options: RunSettings & SelectionNames,
 ): Promise<Inventory> {

@@ -7,7 +7,8 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
 import { nullValue } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import type { Event, EventSink, Plan, PlannedChange } from "../../index.ts";
+import type { Event, EventSink } from "../../event.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { isOurType } from "./subjects.ts";
 

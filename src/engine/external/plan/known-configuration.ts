@@ -6,16 +6,13 @@ import type { Configuration } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
 import type { Report } from "../../../diagnostics/report.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import {
-  createWorld,
-  functionsFor,
-  type Loaded,
-  load,
-  type ModuleInstance,
-  nothingKnown,
-  Problems,
-  type VariableInput,
-} from "../../index.ts";
+import { type Loaded, load } from "../../evaluate/load.ts";
+import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
+import { functionsFor } from "../../evaluate/names/functions.ts";
+import { createWorld } from "../../evaluate/names/world.ts";
+import { Problems } from "../../evaluate/problems.ts";
+import { nothingKnown } from "../../evaluate/resources/resource-values.ts";
+import type { VariableInput } from "../../evaluate/variables/variable-input.ts";
 
 export interface KnownConfiguration {
   readonly loaded: Loaded;

@@ -7,7 +7,8 @@ import { createProvider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { touching } from "../../../diagnostics/touching.ts";
-import { Problems, validateConfiguration } from "../../index.ts";
+import { Problems } from "../../evaluate/problems.ts";
+import { validateConfiguration } from "../../validate.ts";
 import type { ExternalRunOptions } from "../run/run-options.ts";
 
 /** @returns the diagnostics with ours in place of those that we find too; no host is asked */

@@ -3,20 +3,20 @@
  * are stored.
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
+
 import type { Configuration } from "../../../compiler/index.ts";
 import type { JsonObject, WantedJson } from "../../../values/json/json-text.ts";
 import { withMark } from "../../../values/marks.ts";
 import { dynamicType } from "../../../values/type.ts";
+import { planValue, storedResources } from "../../json/plan-values.ts";
+import type { Plan, PriorInstance } from "../../plan.ts";
 import {
   type CheckResult,
   type ConfiguredCheck,
   checkKinds,
   checkStatuses,
-  type Plan,
-  type PriorInstance,
-} from "../../index.ts";
+} from "../../state/check-results.ts";
 import { arrayAt, fieldOf, type Json, numberAt, objectAt, textAt } from "../program/json.ts";
-import { planValue } from "../../json/plan-values.ts";
 
 const storedFacts: WantedJson = {
   address: true,
@@ -85,10 +85,6 @@ export const planParts = (mode: Plan["mode"]): WantedJson => ({
 /** The actions: `no-op`, `delete,create`. */
 export const actionsIn = (change: JsonObject): string => arrayAt(change, "actions").join();
 
-/** Whether it is a plan, in a form that is known: later minor versions only add to it. */
-export const isPlan = (json: Json | undefined): json is Json =>
-  /^1\./.test(textAt(json, "format_version") ?? "");
-
 /** Of variables of the root module: the engine does not say which of them are sensitive. */
 export function variablesIn(
   json: Json,
@@ -156,9 +152,3 @@ export function priorInstances(json: Json): ReadonlyMap<string, PriorInstance> {
       ]),
   );
 }
-
-/** The stored resources of a module and of the modules in it. */
-export const storedResources = (module: Json): readonly Json[] => [
-  ...arrayAt(module, "resources"),
-  ...arrayAt(module, "child_modules").flatMap(storedResources),
-];

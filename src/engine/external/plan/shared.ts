@@ -11,7 +11,8 @@ import {
 } from "../../../core/index.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
-import { type Plan, type PlannedChange, type StayingObject, staysOnHost } from "../../index.ts";
+import { type StayingObject, staysOnHost } from "../../plan/objects/stays-on-host.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 
 /** Says so in the plan, and has the attached provider keep to it. */

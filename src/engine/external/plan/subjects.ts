@@ -13,7 +13,8 @@ import {
   withoutDeposedKey,
   withoutModuleKeys,
 } from "../../../values/address.ts";
-import { configurationsOf, inAllModules, type Subject, subjectOf } from "../../index.ts";
+import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
+import { inAllModules, type Subject, subjectOf } from "../../evaluate/resources/subject.ts";
 
 export interface AddressParts {
   /** The address as the engine writes it: `module.a.conn3x_file.web__config["web1"]` */

@@ -8,20 +8,13 @@
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import {
-  type Coverage,
-  type Inventory,
-  isExact,
-  isSelective,
-  type Loaded,
-  mayLeaveGaps,
-  type Plan,
-  type PlannedChange,
-  type SelectionNames,
-  type StoredResources,
-  type Subject,
-  selectionOf,
-} from "../../index.ts";
+import type { Inventory } from "../../evaluate/hosts/inventory.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import type { Subject } from "../../evaluate/resources/subject.ts";
+import type { Coverage, Plan, PlannedChange } from "../../plan.ts";
+import type { StoredResources } from "../../select/candidates.ts";
+import { isExact, isSelective, mayLeaveGaps, type SelectionNames } from "../../select/names.ts";
+import { selectionOf } from "../../select/selection.ts";
 import { arrayAt, type Json, keyAt, textAt } from "../program/json.ts";
 import { withEmptyTargets } from "./empty-targets.ts";
 import { resourceOf, type Subjects } from "./subjects.ts";

@@ -5,9 +5,10 @@
 import { type Configuration, emitHcl, writeOutputs } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import { type VariableInput, validateHosts } from "../../index.ts";
+import type { VariableInput } from "../../evaluate/variables/variable-input.ts";
+import { validateHosts } from "../../validate.ts";
 import { takeInJournal } from "../state/external-state.ts";
-import type { Engine } from "./program-runner.ts";
+import type { ProgramRunner } from "./program-runner.ts";
 
 const provider = { schema: providerSchema };
 
@@ -72,7 +73,7 @@ export const needsInitialising = ({ foreign, modules, backend }: Configuration):
 
 /** Lets the engine fetch other providers, modules and the backend's configuration. */
 export async function initialise(
-  engine: Engine,
+  engine: ProgramRunner,
   words: readonly string[] = [],
 ): Promise<readonly Diagnostic[]> {
   const command = ["init", "-input=false", "-json", ...words];

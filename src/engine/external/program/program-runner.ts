@@ -3,7 +3,7 @@
  */
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import type { EventSink } from "../../index.ts";
+import type { EventSink } from "../../event.ts";
 import { subjectsOf } from "../plan/subjects.ts";
 import { rescueState } from "../run/rescued-state.ts";
 import { readUiLines, type UiLines } from "../run/ui-lines.ts";
@@ -13,7 +13,7 @@ import { engineEnvironment, questionEnvironment } from "./engine-environment.ts"
 import { type Ended, runEngine } from "./engine-process.ts";
 import type { EngineProgram } from "./program.ts";
 
-export interface Engine {
+export interface ProgramRunner {
   readonly program: EngineProgram;
   /** The environment of all its commands. */
   readonly environment: NodeJS.ProcessEnv;
@@ -33,7 +33,7 @@ export interface Streamed extends Pick<UiLines, "diagnostics" | "outputs"> {
   readonly status: number;
 }
 
-export interface EngineOptions {
+export interface ProgramRunnerOptions {
   readonly program: EngineProgram;
   readonly configuration: Configuration;
   /** The attached provider's. */
@@ -44,14 +44,14 @@ export interface EngineOptions {
   readonly hurry: AbortSignal | undefined;
 }
 
-export function openEngine({
+export function createProgramRunner({
   program,
   configuration,
   environment,
   isOfHost,
   signal,
   hurry,
-}: EngineOptions): Engine {
+}: ProgramRunnerOptions): ProgramRunner {
   const subjects = subjectsOf(configuration);
   const read = diagnosticReader(configuration, subjects, isOfHost);
   const env = engineEnvironment(environment);

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { chosenEngine, findProgram } from "./program.ts";
+import { findProgram } from "./program.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-program-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -18,17 +18,6 @@ const problemOf = (engine: string) => {
   const found = findProgram(engine);
   return "problem" in found ? found.problem : undefined;
 };
-
-describe("chosenEngine", () => {
-  test("the option goes before the variable, and nothing means the built-in engine", () => {
-    expect(chosenEngine(undefined, {})).toBeUndefined();
-    expect(chosenEngine("embedded", { CONN3X_ENGINE: "tofu" })).toBeUndefined();
-    expect(chosenEngine(undefined, { CONN3X_ENGINE: "embedded" })).toBeUndefined();
-    expect(chosenEngine(undefined, { CONN3X_ENGINE: "" })).toBeUndefined();
-    expect(chosenEngine(undefined, { CONN3X_ENGINE: "tofu" })).toBe("tofu");
-    expect(chosenEngine("terraform", { CONN3X_ENGINE: "tofu" })).toBe("terraform");
-  });
-});
 
 describe("findProgram", () => {
   test("asks without what the user has for other commands", () => {

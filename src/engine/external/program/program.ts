@@ -24,19 +24,6 @@ const oldest: Readonly<Record<Product, readonly [number, number]>> = {
   Terraform: [1, 11],
 };
 
-/** The engine in this process. */
-const embedded = "embedded";
-
-/**
- * What `-engine` or else `CONN3X_ENGINE` asks for: a name or path of a program; undefined for the embedded engine.
- *
- * @param option value of `-engine`
- */
-export function chosenEngine(option: string | undefined, environment: NodeJS.ProcessEnv): string | undefined {
-  const chosen = option ?? environment.CONN3X_ENGINE ?? "";
-  return chosen === "" || chosen === embedded ? undefined : chosen;
-}
-
 /** Finds the program and asks it who it is. */
 export function findProgram(
   engine: string,

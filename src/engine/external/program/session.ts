@@ -8,16 +8,16 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import type { SessionPool } from "../../../host/ssh/index.ts";
 import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
 import { keepHeapSmallWhileWaiting } from "../../../platform/v8/heap.ts";
-import { hasSettingsBlock } from "../../index.ts";
+import { hasSettingsBlock } from "../../state/backend/state-restrictions.ts";
 import { type Attached, attachProvider } from "../provider/attach.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { stateText } from "../state/external-state.ts";
 import type { ImportSource } from "../state/import-logins.ts";
 import { type StoredForRead, storedForReads } from "../state/stored-for-reads.ts";
 import type { ReadLogins } from "../state/stored-logins.ts";
-import { type Engine, openEngine } from "./program-runner.ts";
 import { initialise, needsInitialising } from "./prepare.ts";
 import { type EngineProgram, findProgram } from "./program.ts";
+import { createProgramRunner, type ProgramRunner } from "./program-runner.ts";
 
 export interface SessionOptions {
   /** `tofu`, `terraform` or a program's path. */
@@ -35,7 +35,7 @@ export interface SessionOptions {
 }
 
 export interface EngineSession {
-  readonly engine: Engine;
+  readonly engine: ProgramRunner;
   readonly attached: Attached;
   /** Path of a file of this session's. */
   file(name: string): string;
@@ -104,7 +104,7 @@ export async function openSession(options: SessionOptions, use: SessionUse): Pro
     const stored = use.reads ? readAhead(program, options).catch(() => []) : Promise.resolve([]);
     const { logins, log, imports } = use;
     attached = await attachProvider(directory, { sessions, stored, logins, log, imports });
-    const opened = openEngine({
+    const opened = createProgramRunner({
       program,
       configuration,
       environment: attached.environment,

@@ -10,7 +10,7 @@ import type { Provider, ReadRequest, ReadResponse } from "../../../core/index.ts
 import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { getPath } from "../../../values/walk.ts";
-import { readSensitivePaths } from "../../index.ts";
+import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StoredForRead } from "../state/stored-for-reads.ts";
 import type { ReadLogins, StoredLogin } from "../state/stored-logins.ts";
 

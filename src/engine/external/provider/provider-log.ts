@@ -20,7 +20,8 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
-import { type DecisionText, decisionText, type PlannedChange, textDecision } from "../../index.ts";
+import type { PlannedChange } from "../../plan.ts";
+import { type DecisionText, decisionText, textDecision } from "../../saved/decision-text.ts";
 import { createSecretObjects } from "../plan/secret-objects.ts";
 
 export interface ProviderLog {

@@ -8,9 +8,11 @@ import type { JsonObject } from "../../../values/json/json-text.ts";
 import { withMark } from "../../../values/marks.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue, type Value } from "../../../values/value.ts";
-import type { ApplyOutcome, Event, FailedInstance, Plan, PlannedChange } from "../../index.ts";
-import type { Streamed } from "../program/program-runner.ts";
+import type { ApplyOutcome, FailedInstance } from "../../apply-outcome.ts";
+import type { Event } from "../../event.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
 import { fieldOf } from "../program/json.ts";
+import type { Streamed } from "../program/program-runner.ts";
 
 /** @param events of the apply, in their order */
 export function applyOutcome(

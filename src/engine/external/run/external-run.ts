@@ -6,20 +6,17 @@
 import { type Configuration, noEffectWithEngines } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
-import {
-  configurationsOf,
-  importTargets,
-  type Loaded,
-  lostHosts,
-  narrowedPlan,
-  type Plan,
-  Problems,
-  pluginChecksums,
-  type Run,
-  runOnceWarnings,
-  unknownReplacements,
-  withConfiguredDrift,
-} from "../../index.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
+import { Problems } from "../../evaluate/problems.ts";
+import { unknownReplacements } from "../../plan/replacements.ts";
+import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
+import { importTargets } from "../../plan/stored/imports.ts";
+import { lostHosts } from "../../plan/stored/lost-hosts.ts";
+import { narrowedPlan, type Plan } from "../../plan.ts";
+import type { Run } from "../../run.ts";
+import { pluginChecksums } from "../../saved/saved-plan.ts";
+import { runOnceWarnings } from "../../select/run-once.ts";
 import { type Chosen, chosenTargets, leftOut, missedRemovals } from "../plan/chosen-targets.ts";
 import { contradictionsIn } from "../plan/contradictions.ts";
 import { engineInventory } from "../plan/engine-inventory.ts";

@@ -6,21 +6,19 @@ import { keepObject, plansAdoption, providerSchema, removesObject } from "../../
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { writeFileSync } from "../../../platform/files/write.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
+import { schemaMarks } from "../../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue } from "../../../values/value.ts";
-import {
-  type Coverage,
-  type EventSink,
-  holdsSecrets,
-  type Loaded,
-  type Plan,
-  schemaMarks,
-} from "../../index.ts";
+import { holdsSecrets } from "../../apply/secrets.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import type { EventSink } from "../../event.ts";
+import { isPlan } from "../../json/plan-values.ts";
+import type { Coverage, Plan } from "../../plan.ts";
 import { buildPlan } from "../plan/build-plan.ts";
-import { isPlan, planParts } from "../plan/plan-facts.ts";
+import { planParts } from "../plan/plan-facts.ts";
 import { isOurType, resourceOf, subjectsOf } from "../plan/subjects.ts";
 import { plainComplaint } from "../program/complaint.ts";
-import type { Engine, Streamed } from "../program/program-runner.ts";
 import { type Json, parsedPart } from "../program/json.ts";
+import type { ProgramRunner, Streamed } from "../program/program-runner.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { type StoredLogins, storedLogins } from "../state/stored-logins.ts";
 
@@ -51,7 +49,7 @@ export interface RunSettings {
  * @param lock whether the state is locked meanwhile
  */
 export async function enginePlan(
-  engine: Engine,
+  engine: ProgramRunner,
   file: string,
   wanted: Wanted,
   settings: RunSettings,
@@ -81,7 +79,7 @@ export async function enginePlan(
 /** Exit status of what the system could not start. */
 const notStarted = 127;
 
-const perhapsTooMany = ({ product }: Engine["program"], targets: readonly string[]): Diagnostic =>
+const perhapsTooMany = ({ product }: ProgramRunner["program"], targets: readonly string[]): Diagnostic =>
   errorDiagnostic(
     "too-many-targets",
     "Perhaps too much was chosen at once",
@@ -93,7 +91,7 @@ const perhapsTooMany = ({ product }: Engine["program"], targets: readonly string
  * Source: https://opentofu.org/docs/cli/commands/plan/, `-target-file`; Terraform has none
  */
 function targetArguments(
-  { product }: Engine["program"],
+  { product }: ProgramRunner["program"],
   file: string,
   targets: readonly string[],
 ): readonly string[] {
@@ -108,7 +106,7 @@ export const variableArguments = ({ variables }: Pick<RunSettings, "variables">)
   variables.map(({ name, value }) => `-${name}=${value}`);
 
 export const engineApply = (
-  engine: Engine,
+  engine: ProgramRunner,
   file: string,
   settings: RunSettings,
   events: EventSink,
@@ -136,7 +134,7 @@ export type PlanJson =
   | { readonly json?: undefined; readonly problems: readonly Diagnostic[] };
 
 /** What is in a plan file of the engine's, as much as is needed for a plan of ours that was made in the mode. */
-export async function planJsonOf(engine: Engine, file: string, mode: Plan["mode"]): Promise<PlanJson> {
+export async function planJsonOf(engine: ProgramRunner, file: string, mode: Plan["mode"]): Promise<PlanJson> {
   const { status, stdout, stderr } = await engine.ask(["show", "-json", file]);
   if (engine.isStopped()) return { problems: [] };
   const json = status === 0 ? parsedPart(stdout, planParts(mode)) : undefined;

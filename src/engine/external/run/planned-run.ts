@@ -2,7 +2,12 @@
  * @module A run as it is handed out: one with a plan that is applied as a whole, and one that ended before there was any.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type Event, type Loaded, type Plan, type Run, withDueHandlers, withLateReads } from "../../index.ts";
+import { withDueHandlers } from "../../apply/due-handlers.ts";
+import { withLateReads } from "../../apply/late-reads.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import type { Event } from "../../event.ts";
+import type { Plan } from "../../plan.ts";
+import type { Run } from "../../run.ts";
 import { keptEvents } from "../plan/kept.ts";
 import type { EngineSession } from "../program/session.ts";
 import { applyOutcome } from "./apply-outcome.ts";

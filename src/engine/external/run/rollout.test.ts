@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Circuit, Configuration } from "../../../compiler/model.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
-import { inventoryOf } from "../../index.ts";
+import { inventoryOf } from "../../evaluate/hosts/inventory.ts";
 import { configurationOf } from "../../testing/configuration.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";
 import { changeOf, planOf } from "../testing/changes.ts";

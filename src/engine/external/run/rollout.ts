@@ -7,16 +7,12 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { Report } from "../../../diagnostics/report.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import {
-  type Inventory,
-  type Loaded,
-  type ModuleInstance,
-  type Plan,
-  type PlannedChange,
-  Problems,
-  readFleet,
-  rolloutsOf,
-} from "../../index.ts";
+import { readFleet, rolloutsOf } from "../../evaluate/hosts/fleet.ts";
+import type { Inventory } from "../../evaluate/hosts/inventory.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
+import { Problems } from "../../evaluate/problems.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
 
 /** A part of a plan that is applied at once. */
 export interface Stage {

@@ -1,7 +1,11 @@
 /**
  * @module Options of a run by another engine.
  */
-import type { EventSink, Plan, SelectionNames, VariableInput } from "../../index.ts";
+
+import type { VariableInput } from "../../evaluate/variables/variable-input.ts";
+import type { EventSink } from "../../event.ts";
+import type { Plan } from "../../plan.ts";
+import type { SelectionNames } from "../../select/names.ts";
 import type { SessionOptions } from "../program/session.ts";
 import type { RunSettings } from "./plan-run.ts";
 

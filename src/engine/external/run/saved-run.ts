@@ -6,7 +6,7 @@ import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../../diagn
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
 import { readRegular } from "../../../platform/files/read-regular.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
-import type { Plan } from "../../index.ts";
+import type { Plan } from "../../plan.ts";
 import type { LogTexts } from "../provider/provider-log.ts";
 import type { PlanFacts } from "./plan-run.ts";
 import { isZip, withZipEntry, zipEntry } from "./zip.ts";

@@ -2,14 +2,9 @@
  * @module Applies a plan stage by stage, each with a plan and an apply of the engine's own.
  */
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
-import {
-  type ApplyOutcome,
-  type Event,
-  type EventSink,
-  now,
-  type Plan,
-  type PlannedChange,
-} from "../../index.ts";
+import type { ApplyOutcome } from "../../apply-outcome.ts";
+import { type Event, type EventSink, now } from "../../event.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
 import { resourceOf } from "../plan/subjects.ts";
 import { targetsFor } from "../plan/targets.ts";
 import type { Streamed } from "../program/program-runner.ts";

@@ -1,14 +1,13 @@
 /**
  * @module A plan that is applied batch after batch: each batch is planned again, with its hosts read again.
  */
-import {
-  type ApplyOutcome,
-  type Loaded,
-  type Plan,
-  withDueHandlers,
-  withLateReads,
-  withoutReads,
-} from "../../index.ts";
+
+import { withDueHandlers } from "../../apply/due-handlers.ts";
+import { withLateReads } from "../../apply/late-reads.ts";
+import type { ApplyOutcome } from "../../apply-outcome.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import { withoutReads } from "../../event.ts";
+import type { Plan } from "../../plan.ts";
 import { withEmptyTargets } from "../plan/empty-targets.ts";
 import { keptEvents } from "../plan/kept.ts";
 import { isTargeted } from "../plan/targets.ts";

@@ -1,7 +1,11 @@
 /**
  * @module A run of a plan that was written to a file: it is applied as it was made.
  */
-import { pluginChecksums, type Run, stale, withConfiguredDrift } from "../../index.ts";
+
+import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
+import type { Run } from "../../run.ts";
+import { pluginChecksums } from "../../saved/saved-plan.ts";
+import { stale } from "../../saved/stale.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";
 import { keepingShared } from "../plan/shared.ts";
 import { openSession } from "../program/session.ts";

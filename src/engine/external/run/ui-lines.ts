@@ -4,7 +4,7 @@
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { parseJson } from "../../../values/json/json-text.ts";
-import { type Event, type EventSink, now } from "../../index.ts";
+import { type Event, type EventSink, now } from "../../event.ts";
 import type { Subjects } from "../plan/subjects.ts";
 import type { ReadDiagnostic } from "../program/diagnostics.ts";
 import { type Json, type JsonObject, keyAt, objectAt, textAt } from "../program/json.ts";

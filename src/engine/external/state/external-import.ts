@@ -4,13 +4,10 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { resourceNameOf } from "../../../values/address.ts";
-import {
-  checkConfigured,
-  type ImportTarget,
-  importTarget,
-  Problems,
-  type VariableInput,
-} from "../../index.ts";
+import { Problems } from "../../evaluate/problems.ts";
+import type { VariableInput } from "../../evaluate/variables/variable-input.ts";
+import { checkConfigured, importTarget } from "../../import-instance.ts";
+import type { ImportTarget } from "../../plan/stored/imports.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";
 import { isOurType } from "../plan/subjects.ts";
 import { ownWords } from "../program/engine-commands.ts";

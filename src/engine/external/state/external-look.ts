@@ -6,22 +6,19 @@
 import { type Provider, upgradeState } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { type InstanceKey, instanceAddress } from "../../../values/address.ts";
+import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
 import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
-import {
-  driftPlan,
-  type Loaded,
-  narrowedPlan,
-  type Plan,
-  type Refreshed,
-  readSensitivePaths,
-  readState,
-  type SelectionNames,
-  type StateBackend,
-  type Subject,
-  sensitiveIn,
-  type VariableInput,
-} from "../../index.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import type { Subject } from "../../evaluate/resources/subject.ts";
+import type { VariableInput } from "../../evaluate/variables/variable-input.ts";
+import { driftPlan } from "../../look.ts";
+import type { Refreshed } from "../../plan/stored/refresh.ts";
+import { narrowedPlan, type Plan } from "../../plan.ts";
+import type { SelectionNames } from "../../select/names.ts";
+import { readState } from "../../state/read-state.ts";
+import { readSensitivePaths } from "../../state/sensitive-paths.ts";
+import type { StateBackend } from "../../state/state-backend.ts";
 import { chosenTargets } from "../plan/chosen-targets.ts";
 import { knownWhenAsked } from "../plan/known-configuration.ts";
 import { type Subjects, subjectsOf } from "../plan/subjects.ts";

@@ -5,15 +5,13 @@ import { existsSync } from "node:fs";
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
-import {
-  configuredBackend,
-  fileBackend,
-  openStore,
-  type Peeked,
-  readState,
-  type StateBackend,
-  textIfThere,
-} from "../../index.ts";
+import { configuredBackend } from "../../state/backend/configured-backend.ts";
+import { fileBackend } from "../../state/file-backend.ts";
+import { openStore } from "../../state/open-store.ts";
+import type { Peeked } from "../../state/peek.ts";
+import { readState } from "../../state/read-state.ts";
+import type { StateBackend } from "../../state/state-backend.ts";
+import { textIfThere } from "../../state/state-file-text.ts";
 import { plainComplaint } from "../program/complaint.ts";
 import { questionEnvironment } from "../program/engine-environment.ts";
 import { runEngine } from "../program/engine-process.ts";

@@ -4,14 +4,9 @@
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
-import {
-  aboutGoneHost,
-  forgetsGoneHosts,
-  goesWithItsHost,
-  type Loaded,
-  type Plan,
-  type PlannedChange,
-} from "../../index.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import { aboutGoneHost, forgetsGoneHosts, goesWithItsHost } from "../../plan/stored/deletes.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 
 /** Says so in the plan, once for each host, and has the attached provider forget what the circuit wants forgotten. */

@@ -4,14 +4,9 @@
  */
 import { namedTarget, type Provider } from "../../../core/index.ts";
 import { resourceNameOf } from "../../../values/address.ts";
-import {
-  configuredLogins,
-  fromElsewhere,
-  type ImportTarget,
-  importLogin,
-  type Loaded,
-  type Logins,
-} from "../../index.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import { configuredLogins, type Logins } from "../../plan/logins.ts";
+import { fromElsewhere, type ImportTarget, importLogin } from "../../plan/stored/imports.ts";
 
 /** What is to be imported, and how hosts are logged in to. */
 export interface ImportSource {

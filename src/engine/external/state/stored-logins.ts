@@ -15,21 +15,14 @@ import { valuesEqual } from "../../../values/equal.ts";
 import { at } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import {
-  configuredLogins,
-  emptyStateFile,
-  followCounts,
-  followMoves,
-  type Loaded,
-  leftBehind,
-  loginKey,
-  movedFrom,
-  movesOf,
-  Problems,
-  State,
-  sharedValues,
-  subjectOf,
-} from "../../index.ts";
+import type { Loaded } from "../../evaluate/load.ts";
+import { Problems } from "../../evaluate/problems.ts";
+import { subjectOf } from "../../evaluate/resources/subject.ts";
+import { configuredLogins } from "../../plan/logins.ts";
+import { loginKey, sharedValues } from "../../plan/objects/shared-values.ts";
+import { leftBehind, movedFrom } from "../../plan/stored/moved-host.ts";
+import { followCounts, followMoves, movesOf } from "../../plan/stored/moves.ts";
+import { emptyStateFile, State } from "../../state/state.ts";
 import type { StoredForRead } from "./stored-for-reads.ts";
 
 /** Where something is stored. */

@@ -3,9 +3,11 @@
  * state for another's: everything of the other would be planned anew.
  * Source: OpenTofu's documentation of workspaces and of `TF_WORKSPACE` and `TF_DATA_DIR`.
  */
+
 import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { defaultWorkspace } from "../../../values/urn.ts";
 
 /** Why the state of this directory is not to be used; undefined where the default workspace is chosen. */
 export function otherWorkspace(environment: NodeJS.ProcessEnv, directory = "."): Diagnostic | undefined {
@@ -19,6 +21,12 @@ export function otherWorkspace(environment: NodeJS.ProcessEnv, directory = "."):
     `Workspace "${name}" is not for the embedded engine`,
     `${chosen} chooses it, and the embedded engine has the workspace default only. Use -engine=tofu; or, where its state is a file of this directory, -state=terraform.tfstate.d/${name}/terraform.tfstate. Nothing was done.`,
   );
+}
+
+/** Returns the workspace that `tofu workspace show` prints in the current directory. */
+export function selectedWorkspace(environment: NodeJS.ProcessEnv): string {
+  const file = join(environment.TF_DATA_DIR || ".terraform", "environment");
+  return environment.TF_WORKSPACE || chosenIn(file) || defaultWorkspace;
 }
 
 function chosenIn(file: string): string {

@@ -1,9 +1,7 @@
 /**
- * @module `conn3x state mv`
+ * @module Removes and moves instances in the state of the embedded engine, for `state rm` and `state mv`.
  */
-
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { StoredInstance } from "../../engine/state/stored-instances.ts";
 import {
   formatAddress,
   type InstanceAddress,
@@ -14,10 +12,57 @@ import {
   parseModule,
   type ResourceName,
 } from "../../values/address.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { StateEditOption } from "../state/edit-stored.ts";
-import { editStored } from "../state/edit-stored.ts";
-import { addressesOf, selectInstances } from "../../engine/state/select-instances.ts";
+import { selectInstances } from "./select-instances.ts";
+import type { StateStore } from "./store.ts";
+import type { StoredInstance } from "./stored-instances.ts";
+
+/** An edit of the state that has been checked but not stored yet. */
+export interface InstanceEdit {
+  /** The reason why the edit is impossible. If it is set, no instance is affected. */
+  readonly problem: Diagnostic | undefined;
+  /** The affected instances. A deposed object is not listed separately from its instance. */
+  readonly edits: readonly { readonly address: string; readonly movedTo?: string }[];
+  apply(store: StateStore): void;
+}
+
+/** Prepares the removal of the instances that the addresses select. */
+export function prepareRemoval(
+  instances: readonly StoredInstance[],
+  addresses: readonly string[],
+): InstanceEdit {
+  const { selected, problem } = selectInstances(instances, addresses);
+  return {
+    problem,
+    edits: uniqueAddresses(selected).map((address) => ({ address })),
+    apply(store) {
+      for (const { resource, stored } of selected) store.remove(resource, stored.key, stored.deposed);
+    },
+  };
+}
+
+/** Prepares the move of an instance, a resource or a module. */
+export function prepareMove(
+  instances: readonly StoredInstance[],
+  source: string,
+  destination: string,
+): InstanceEdit {
+  const { moves, problem } = planMoves(instances, source, destination);
+  const destinations = new Map(moves.map(({ from, to }) => [from.address, to]));
+  return {
+    problem,
+    edits: [...destinations].map(([address, movedTo]) => ({ address, movedTo })),
+    apply(store) {
+      // All instances are removed first, because one may move to the old address of another.
+      for (const { from } of moves) store.remove(from.resource, from.stored.key, from.stored.deposed);
+      for (const { from, resource, key } of moves)
+        store.put(from.type, resource.name, { ...from.stored, key }, resource.module);
+    },
+  };
+}
+
+const uniqueAddresses = (instances: readonly StoredInstance[]): readonly string[] => [
+  ...new Set(instances.map(({ address }) => address)),
+];
 
 /** An instance and where it goes. */
 interface Move {
@@ -25,29 +70,6 @@ interface Move {
   readonly resource: ResourceName;
   readonly key: InstanceKey;
   readonly to: string;
-}
-
-export function runStateMv(context: Context<StateEditOption>): Promise<ExitCode> {
-  const { terminal, args } = context;
-  const [source = "", destination = ""] = args;
-  return editStored<Move>(context, {
-    word: "mv",
-    find(instances) {
-      const { moves, ...rest } = planMoves(instances, source, destination);
-      return { found: moves, ...rest };
-    },
-    carryOut(store, moves) {
-      // All go before any arrives: one may get the address of another.
-      for (const { from } of moves) store.remove(from.resource, from.stored.key, from.stored.deposed);
-      for (const { from, resource, key } of moves)
-        store.put(from.type, resource.name, { ...from.stored, key }, resource.module);
-    },
-    report(moves, dry) {
-      // An old object goes with its instance.
-      const reported = new Map(moves.map(({ from, to }) => [from.address, to]));
-      for (const [from, to] of reported) terminal.out(`${dry ? "Would move" : "Moved"} ${from} to ${to}\n`);
-    },
-  });
 }
 
 /** A resource or module goes with all of its instances and keeps their keys; an instance goes by itself. */
@@ -91,7 +113,7 @@ function moveResource(selected: readonly StoredInstance[], source: string, desti
     );
   }
   const whole = selected.some(({ resource }) => resource === source);
-  const count = addressesOf(selected).length;
+  const count = uniqueAddresses(selected).length;
   if (whole && target.key !== undefined && count > 1) {
     return refused(
       "multiple-instances-matched",

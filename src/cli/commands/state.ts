@@ -1,0 +1,117 @@
+/**
+ * @module The subcommands of `conn3x state`.
+ */
+import { readFileSync } from "node:fs";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { selectInstances, stateText, storedInstances } from "../../engine/index.ts";
+import { readRegularSync } from "../../platform/files/read-regular.ts";
+import type { Context, ExitCode } from "../command.ts";
+import type { FlagSpec } from "../command-line/option.ts";
+import type { LockOption, StateOption } from "../command-line/shared-options.ts";
+import { lockTimeoutOf, reportStateResult, stateRequest } from "../engine-requests.ts";
+import { showInstances } from "./show.ts";
+
+type EditOption = StateOption | LockOption | FlagSpec<"dry-run">;
+
+/** Prints the addresses of the instances that the arguments select, or of all instances. */
+export async function runStateList(context: Context<StateOption>): Promise<ExitCode> {
+  const { terminal, args, engine } = context;
+  const { file, problem } = await engine.readState(stateRequest(context));
+  if (file === undefined) {
+    terminal.report([problem]);
+    return 1;
+  }
+  const all = storedInstances(file);
+  const { selected, problem: missing } =
+    args.length === 0 ? { selected: all, problem: undefined } : selectInstances(all, args);
+  if (missing !== undefined) {
+    terminal.report([missing]);
+    return 1;
+  }
+  for (const address of new Set(selected.map(({ address }) => address))) terminal.out(`${address}\n`);
+  if (args.length === 0) for (const { address } of file.foreign) terminal.out(`${address}\n`);
+  return 0;
+}
+
+/** Prints the selected instances. As in OpenTofu, deposed objects appear only in `conn3x show`. */
+export async function runStateShow(context: Context<StateOption>): Promise<ExitCode> {
+  const { terminal, args, engine } = context;
+  const { file, problem } = await engine.readState(stateRequest(context));
+  if (file === undefined) {
+    terminal.report([problem]);
+    return 1;
+  }
+  const current = storedInstances(file).filter(({ stored }) => stored.deposed === undefined);
+  const { selected, problem: missing } = selectInstances(current, args);
+  if (missing !== undefined) {
+    terminal.report([missing]);
+    return 1;
+  }
+  return showInstances(terminal, selected, { outputs: new Map() });
+}
+
+/** Prints the state as JSON. As in OpenTofu, the output is empty if there is no state. */
+export async function runStatePull(context: Context<StateOption>): Promise<ExitCode> {
+  const { terminal, engine } = context;
+  const { file, problem } = await engine.readState(stateRequest(context));
+  if (file === undefined) {
+    terminal.report([problem]);
+    return 1;
+  }
+  if (file.lineage !== "") terminal.data(stateText(file));
+  return 0;
+}
+
+/** Replaces the state with the contents of a file or of standard input. */
+export async function runStatePush(
+  context: Context<StateOption | LockOption | FlagSpec<"force">>,
+): Promise<ExitCode> {
+  const { terminal, options, args, engine } = context;
+  const [path = ""] = args;
+  let text: string;
+  try {
+    text = path === "-" ? readFileSync(0, "utf8") : readRegularSync(path, { pipes: true }).toString("utf8");
+  } catch (error) {
+    terminal.report([
+      errorDiagnostic("state-read-failed", "State cannot be read", `${path}: ${systemErrorSentence(error)}`),
+    ]);
+    return 1;
+  }
+  const request = { ...stateRequest(context), lockTimeout: lockTimeoutOf(options) };
+  return reportStateResult(terminal, await engine.pushState(request, text, options.flag("force")));
+}
+
+/** Removes instances from the state and leaves their objects on the hosts. */
+export async function runStateRm(context: Context<EditOption>): Promise<ExitCode> {
+  const { terminal, args, engine } = context;
+  const request = editRequest(context);
+  const { dryRun } = request;
+  const { edits, ...result } = await engine.removeInstances(request, args);
+  const exitCode = reportStateResult(terminal, result);
+  if (edits === undefined) return exitCode;
+  for (const { address } of edits) terminal.out(`${dryRun ? "Would remove" : "Removed"} ${address}\n`);
+  const count = `${edits.length} ${edits.length === 1 ? "instance" : "instances"}`;
+  terminal.out(
+    dryRun ? `Would forget ${count}.\n` : `Forgot ${count}. What they stand for stays on the hosts.\n`,
+  );
+  return exitCode;
+}
+
+/** Moves an instance, a resource or a module to another address. */
+export async function runStateMv(context: Context<EditOption>): Promise<ExitCode> {
+  const { terminal, args, engine } = context;
+  const [source = "", destination = ""] = args;
+  const request = editRequest(context);
+  const { edits = [], ...result } = await engine.moveInstances(request, source, destination);
+  const exitCode = reportStateResult(terminal, result);
+  for (const { address, movedTo } of edits)
+    terminal.out(`${request.dryRun ? "Would move" : "Moved"} ${address} to ${movedTo}\n`);
+  return exitCode;
+}
+
+const editRequest = (context: Context<EditOption>) => ({
+  ...stateRequest(context),
+  lockTimeout: lockTimeoutOf(context.options),
+  dryRun: context.options.flag("dry-run"),
+});

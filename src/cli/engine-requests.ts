@@ -1,0 +1,72 @@
+/**
+ * @module Converts the options of a command into the arguments of the engine's operations.
+ */
+import { hasErrors } from "../diagnostics/diagnostic.ts";
+import {
+  type Connect,
+  type Project,
+  patternsIn,
+  type SelectionNames,
+  type StateCommandResult,
+} from "../engine/index.ts";
+import type { Context, ExitCode } from "./command.ts";
+import { type Options, parseDuration } from "./command-line/option.ts";
+import type { LockOption, SelectionOption, StateOption } from "./command-line/shared-options.ts";
+import { type ReadConfiguration, readConfiguration } from "./configuration/configuration.ts";
+import { withSessions } from "./sessions.ts";
+import type { Terminal } from "./terminal/terminal.ts";
+
+/** Combines a configuration and its variables with `-state` and the variable options. */
+export const toProject = (
+  options: Options<StateOption>,
+  { configuration, variables }: Pick<ReadConfiguration, "configuration" | "variables">,
+): Project => ({
+  configuration,
+  variables,
+  variableOptions: options.lists.filter(({ name }) => name === "var" || name === "var-file"),
+  statePath: options.value("state"),
+});
+
+/** Returns `-lock-timeout` in milliseconds. The default is 0, which means that the command does not wait. */
+export const lockTimeoutOf = (options: Options<LockOption>): number =>
+  parseDuration(options.value("lock-timeout") ?? "0s") ?? 0;
+
+/** Returns the part of the configuration that the options select. Options that the command lacks select everything. */
+export function selectionOf(options: Options<never>): SelectionNames {
+  const names = (name: Exclude<SelectionOption["name"], "with-earlier">): readonly string[] =>
+    options.declaring<SelectionOption>(name)?.list(name) ?? [];
+  return {
+    target: names("target"),
+    circuit: names("circuit"),
+    step: patternsIn(names("step")),
+    tags: patternsIn(names("tags")),
+    skipTags: patternsIn(names("skip-tags")),
+    exclude: patternsIn(names("exclude")),
+    withEarlier: options.declaring<SelectionOption>("with-earlier")?.flag("with-earlier") ?? false,
+    limit: patternsIn(names("limit")),
+  };
+}
+
+/**
+ * Returns a function with which an engine opens connections on demand.
+ *
+ * @param report receives warnings about the SSH settings
+ */
+export const connector =
+  (terminal: Terminal, report: Terminal["report"] = terminal.report): Connect =>
+  (work) =>
+    withSessions({ terminal, report }, work);
+
+/** Returns the members that the requests of all state operations share. */
+export const stateRequest = ({ terminal, options }: Context<StateOption>) => ({
+  statePath: options.value("state"),
+  loadConfiguration: async () => (await readConfiguration({ lists: [] })).configuration,
+  connect: connector(terminal),
+});
+
+/** Prints the output and the diagnostics of a state operation, and returns the exit code. */
+export function reportStateResult(terminal: Terminal, { output, diagnostics }: StateCommandResult): ExitCode {
+  if (output !== undefined) terminal.out(output);
+  terminal.report(diagnostics);
+  return hasErrors(diagnostics) ? 1 : 0;
+}

@@ -1,0 +1,254 @@
+/**
+ * @module The {@link Engine} that runs in this process.
+ */
+
+import { resolve } from "node:path";
+import type { Configuration } from "../compiler/index.ts";
+import { createProvider, providerSchema } from "../core/index.ts";
+import { type Diagnostic, hasErrors, warningDiagnostic } from "../diagnostics/diagnostic.ts";
+import { createSessionPool } from "../host/ssh/index.ts";
+import { defaultWorkspace } from "../values/urn.ts";
+import { openConsole } from "./console.ts";
+import type {
+  ConsoleRequest,
+  Engine,
+  InitRequest,
+  InitResult,
+  Project,
+  RunRequest,
+  StateEditRequest,
+  StateEditResult,
+  StateSource,
+  UnlockRequest,
+  UnlockResult,
+  ValidateRequest,
+} from "./engine.ts";
+import { type ForeignBlock, foreignBlocks, foreignProblems } from "./evaluate/foreign-blocks.ts";
+import { configurationsOf } from "./evaluate/modules/module-tree.ts";
+import { withoutReads } from "./event.ts";
+import { skipUnreachableHosts } from "./hosts.ts";
+import { importInstance } from "./import-instance.ts";
+import { look } from "./look.ts";
+import { type Run, startRun } from "./run.ts";
+import { defaultParallelism } from "./run-options.ts";
+import { readSavedPlan, type SavedPlan } from "./saved/saved-plan.ts";
+import { selectionNames } from "./select/names.ts";
+import { initBackend } from "./state/backend/init-backend.ts";
+import { usableBackend } from "./state/backend/usable-backend.ts";
+import { editState, pushState } from "./state/edit.ts";
+import { type InstanceEdit, prepareMove, prepareRemoval } from "./state/instance-edits.ts";
+import { peekState } from "./state/peek.ts";
+import type { StateFile } from "./state/state.ts";
+import type { StateBackend } from "./state/state-backend.ts";
+import { type StoredInstance, storedInstances } from "./state/stored-instances.ts";
+import { validateConfiguration, withUnreadVariables } from "./validate.ts";
+
+/** The built-in engine. It supports only Conn3x's provider and the default workspace. */
+export const embeddedEngine: Engine = {
+  name: "embedded",
+  selectingOptions: [],
+  capabilities: { startsPrograms: false, readsEnvironmentArguments: false, reportsSensitiveValues: true },
+
+  workspace: () => defaultWorkspace,
+
+  async projectId(project) {
+    const { name, isRemote } = await projectBackend(project);
+    return isRemote ? name : resolve(name);
+  },
+
+  // This engine reports each sensitive value to the provider when it evaluates the value.
+  registerSecrets: async () => {},
+
+  init,
+
+  validate: async (request) => validate(request),
+
+  startRun: (request) => startRequestedRun(request),
+
+  async openPlanFile(path) {
+    const { plan, problem } = await readSavedPlan(path);
+    if (plan === undefined) return { problem };
+    return {
+      mode: plan.options.mode,
+      inputs: plan.options,
+      startRun: (request) => startRequestedRun(request, plan),
+    };
+  },
+
+  async detectDrift({ project, connections, selection }) {
+    const reachable = await skipUnreachableHosts(project, selection, connections);
+    return look({
+      ...reachable,
+      configuration: project.configuration,
+      variables: project.variables,
+      provider: connections.provider,
+      statePath: await projectBackend(project),
+      events: () => {},
+    });
+  },
+
+  importInstance: async ({ project, connections, address, id, lockTimeout }) =>
+    importInstance({
+      configuration: project.configuration,
+      variables: project.variables,
+      provider: connections.provider,
+      statePath: await projectBackend(project),
+      lockTimeout,
+      address,
+      id,
+      events: () => {},
+    }),
+
+  runConsole,
+
+  readState: async (source) => peekState(await sourceBackend(source)),
+
+  removeInstances: (request, addresses) =>
+    editInstances(request, "state rm", (instances) => prepareRemoval(instances, addresses)),
+
+  moveInstances: (request, source, destination) =>
+    editInstances(request, "state mv", (instances) => prepareMove(instances, source, destination)),
+
+  async pushState(request, text, force) {
+    const path = await sourceBackend(request);
+    const options = { path, operation: "state push", lockTimeout: request.lockTimeout };
+    return { diagnostics: await pushState(options, text, force) };
+  },
+
+  forceUnlock,
+};
+
+const projectBackend = ({ configuration, statePath }: Project): Promise<StateBackend> =>
+  usableBackend(configuration, process.env, statePath);
+
+const sourceBackend = async ({ loadConfiguration, statePath }: StateSource): Promise<StateBackend> =>
+  usableBackend(await loadConfiguration(), process.env, statePath);
+
+/** Checks the configuration and prepares the backend. The provider is built in, so nothing is downloaded. */
+async function init(request: InitRequest): Promise<InitResult> {
+  const { configuration, reconfigure, migrateState } = request;
+  const unsupported = unsupportedBlockErrors(configuration);
+  if (hasErrors(unsupported)) return { diagnostics: unsupported };
+  const { diagnostics, ...backend } = await initBackend({
+    configuration,
+    environment: process.env,
+    given: request.backendConfig,
+    elsewhere: reconfigure ? "leave" : migrateState ? "migrate" : "refuse",
+    lockTimeout: request.lockTimeout ?? 0,
+  });
+  return { diagnostics, backend };
+}
+
+/** Errors about blocks that the embedded engine does not support, once for a module that is called twice. */
+function unsupportedBlockErrors(configuration: Configuration): readonly Diagnostic[] {
+  const found = [...configurationsOf(configuration)].flatMap((one) =>
+    foreignProblems(one.configuration, one.path.length > 0),
+  );
+  return [...new Map(found.map((one) => [one.range, one])).values()];
+}
+
+/** Checks the values of the configuration, and warns about blocks that this engine does not support. */
+function validate({ configuration, variables: given }: ValidateRequest): readonly Diagnostic[] {
+  if (configuration.incomplete) return [];
+  const variables = given.incomplete ? withUnreadVariables(given.inputs, configuration) : given.inputs;
+  // Validation sends no requests, so this pool never opens a connection.
+  const provider = createProvider({ sessions: createSessionPool() });
+  const found = validateConfiguration({ configuration, provider, variables });
+  const foreign = [...configurationsOf(configuration)].flatMap((one) =>
+    foreignBlocks(one.configuration, one.path.length > 0),
+  );
+  // The blocks of a module that is called twice are reported once.
+  const blocks = new Map(foreign.map((one) => [one.range, one]));
+  return [...found, ...[...blocks.values()].map(unsupportedBlockWarning)];
+}
+
+const unsupportedBlockWarning = ({ range, why }: ForeignBlock): Diagnostic =>
+  warningDiagnostic(
+    "external-engine-required",
+    "Not for the embedded engine",
+    `${why} Use -engine=tofu or -engine=terraform: that engine checks what is in it, too.`,
+    { range },
+  );
+
+async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promise<Run> {
+  const { project, connections, selection, events, parallelism = defaultParallelism } = request;
+  const { mode, refresh, replace, lockTimeout, operation, saves = false, onPlanned } = request;
+  const { provider, signal } = connections;
+  const readsHosts = refresh && saved === undefined;
+  return startRun({
+    ...(readsHosts
+      ? await skipUnreachableHosts(project, selection, connections)
+      : { ...selectionNames(selection), skipped: [] }),
+    configuration: project.configuration,
+    variables: project.variables,
+    statePath: await projectBackend(project),
+    provider,
+    mode,
+    refresh,
+    replace,
+    lockTimeout,
+    parallelism,
+    operation,
+    saves,
+    onPlanned,
+    ...(saved === undefined ? { events } : { saved, events: withoutReads(events) }),
+    ...(signal !== undefined && { signal }),
+  });
+}
+
+async function runConsole({ project, diagnostics, report, prompt }: ConsoleRequest): Promise<boolean> {
+  // Expressions can be evaluated without a configuration.
+  const found = diagnostics.filter(({ summary }) => summary !== "No configuration here");
+  const { file: state, problem } = await peekState(await projectBackend(project));
+  report(problem === undefined ? found : [...found, problem]);
+  if (hasErrors(found) || state === undefined) return false;
+  const opened = openConsole({
+    configuration: { ...project.configuration, diagnostics: found },
+    schema: providerSchema,
+    variables: project.variables,
+    state,
+  });
+  report(opened.diagnostics);
+  return opened.console !== undefined && prompt(opened.console);
+}
+
+/**
+ * Applies an edit under the state lock. A dry run only reads the state.
+ *
+ * @param operation the operation that the lock records
+ */
+async function editInstances(
+  request: StateEditRequest,
+  operation: string,
+  prepare: (instances: readonly StoredInstance[]) => InstanceEdit,
+): Promise<StateEditResult> {
+  const backend = await sourceBackend(request);
+  let edit: InstanceEdit | undefined;
+  const check = (state: Pick<StateFile, "resources">): readonly Diagnostic[] => {
+    edit = prepare(storedInstances(state));
+    return edit.problem === undefined ? [] : [edit.problem];
+  };
+  let diagnostics: readonly Diagnostic[];
+  if (request.dryRun) {
+    const { file, problem } = await peekState(backend);
+    diagnostics = file === undefined ? [problem] : check(file);
+  } else {
+    diagnostics = await editState({ path: backend, operation, lockTimeout: request.lockTimeout }, (store) => {
+      const problems = check(store.state);
+      edit?.apply(store);
+      return problems;
+    });
+  }
+  return hasErrors(diagnostics) ? { diagnostics } : { diagnostics, edits: edit?.edits ?? [] };
+}
+
+async function forceUnlock(request: UnlockRequest): Promise<UnlockResult | undefined> {
+  const backend = await sourceBackend(request);
+  if (!(await request.confirm(backend.name))) return undefined;
+  try {
+    const problem = await backend.forceUnlock(request.lockId);
+    return problem === undefined ? { diagnostics: [], unlocked: backend.name } : { diagnostics: [problem] };
+  } finally {
+    await backend.close();
+  }
+}

@@ -1,0 +1,238 @@
+/**
+ * @module The interface that the embedded engine and the external engines (OpenTofu and Terraform) implement.
+ */
+import type { Configuration } from "../compiler/index.ts";
+import type { Provider } from "../core/index.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { SessionPool } from "../host/ssh/index.ts";
+import type { Console } from "./console.ts";
+import type { VariableInput } from "./evaluate/variables/variable-input.ts";
+import type { EventSink } from "./event.ts";
+import type { Plan, PlanPart } from "./plan.ts";
+import type { Run } from "./run.ts";
+import type { InputsOfPlan } from "./saved/ephemeral-inputs.ts";
+import type { SelectionNames } from "./select/names.ts";
+import type { Peeked } from "./state/peek.ts";
+
+/**
+ * Plans and applies a configuration, and manages its state.
+ *
+ * Problems with the configuration, the state or a host are returned as diagnostics. A method rejects only because of a defect.
+ */
+export interface Engine {
+  /** The value of `-engine` that selects this engine: `embedded`, or the name or path of a program. */
+  readonly name: string;
+  /** The command-line options that a follow-up command must repeat to select the same engine. */
+  readonly selectingOptions: readonly string[];
+  readonly capabilities: EngineCapabilities;
+
+  /** Returns the name of the workspace that the engine uses in the current directory. */
+  workspace(): string;
+  /**
+   * Returns an identifier that all runs against the same state share. Runs use it to recognize processes that an earlier
+   * run left on a host. The result is undefined if the engine cannot identify the state.
+   */
+  projectId(project: Project): Promise<string | undefined>;
+  /** Registers the sensitive values that the engine will not report to the provider. Call it before contacting a host. */
+  registerSecrets(project: Pick<Project, "configuration" | "variables">): Promise<void>;
+
+  /** Prepares the current directory and the state backend. */
+  init(request: InitRequest): Promise<InitResult>;
+  /** Returns the problems that the compiler and the reading of the variables have not already reported. */
+  validate(request: ValidateRequest): Promise<readonly Diagnostic[]>;
+  /** Creates a plan. The caller must close the run, which may hold the state lock. */
+  startRun(request: RunRequest): Promise<Run>;
+  /** Opens a plan that {@link Run.save} wrote. */
+  openPlanFile(path: string): Promise<PlanFile | { readonly problem: Diagnostic }>;
+  /** Compares the hosts with the last apply, without locking or writing the state. */
+  detectDrift(request: DriftRequest): Promise<DriftResult>;
+  /** Imports one existing object into the state, without a plan. */
+  importInstance(request: ImportRequest): Promise<readonly Diagnostic[]>;
+  /** Evaluates expressions from standard input until it ends, and returns whether the session succeeded. */
+  runConsole(request: ConsoleRequest): Promise<boolean>;
+
+  /** Reads the state without locking it. */
+  readState(source: StateSource): Promise<Peeked>;
+  /** Removes instances from the state. The address of a resource or module selects all of its instances. */
+  removeInstances(request: StateEditRequest, addresses: readonly string[]): Promise<StateEditResult>;
+  /** Moves an instance, a resource or a module to another address in the state. */
+  moveInstances(request: StateEditRequest, source: string, destination: string): Promise<StateEditResult>;
+  /** Replaces the state. Unless `force` is set, a state that is older or has another lineage is rejected. */
+  pushState(request: StateWriteRequest, text: string, force: boolean): Promise<StateCommandResult>;
+  /** Releases a lock that another run holds. The result is undefined if `confirm` declines. */
+  forceUnlock(request: UnlockRequest): Promise<UnlockResult | undefined>;
+}
+
+/** The properties of an engine that affect the code around it. */
+export interface EngineCapabilities {
+  /** Whether the engine needs permission to start programs on this machine. */
+  readonly startsPrograms: boolean;
+  /** Whether the engine honors `TF_CLI_ARGS` and `TF_CLI_ARGS_name`. */
+  readonly readsEnvironmentArguments: boolean;
+  /** Whether the engine reports every sensitive value to the provider. If not, logs must omit the user's commands. */
+  readonly reportsSensitiveValues: boolean;
+}
+
+/** A configuration with the values of its variables and the location of its state. */
+export interface Project {
+  readonly configuration: Configuration;
+  /** The values of input variables from all sources, lowest precedence first. */
+  readonly variables: readonly VariableInput[];
+  /** The `-var` and `-var-file` options in their original order, for engines that read the other sources themselves. */
+  readonly variableOptions: readonly { readonly name: string; readonly value: string }[];
+  /** The path of a state file. If it is undefined, the configured backend is used. */
+  readonly statePath: string | undefined;
+}
+
+/** The connections to hosts and the interrupt signals of one command. The caller opens and closes them. */
+export interface Connections {
+  readonly sessions: SessionPool;
+  /** The provider that uses `sessions`. */
+  readonly provider: Provider;
+  /** Aborted by the first interrupt. Running operations finish, and no new ones start. */
+  readonly signal?: AbortSignal;
+  /** Aborted by the second interrupt. Running operations are abandoned. */
+  readonly hurry?: AbortSignal;
+  /** Called when the engine hands the rest of the command to another program, which then handles interrupts. */
+  readonly onDelegated?: () => void;
+}
+
+/** Opens connections for the duration of `work`. An engine calls it only if the operation needs them. */
+export type Connect = <T>(work: (connections: Connections) => Promise<T>) => Promise<T>;
+
+export interface InitRequest {
+  readonly configuration: Configuration;
+  readonly connect: Connect;
+  /** The values of `-backend-config`: `NAME=VALUE`, or the path of a file with settings. */
+  readonly backendConfig: readonly string[];
+  /** Whether to copy the state from the previous backend. */
+  readonly migrateState: boolean;
+  /** Whether to ignore the state in the previous backend. */
+  readonly reconfigure: boolean;
+  /** Whether to upgrade downloaded providers and modules. */
+  readonly upgrade: boolean;
+  /** The time to wait for the state lock, in milliseconds. If it is undefined, the engine's default applies. */
+  readonly lockTimeout: number | undefined;
+}
+
+export interface InitResult {
+  readonly diagnostics: readonly Diagnostic[];
+  /** The backend and the number of instances that were copied to it, if the engine reports them. */
+  readonly backend?: { readonly type?: string; readonly name?: string; readonly copied?: number };
+  /** The program that was initialized, if the engine has one. */
+  readonly program?: { readonly product: string; readonly version: string };
+}
+
+export interface ValidateRequest {
+  /** The configuration, which may have errors. */
+  readonly configuration: Configuration;
+  readonly variables: {
+    /** The values that could be read, lowest precedence first. */
+    readonly inputs: readonly VariableInput[];
+    readonly diagnostics: readonly Diagnostic[];
+    /** Whether some values could not be read. */
+    readonly incomplete: boolean;
+  };
+  readonly connect: Connect;
+}
+
+export interface DriftRequest {
+  readonly project: Project;
+  readonly connections: Connections;
+  /** The part of the configuration to read. The engine determines which unreachable hosts it skips. */
+  readonly selection: Omit<SelectionNames, "skipped">;
+}
+
+export interface DriftResult {
+  /** A `refresh-only` plan whose changes contain the drift, or undefined after an error. */
+  readonly plan: Plan | undefined;
+  readonly diagnostics: readonly Diagnostic[];
+}
+
+export interface RunRequest extends DriftRequest {
+  readonly mode: Plan["mode"];
+  /** Whether to read the hosts before planning. */
+  readonly refresh: boolean;
+  /** The addresses of instances to replace even if they are up to date. */
+  readonly replace: readonly string[];
+  /** The time to wait for the state lock, in milliseconds. */
+  readonly lockTimeout: number;
+  /** The maximum number of concurrent operations. The default is 64. */
+  readonly parallelism?: number | undefined;
+  readonly events: EventSink;
+  /** The operation that the state lock records. */
+  readonly operation: "OperationTypePlan" | "OperationTypeApply";
+  /** Whether the caller may call {@link Run.save}. The default is false. */
+  readonly saves?: boolean;
+  /** Receives each resource as soon as it is planned. An engine that only produces complete plans never calls it. */
+  readonly onPlanned?: ((part: PlanPart) => void) | undefined;
+}
+
+/** A saved plan that can be shown or applied. */
+export interface PlanFile {
+  /** The mode of the plan. It is `normal` if the engine does not read the file until the run starts. */
+  readonly mode: Plan["mode"];
+  /** The variables of the plan. They are absent if the engine itself rejects conflicting values. */
+  readonly inputs?: InputsOfPlan;
+  /** Starts a run with the mode, variables and selection of the saved plan. No host is read. */
+  startRun(request: RunRequest): Promise<Run>;
+}
+
+export interface ImportRequest {
+  readonly project: Project;
+  readonly connections: Connections;
+  /** The address of the new instance, such as `conn3x_file.web__config["web1"]`. */
+  readonly address: string;
+  readonly id: string;
+  /** The time to wait for the state lock, in milliseconds. */
+  readonly lockTimeout: number;
+}
+
+export interface ConsoleRequest {
+  readonly project: Project;
+  /** The problems found while reading the project. The engine reports those that affect its console. */
+  readonly diagnostics: readonly Diagnostic[];
+  readonly report: (diagnostics: readonly Diagnostic[]) => void;
+  /** Runs the prompt for an engine that has none, and returns whether the session succeeded. */
+  readonly prompt: (console: Console) => Promise<boolean>;
+}
+
+/** The location of a state. */
+export interface StateSource extends Pick<Project, "statePath"> {
+  /** Loads the configuration. An engine calls it only if it needs the configuration to find the state. */
+  readonly loadConfiguration: () => Promise<Configuration>;
+}
+
+export interface StateWriteRequest extends StateSource {
+  readonly connect: Connect;
+  /** The time to wait for the state lock, in milliseconds. */
+  readonly lockTimeout: number;
+}
+
+export interface StateEditRequest extends StateWriteRequest {
+  /** Whether to report the edits without storing them. */
+  readonly dryRun: boolean;
+}
+
+export interface UnlockRequest extends StateSource {
+  readonly connect: Connect;
+  readonly lockId: string;
+  /** Requests the user's approval to unlock the named state. */
+  readonly confirm: (stateName: string) => Promise<boolean>;
+}
+
+export interface StateCommandResult {
+  readonly diagnostics: readonly Diagnostic[];
+  /** The engine's own description of the result, to be printed unchanged. */
+  readonly output?: string;
+}
+
+export interface StateEditResult extends StateCommandResult {
+  /** The affected instances, with the new address of each moved one. Absent after an error, or if `output` lists them. */
+  readonly edits?: readonly { readonly address: string; readonly movedTo?: string }[];
+}
+
+export interface UnlockResult extends StateCommandResult {
+  /** The name of the unlocked state. Absent after an error, or if `output` describes the result. */
+  readonly unlocked?: string;
+}

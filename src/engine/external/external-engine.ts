@@ -1,0 +1,242 @@
+/**
+ * @module The {@link Engine} that delegates to OpenTofu or Terraform, with Conn3x's provider attached.
+ *
+ * Every command loads this file. The rest of this folder is imported on first use, because loading it would add a fifth to
+ * the start-up time of a plan.
+ */
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
+import { embeddedEngine } from "../embedded-engine.ts";
+import type {
+  Connect,
+  Connections,
+  ConsoleRequest,
+  Engine,
+  InitRequest,
+  InitResult,
+  Project,
+  RunRequest,
+  StateCommandResult,
+  StateEditRequest,
+  StateSource,
+  StateWriteRequest,
+  UnlockRequest,
+  UnlockResult,
+  ValidateRequest,
+} from "../engine.ts";
+import { skipUnreachableHosts } from "../hosts.ts";
+import { defaultParallelism } from "../run-options.ts";
+import type { SelectionNames } from "../select/names.ts";
+import { selectedWorkspace } from "../state/backend/workspace.ts";
+import { validateHosts } from "../validate.ts";
+import type { StateCommand } from "./program/engine-commands.ts";
+import type { SessionOptions } from "./program/session.ts";
+import type { ExternalRunOptions } from "./run/run-options.ts";
+
+/**
+ * Creates an engine for a program. The program is located and its version is checked by each operation that runs it.
+ *
+ * @param program `tofu`, `terraform` or the path of either
+ * @param selectingOptions the value of {@link Engine.selectingOptions}
+ */
+export function createExternalEngine(program: string, selectingOptions: readonly string[]): Engine {
+  return {
+    name: program,
+    selectingOptions,
+    capabilities: { startsPrograms: true, readsEnvironmentArguments: true, reportsSensitiveValues: false },
+
+    workspace: () => selectedWorkspace(process.env),
+
+    projectId: async () => undefined,
+
+    async registerSecrets({ configuration, variables }) {
+      const { registerConfiguredSecrets } = await import("./register-secrets.ts");
+      registerConfiguredSecrets(configuration, variables);
+    },
+
+    init: (request) => init(program, request),
+
+    validate: (request) => validate(program, request),
+
+    async startRun(request) {
+      const { project, connections, selection, refresh } = request;
+      const names = refresh ? await skipUnreachableHosts(project, selection, connections) : selection;
+      const { startExternalRun } = await import("./run/external-run.ts");
+      return startExternalRun(runOptions(program, request, names));
+    },
+
+    openPlanFile: async (path) => ({
+      mode: "normal",
+      async startRun(request) {
+        const { startSavedRun } = await import("./run/start-saved-run.ts");
+        return startSavedRun(runOptions(program, request, request.selection), path);
+      },
+    }),
+
+    async detectDrift({ project, connections, selection }) {
+      const names = await skipUnreachableHosts(project, selection, connections);
+      const { externalLook } = await import("./state/external-look.ts");
+      const options = projectOptions(program, project, connections);
+      return externalLook({ ...names, ...options, lockTimeout: 0, parallelism: defaultParallelism });
+    },
+
+    async importInstance({ project, connections, address, id, lockTimeout }) {
+      connections.onDelegated?.();
+      const { importWithEngine } = await import("./state/external-import.ts");
+      return importWithEngine({ ...projectOptions(program, project, connections), address, id, lockTimeout });
+    },
+
+    runConsole: (request) => runConsole(program, request),
+
+    async readState(source) {
+      // All engines use the same file format, so a state file can be read without starting the program.
+      if (source.statePath !== undefined) return embeddedEngine.readState(source);
+      const { pullState } = await import("./state/external-state.ts");
+      return pullState(program);
+    },
+
+    removeInstances: (request, addresses) =>
+      runStateCommand(program, request, { words: ["rm", ...dryRunOption(request)], args: addresses }),
+
+    moveInstances: (request, source, destination) =>
+      runStateCommand(program, request, {
+        words: ["mv", ...dryRunOption(request)],
+        args: [source, destination],
+      }),
+
+    pushState: (request, text, force) =>
+      runStateCommand(program, request, {
+        words: ["push", ...(force ? ["-force"] : [])],
+        args: [],
+        input: text,
+      }),
+
+    forceUnlock: (request) => forceUnlock(program, request),
+  };
+}
+
+function sessionOptions(
+  program: string,
+  { configuration, statePath }: Pick<Project, "configuration" | "statePath">,
+  { sessions, signal, hurry }: Omit<Connections, "provider">,
+): SessionOptions {
+  return {
+    engine: program,
+    configuration,
+    statePath,
+    sessions,
+    ...(signal && { signal }),
+    ...(hurry && { hurry }),
+  };
+}
+
+const projectOptions = (program: string, project: Project, connections: Omit<Connections, "provider">) => ({
+  ...sessionOptions(program, project, connections),
+  variables: project.variableOptions,
+  inputs: project.variables,
+});
+
+function runOptions(program: string, request: RunRequest, selection: SelectionNames): ExternalRunOptions {
+  const { mode, refresh, replace, lockTimeout, events, parallelism = defaultParallelism } = request;
+  const options = projectOptions(program, request.project, request.connections);
+  return { ...selection, ...options, mode, refresh, replace, lockTimeout, events, parallelism };
+}
+
+/** Opens connections for a command that the program carries out entirely. */
+const delegate = <T>(connect: Connect, work: (connections: Connections) => Promise<T>): Promise<T> =>
+  connect((connections) => {
+    connections.onDelegated?.();
+    return work(connections);
+  });
+
+async function init(program: string, request: InitRequest): Promise<InitResult> {
+  const { configuration, lockTimeout } = request;
+  const args = [
+    ...request.backendConfig.map((setting) => `-backend-config=${setting}`),
+    // The option itself is the user's approval, so the program must not prompt.
+    ...(request.migrateState ? ["-migrate-state", "-force-copy"] : []),
+    ...(request.reconfigure ? ["-reconfigure"] : []),
+    ...(request.upgrade ? ["-upgrade"] : []),
+    ...(lockTimeout === undefined ? [] : [`-lock-timeout=${lockTimeout}ms`]),
+  ];
+  const { prepareEngine } = await import("./program/engine-commands.ts");
+  return delegate(request.connect, (connections) =>
+    prepareEngine(sessionOptions(program, { configuration, statePath: undefined }, connections), args),
+  );
+}
+
+/** Checks the hosts of circuits, which the program cannot do, and then runs the program's `validate`. */
+async function validate(
+  program: string,
+  { configuration, variables, connect }: ValidateRequest,
+): Promise<readonly Diagnostic[]> {
+  if (hasErrors([...configuration.diagnostics, ...variables.diagnostics])) return [];
+  const { validateWithEngine } = await import("./program/engine-commands.ts");
+  return delegate(connect, async (connections) => {
+    const { provider } = connections;
+    const hostProblems = validateHosts({ configuration, provider, variables: variables.inputs });
+    if (hasErrors(hostProblems)) return hostProblems;
+    return validateWithEngine(sessionOptions(program, { configuration, statePath: undefined }, connections));
+  });
+}
+
+async function runConsole(
+  program: string,
+  { project, diagnostics, report }: ConsoleRequest,
+): Promise<boolean> {
+  report(diagnostics);
+  if (hasErrors(diagnostics)) return false;
+  const { consoleOfEngine } = await import("./state/external-console.ts");
+  // The program's console shares the terminal and handles interrupts itself.
+  const ignoreInterrupt = (): void => undefined;
+  process.on("SIGINT", ignoreInterrupt);
+  const sessions = createSessionPool();
+  try {
+    const result = await consoleOfEngine({
+      ...projectOptions(program, project, { sessions }),
+      lockTimeout: 0,
+    });
+    report(result.diagnostics);
+    return result.status === 0;
+  } finally {
+    process.off("SIGINT", ignoreInterrupt);
+    await sessions.close();
+  }
+}
+
+const dryRunOption = ({ dryRun }: StateEditRequest): readonly string[] => (dryRun ? ["-dry-run"] : []);
+
+async function runStateCommand(
+  program: string,
+  request: StateWriteRequest,
+  command: Omit<StateCommand, "lockTimeout">,
+): Promise<StateCommandResult> {
+  const { changeEngineState } = await import("./program/engine-commands.ts");
+  return delegateStateCommand(program, request, (options) =>
+    changeEngineState(options, { ...command, lockTimeout: request.lockTimeout }),
+  );
+}
+
+async function forceUnlock(program: string, request: UnlockRequest): Promise<UnlockResult | undefined> {
+  if (request.statePath !== undefined) return { diagnostics: [unsupportedStateOption] };
+  if (!(await request.confirm("the state"))) return undefined;
+  const { unlockEngineState } = await import("./program/engine-commands.ts");
+  return delegateStateCommand(program, request, (options) => unlockEngineState(options, request.lockId));
+}
+
+async function delegateStateCommand(
+  program: string,
+  { statePath, loadConfiguration, connect }: StateSource & { readonly connect: Connect },
+  run: (options: SessionOptions) => Promise<StateCommandResult>,
+): Promise<StateCommandResult> {
+  const configuration = await loadConfiguration();
+  return delegate(connect, (connections) =>
+    run(sessionOptions(program, { configuration, statePath }, connections)),
+  );
+}
+
+const unsupportedStateOption: Diagnostic = errorDiagnostic(
+  "option-requires-embedded-engine",
+  "-state is for the embedded engine",
+  "Other engines end locks only where the configuration has the state. Leave -state out, or -engine.",
+);
