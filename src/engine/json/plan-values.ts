@@ -5,6 +5,7 @@
  */
 
 import { BigFloat } from "../../values/big-float.ts";
+import { arrayAt, fieldOf, textAt } from "../../values/json/json-accessors.ts";
 import { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../values/json/json-text.ts";
 import { withMark } from "../../values/marks.ts";
 import { dynamicType, mapOf, type Type } from "../../values/type.ts";
@@ -22,7 +23,6 @@ import {
   type Value,
 } from "../../values/value.ts";
 import { stepType } from "../../values/walk.ts";
-import { arrayAt, fieldOf, textAt } from "../external/program/json.ts";
 
 export interface PlanValue {
   readonly known: Json | undefined;

@@ -6,10 +6,10 @@ import { providerSchema } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
-import { tryParseJson } from "../../values/json/json-text.ts";
+import { arrayAt, fieldOf, objectAt, textAt } from "../../values/json/json-accessors.ts";
+import { type Json, tryParseJson } from "../../values/json/json-text.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
-import { arrayAt, fieldOf, type Json, objectAt, textAt } from "../external/program/json.ts";
 import { isPlan, planValue, storedResources, unknownSchema } from "./plan-values.ts";
 
 export interface SnapshotFile {

@@ -2,8 +2,10 @@
  * @module The order of resources by the engine's own view of the configuration, which includes the modules that it fetched.
  * Source: https://opentofu.org/docs/internals/json-format/#configuration-representation
  */
+
+import { arrayAt, objectAt, textAt } from "../../../values/json/json-accessors.ts";
+import type { Json } from "../../../values/json/json-text.ts";
 import { dependencyOrder } from "../../graph/order.ts";
-import { arrayAt, type Json, objectAt, textAt } from "../program/json.ts";
 
 /** @returns addresses without the keys of modules, each after those in its `depends_on`; a module's resources stay together */
 export const engineOrder = (plan: Json): readonly string[] =>

@@ -5,7 +5,8 @@
  */
 
 import type { Configuration } from "../../../compiler/index.ts";
-import type { JsonObject, WantedJson } from "../../../values/json/json-text.ts";
+import { arrayAt, fieldOf, numberAt, objectAt, textAt } from "../../../values/json/json-accessors.ts";
+import type { Json, JsonObject, WantedJson } from "../../../values/json/json-text.ts";
 import { withMark } from "../../../values/marks.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { planValue, storedResources } from "../../json/plan-values.ts";
@@ -16,7 +17,6 @@ import {
   checkKinds,
   checkStatuses,
 } from "../../state/check-results.ts";
-import { arrayAt, fieldOf, type Json, numberAt, objectAt, textAt } from "../program/json.ts";
 
 const storedFacts: WantedJson = {
   address: true,

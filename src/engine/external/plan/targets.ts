@@ -8,6 +8,8 @@
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
+import { arrayAt, keyAt, textAt } from "../../../values/json/json-accessors.ts";
+import type { Json } from "../../../values/json/json-text.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { Subject } from "../../evaluate/resources/subject.ts";
@@ -15,7 +17,6 @@ import type { Coverage, Plan, PlannedChange } from "../../plan.ts";
 import type { StoredResources } from "../../select/candidates.ts";
 import { isExact, isSelective, mayLeaveGaps, type SelectionNames } from "../../select/names.ts";
 import { selectionOf } from "../../select/selection.ts";
-import { arrayAt, type Json, keyAt, textAt } from "../program/json.ts";
 import { withEmptyTargets } from "./empty-targets.ts";
 import { resourceOf, type Subjects } from "./subjects.ts";
 

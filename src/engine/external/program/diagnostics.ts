@@ -7,13 +7,14 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { callPathText, inModule, withoutModuleKeys } from "../../../values/address.ts";
+import { numberAt, objectAt, textAt } from "../../../values/json/json-accessors.ts";
+import type { Json } from "../../../values/json/json-text.ts";
 import { at } from "../../../values/path.ts";
 import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
 import { settingRange } from "../../evaluate/resources/setting-range.ts";
 import { concerned } from "../../plan/instance-reporter.ts";
 import { addressParts, resourceOf, type Subjects } from "../plan/subjects.ts";
 import { complaintWords } from "./complaint.ts";
-import { type Json, numberAt, objectAt, textAt } from "./json.ts";
 
 export type ReadDiagnostic = (json: Json) => Diagnostic;
 

@@ -4,12 +4,13 @@
  */
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { arrayAt } from "../../../values/json/json-accessors.ts";
 import { isJsonObject } from "../../../values/json/json-text.ts";
 import { subjectsOf } from "../plan/subjects.ts";
 import { takeInJournal } from "../state/external-state.ts";
 import { complaintErrors } from "./complaint.ts";
 import { diagnosticReader } from "./diagnostics.ts";
-import { arrayAt, parsedPart } from "./json.ts";
+import { parsedPart } from "./json.ts";
 import { initialise, needsInitialising, preparation, refreshOutputs } from "./prepare.ts";
 import type { EngineProgram } from "./program.ts";
 import { type EngineSession, openSession, type SessionOptions, type SessionUse } from "./session.ts";

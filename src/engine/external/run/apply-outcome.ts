@@ -4,6 +4,7 @@
 import { failureReason } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { fromJson, typeFromJson } from "../../../values/json/json.ts";
+import { fieldOf } from "../../../values/json/json-accessors.ts";
 import type { JsonObject } from "../../../values/json/json-text.ts";
 import { withMark } from "../../../values/marks.ts";
 import { dynamicType } from "../../../values/type.ts";
@@ -11,7 +12,6 @@ import { nullValue, type Value } from "../../../values/value.ts";
 import type { ApplyOutcome, FailedInstance } from "../../apply-outcome.ts";
 import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import { fieldOf } from "../program/json.ts";
 import type { Streamed } from "../program/program-runner.ts";
 
 /** @param events of the apply, in their order */

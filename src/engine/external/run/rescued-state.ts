@@ -10,8 +10,8 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import { instanceAddress, resourceAddress } from "../../../values/address.ts";
 import { type Json, jsonText } from "../../../values/json/json.ts";
+import { arrayAt, keyAt, objectAt, textAt } from "../../../values/json/json-accessors.ts";
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
-import { arrayAt, keyAt, objectAt, textAt } from "../program/json.ts";
 
 /** The message that the state comes with. */
 export const stateDump = "Emergency state dump";

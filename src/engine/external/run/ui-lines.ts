@@ -3,11 +3,11 @@
  * Source: https://opentofu.org/docs/internals/machine-readable-ui/
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { parseJson } from "../../../values/json/json-text.ts";
+import { keyAt, objectAt, textAt } from "../../../values/json/json-accessors.ts";
+import { type Json, type JsonObject, parseJson } from "../../../values/json/json-text.ts";
 import { type Event, type EventSink, now } from "../../event.ts";
 import type { Subjects } from "../plan/subjects.ts";
 import type { ReadDiagnostic } from "../program/diagnostics.ts";
-import { type Json, type JsonObject, keyAt, objectAt, textAt } from "../program/json.ts";
 import { stateDump } from "./rescued-state.ts";
 
 export interface UiLines {

@@ -4,9 +4,9 @@
  */
 import type { InstanceKey } from "../../../values/address.ts";
 import { jsonText } from "../../../values/json/json.ts";
-import { parseJson } from "../../../values/json/json-text.ts";
+import { arrayAt, keyAt, numberAt, objectAt, textAt } from "../../../values/json/json-accessors.ts";
+import { type Json, parseJson } from "../../../values/json/json-text.ts";
 import { isOurType } from "../plan/subjects.ts";
-import { arrayAt, type Json, keyAt, numberAt, objectAt, textAt } from "../program/json.ts";
 
 export interface StoredForRead {
   /** Which provider configuration it belongs to, aliases included, with the module where that is. */
