@@ -15,6 +15,7 @@ const forTests = [
   "sameTriggers",
   "temporaryFamily",
   "planMoves",
+  "formatUrn",
   "lockPath",
   "foldInterval",
   "fnv1",

@@ -34,12 +34,12 @@ const layers = parseTable({
     revision resources`,
   provider: `values values/schema diagnostics platform/files platform/v8 platform/grpc host/ssh host/inventory
     revision core plugins`,
-  engine: `values values/schema diagnostics platform/files lang/hcl lang/eval host/login host/inventory revision
-    compiler core`,
-  "engine/external": `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc
-    lang/eval host/ssh revision compiler core provider engine`,
+  engine: `values values/schema diagnostics platform/files lang/hcl lang/eval host/ssh host/login host/inventory
+    revision compiler core`,
   "engine/json":
-    "values values/schema diagnostics lang/hcl lang/eval revision resources compiler core engine",
+    "values values/schema diagnostics platform/files lang/hcl lang/eval revision resources compiler core engine",
+  "engine/external": `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc
+    lang/eval host/ssh revision compiler core provider engine engine/json`,
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
@@ -50,12 +50,18 @@ const layers = parseTable({
   "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/v8 platform/process lang/hcl lang/eval host/ssh
-    host/login host/inventory revision resources compiler core plugins provider engine engine/external engine/json
+    host/login host/inventory revision resources compiler core plugins provider engine engine/json
     analyzers cli/demo sdk/conformance`,
 });
 
 /** Other layers import these only through their `index.ts`. */
-const layersWithIndex = ["compiler", "core", "engine", "host/login", "host/ssh"];
+const layersWithIndex = ["compiler", "core", "engine", "engine/json", "host/login", "host/ssh"];
+
+/** The only import against the order of the layers. The function that selects an engine must be able to create each one. */
+const engineSelection = {
+  file: "src/engine/select-engine.ts",
+  target: "src/engine/external/external-engine.ts",
+};
 
 /** The folders of the embedded engine, each with the other folders that it may import. */
 const engineStages: Readonly<Record<string, readonly string[]>> = {
@@ -69,7 +75,7 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The modules directly in `src/engine` that its folders may import. They define the data that passes between the stages. */
-const sharedEngineModules = ["apply-outcome", "clock", "event", "event-id", "plan"];
+const sharedEngineModules = ["apply-outcome", "event", "event-id", "plan"];
 
 function parseTable(table: Readonly<Record<string, string>>): ReadonlyMap<string, readonly string[]> {
   return new Map(Object.entries(table).map(([layer, allowed]) => [layer, allowed.match(/\S+/g) ?? []]));
@@ -120,6 +126,9 @@ function findLayer(file: string): string {
   const [first = "", second] = file.replace(/^src\//, "").split("/");
   return [`${first}/${second}`, first].find((name) => layers.has(name)) ?? "";
 }
+
+/** The layers in `src/engine` share their internals. Their public interfaces are for the code outside that folder. */
+const isInEngine = (file: string): boolean => file.startsWith("src/engine/");
 
 /** Returns the entry of `src/resources` that contains a file: a family, `framework` or `index.ts`. */
 const findFamily = (file: string): string | undefined => /^src\/resources\/([^/]+)/.exec(file)?.[1];
@@ -180,6 +189,7 @@ describe("layers", () => {
   test("every import between layers is in the table", () => {
     const forbidden = findImports(({ file, target }) => {
       const [from, to] = [findLayer(file), findLayer(target)];
+      if (file === engineSelection.file && target === engineSelection.target) return false;
       return from !== to && !layers.get(from)?.includes(to);
     });
     expect(forbidden).toEqual([]);
@@ -199,8 +209,7 @@ describe("layers", () => {
   });
 
   test("there are no import cycles", () => {
-    const cycles = findCycles().filter((cycle) => !cycle.every((file) => findLayer(file) === "cli"));
-    expect(cycles.map((cycle) => cycle.join(" → "))).toEqual([]);
+    expect(findCycles().map((cycle) => cycle.join(" → "))).toEqual([]);
   });
 });
 
@@ -208,6 +217,7 @@ describe("public interfaces", () => {
   test("other layers import only a layer's index.ts", () => {
     // A dynamic import may bypass the index, because its purpose is to load one module without all the others.
     const bypassing = findImports(({ file, target, isDynamic }) => {
+      if (isInEngine(file) && isInEngine(target)) return false;
       const layer = findLayer(target);
       const isInternal = layersWithIndex.includes(layer) && target !== `src/${layer}/index.ts`;
       return isInternal && !isDynamic && layer !== findLayer(file);
@@ -220,6 +230,41 @@ describe("public interfaces", () => {
     const users = new Set(imports.flatMap(({ file, target }) => (target === index ? [file] : [])));
     const words = new Set([...users].flatMap((file) => read(file).match(/\w+/g) ?? []));
     expect(listExports(index).filter((name) => !words.has(name))).toEqual([]);
+  });
+});
+
+describe("src/engine", () => {
+  const indexes = ["src/engine/index.ts", "src/engine/json/index.ts"];
+
+  test("exports at most 50 names, and at most 30 more for the JSON formats", () => {
+    expect(listExports("src/engine/index.ts").length).toBeLessThanOrEqual(50);
+    expect(listExports("src/engine/json/index.ts").length).toBeLessThanOrEqual(30);
+  });
+
+  test("has no exports that the count would miss", () => {
+    expect(indexes.filter((index) => /^export (?!(?:type )?\{)/m.test(read(index)))).toEqual([]);
+    const bypassing = findImports(
+      ({ file, target }) => !isInEngine(file) && isInEngine(target) && !indexes.includes(target),
+    );
+    expect(bypassing).toEqual([]);
+  });
+
+  test("the engine is selected in one place", () => {
+    const findUsers = (pattern: RegExp) => sources.filter((file) => pattern.test(read(file))).sort();
+    expect(findUsers(/\.CONN3X_ENGINE\b/)).toEqual([engineSelection.file]);
+    expect(findUsers(/\bselectEngine\(/)).toEqual(["src/cli/cli.ts", engineSelection.file]);
+    expect(findUsers(/\.value\("engine"\)/)).toEqual(["src/cli/cli.ts"]);
+  });
+
+  test("the CLI never tests which engine it has", () => {
+    const comparison = /\bengine(?:\.name)? [!=]==|\bembeddedEngine\b/;
+    const comparing = sources.filter((file) => findLayer(file) === "cli" && comparison.test(read(file)));
+    expect(comparing).toEqual(["src/cli/cli.ts"]);
+  });
+
+  test("the external engine loads its modules on first use", () => {
+    const staticImports = read(engineSelection.target).match(/^import (?!type )[^;]*"\.\/[^"]+"/gm);
+    expect(staticImports).toBeNull();
   });
 });
 
@@ -260,7 +305,7 @@ const readGate = "src/platform/files/read-regular.ts";
 const ungatedReaders = [
   "src/analyzers/forms/typescript-hooks.ts",
   "src/cli/commands/fmt.ts",
-  "src/cli/commands/state-push.ts",
+  "src/cli/commands/state.ts",
   "src/cli/plugins/new.ts",
   "src/sdk/constructs/write.ts",
   "src/cli/demo/demo.ts",
