@@ -2,19 +2,52 @@
  * @module The services that go-plugin's client expects of every plugin, beside the provider itself. What they could be
  * used for is not used by OpenTofu: callbacks through the broker, and output copied over a stream.
  */
-import type { Server, ServerDuplexStream, ServerWritableStream, sendUnaryData } from "@grpc/grpc-js";
+import type {
+  MethodDefinition,
+  Server,
+  ServerDuplexStream,
+  ServerWritableStream,
+  sendUnaryData,
+} from "@grpc/grpc-js";
 import { status } from "@grpc/grpc-js";
-import { enumeration, field, message, string } from "../src/platform/grpc/protobuf.ts";
-import { method } from "./grpc-method.ts";
+import { createCodec } from "../src/platform/grpc/protobuf.ts";
+import {
+  HealthCheckRequestSchema,
+  HealthCheckResponseSchema,
+  ServingStatus,
+} from "./wire/health.generated.ts";
 
 const empty = Buffer.alloc(0);
 
-const healthRequest = message({ service: field(1, string) });
-const healthResponse = message({ status: field(1, enumeration) });
-const serving = healthResponse.encode({ status: 1 });
+const healthRequest = createCodec(HealthCheckRequestSchema);
+const healthResponse = createCodec(HealthCheckResponseSchema);
+const serving = () => healthResponse.encode({ status: ServingStatus.SERVING });
 
 /** Names that the client may ask the health of: the whole server, and the name that go-plugin uses. */
 const healthyServices = new Set(["", "plugin"]);
+
+const unchanged = (bytes: Buffer): Buffer => bytes;
+
+/**
+ * Defines a gRPC method whose messages stay bytes. Its handler decodes them, so that it can respond to invalid ones.
+ *
+ * @param streams The sides that send any number of messages instead of one.
+ */
+export function method(
+  service: string,
+  name: string,
+  streams: { readonly request?: boolean; readonly response?: boolean } = {},
+): MethodDefinition<Buffer, Buffer> {
+  return {
+    path: `/${service}/${name}`,
+    requestStream: streams.request ?? false,
+    responseStream: streams.response ?? false,
+    requestSerialize: unchanged,
+    requestDeserialize: unchanged,
+    responseSerialize: unchanged,
+    responseDeserialize: unchanged,
+  };
+}
 
 export interface PluginServices {
   /** Ends the streams that are held open, so that the connection can close. */
@@ -61,11 +94,11 @@ export function addPluginServices(server: Server, shutdown: () => void): PluginS
     {
       Check: ({ request }: { request: Buffer }, reply: sendUnaryData<Buffer>) => {
         const { service } = healthRequest.decode(request);
-        if (healthyServices.has(service)) reply(null, serving);
+        if (healthyServices.has(service)) reply(null, serving());
         else reply({ code: status.NOT_FOUND, details: `there is no service "${service}"` });
       },
       Watch: (stream: ServerWritableStream<Buffer, Buffer>) => {
-        stream.write(serving);
+        stream.write(serving());
         hold(stream);
       },
     },

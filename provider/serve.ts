@@ -12,12 +12,12 @@ import type { Provider } from "../src/core/index.ts";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import type { Certificate } from "../src/platform/grpc/certificate.ts";
 import { createFaults, type Faults } from "./faults.ts";
-import { method } from "./grpc-method.ts";
 import type { Log } from "./log.ts";
 import { loggingDefects } from "./logged-defects.ts";
-import { addPluginServices } from "./plugin-services.ts";
-import { providerCalls } from "./rpc/all.ts";
-import { answer, type Context } from "./rpc/rpc.ts";
+import { addPluginServices, method } from "./plugin-services.ts";
+import * as providerCalls from "./rpc/provider-calls.ts";
+import * as resourceCalls from "./rpc/resource-calls.ts";
+import { type AnyRpc, answer, type Context } from "./rpc/rpc.ts";
 
 export interface ServeOptions {
   /** Called on a connection's first call that needs one; closed when the connection ends. */
@@ -120,11 +120,13 @@ function openConnection(socket: Socket, credentials: ServerCredentials, options:
   };
 }
 
+/** Any other method gets the status Unimplemented, which tells the engine that it is not supported. */
 function addProviderService(
   server: Server,
-  respond: (call: (typeof providerCalls)[number], request: Buffer) => Promise<Buffer>,
+  respond: (call: AnyRpc, request: Buffer) => Promise<Buffer>,
 ): void {
-  for (const call of providerCalls) {
+  const calls: readonly AnyRpc[] = Object.values({ ...providerCalls, ...resourceCalls });
+  for (const call of calls) {
     server.addService(
       { [call.name]: method("tfplugin6.Provider", call.name) },
       {

@@ -1,10 +1,12 @@
 /** Engines say whether they keep write-only settings out of what they store: one that does not is given none. */
+import { create } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
 import { createProvider } from "../src/core/create-provider.ts";
 import { createSessionPool } from "../src/host/ssh/session-pool.ts";
 import { fromPlain, type PlainObject } from "../src/values/plain.ts";
 import { schemaType } from "../src/values/schema/schema.ts";
-import { validateResourceConfig } from "./rpc/validate-resource-config.ts";
+import { validateResourceConfig } from "./rpc/resource-calls.ts";
+import { ValidateResourceConfigRequestSchema } from "./wire/tfplugin6.generated.ts";
 import { toWireValue } from "./wire/values.ts";
 
 const typeName = "conn3x_file";
@@ -16,12 +18,12 @@ async function said(content: PlainObject, can: boolean | undefined) {
   const nothing = Object.fromEntries(Object.keys(schema.attributes).map((name) => [name, null]));
   const blocks = Object.fromEntries(Object.keys(schema.blocks ?? {}).map((name) => [name, null]));
   const config = { ...nothing, ...blocks, path: "/srv/key", ...content };
-  const { diagnostics } = await validateResourceConfig.handle(
-    {
+  const { diagnostics = [] } = await validateResourceConfig.handle(
+    create(ValidateResourceConfigRequestSchema, {
       typeName,
       config: toWireValue(fromPlain(config, schemaType(schema)), schemaType(schema)),
       clientCapabilities: can === undefined ? undefined : { writeOnlyAttributesAllowed: can },
-    },
+    }),
     { provider, log: () => undefined },
   );
   await provider.close();

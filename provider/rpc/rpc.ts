@@ -1,16 +1,18 @@
 /**
  * @module What one call of the plugin protocol is made of, and how it is answered: always, whatever happens inside.
  */
+import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import type { Provider } from "../../src/core/index.ts";
 import { defect } from "../../src/diagnostics/defect.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { PlainError, unexpectedTrace } from "../../src/diagnostics/unexpected-error.ts";
-import type { Message } from "../../src/platform/grpc/protobuf.ts";
+import { createMethod, type Method, type MethodSchema } from "../../src/platform/grpc/protobuf.ts";
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import type { Type } from "../../src/values/type.ts";
 import type { Faults } from "../faults.ts";
 import type { Log } from "../log.ts";
+import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { WireValueError } from "../wire/values.ts";
 
 /** What calls of one connection share. */
@@ -19,21 +21,29 @@ export interface Context {
   readonly log: Log;
 }
 
-/** One method of the service `tfplugin6.Provider`. */
-export interface Rpc<Request, Response> {
-  readonly name: string;
-  readonly request: Message<Request>;
-  readonly response: Message<Response>;
-  handle(request: Request, context: Context): Response | Promise<Response>;
-  /** The answer when nothing but diagnostics can be reported. */
-  failed(diagnostics: readonly Diagnostic[]): Response;
+/** The implementation of one method of the service `tfplugin6.Provider`. */
+interface Handler<Request extends DescMessage, Response extends DescMessage> {
+  handle(
+    request: MessageShape<Request>,
+    context: Context,
+  ): MessageInitShape<Response> | Promise<MessageInitShape<Response>>;
+  /** Builds the response when the call has failed and only diagnostics can be reported. */
+  failed(diagnostics: readonly Diagnostic[]): MessageInitShape<Response>;
 }
 
-/** Declares a call; its types follow from its messages. */
-export const rpc = <Request, Response>(call: Rpc<Request, Response>): Rpc<Request, Response> => call;
+/** Declares a call. Its types follow from the generated method. */
+export const rpc = <Request extends DescMessage, Response extends DescMessage>(
+  method: MethodSchema<Request, Response>,
+  handler: NoInfer<Handler<Request, Response>>,
+): Method<Request, Response> & Handler<Request, Response> => ({ ...createMethod(method), ...handler });
 
-/** A call whose request and response may be anything, as the server sees it. */
-export type AnyRpc = Rpc<unknown, unknown>;
+/** A call with any request and response type, as the server sees it. */
+export type AnyRpc = Method<DescMessage, DescMessage> & Handler<DescMessage, DescMessage>;
+
+/** Builds a response that has no other field than its diagnostics. */
+export const onlyDiagnostics = (diagnostics: readonly Diagnostic[]) => ({
+  diagnostics: toWireDiagnostics(diagnostics),
+});
 
 /**
  * Bytes of a request to bytes of the response. Never rejects: whatever goes wrong inside becomes a diagnostic, because
@@ -106,6 +116,3 @@ export function dataType(name: string, { provider }: Context): Type {
   if (schema === undefined) throw new PlainError(`there is no data source "${name}"`);
   return typeOf(schema);
 }
-
-/** An instance without private data. */
-export const nothingPrivate = new Uint8Array();

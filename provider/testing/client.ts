@@ -3,10 +3,11 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
+import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import { Client, credentials, type ServiceError } from "@grpc/grpc-js";
 import { type Certificate, selfSignedCertificate } from "../../src/platform/grpc/certificate.ts";
+import type { Method } from "../../src/platform/grpc/protobuf.ts";
 import { magicCookie } from "../handshake.ts";
-import type { Rpc } from "../rpc/rpc.ts";
 
 export interface StartedProvider {
   readonly process: ChildProcess;
@@ -22,7 +23,10 @@ export interface StartedProvider {
 }
 
 export interface ProviderClient {
-  call<Request, Response>(rpc: Rpc<Request, Response>, request: Request): Promise<Response>;
+  call<Request extends DescMessage, Response extends DescMessage>(
+    rpc: Method<Request, Response>,
+    request: NoInfer<MessageInitShape<Request>>,
+  ): Promise<MessageShape<Response>>;
   /** @returns the response's bytes */
   raw(path: string, request?: Buffer): Promise<Buffer>;
   readonly grpc: Client;
@@ -116,8 +120,7 @@ export function connectProvider(
       grpc.makeUnaryRequest(path, asItIs, asItIs, request, { deadline: Date.now() + 20_000 }, answered);
     });
   return {
-    call: async (rpc, request) =>
-      rpc.response.decode(await raw(`/tfplugin6.Provider/${rpc.name}`, rpc.request.encode(request))),
+    call: async (rpc, request) => rpc.response.decode(await raw(rpc.path, rpc.request.encode(request))),
     raw,
     grpc,
     close: () => grpc.close(),

@@ -1,42 +1,50 @@
 /**
- * @module Schemas on the wire.
+ * @module Converts schemas and function signatures to protocol messages.
  */
-
+import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import { type ProviderParameter, providerFunctions } from "../../src/host/inventory/functions.ts";
 import { jsonText, typeToJson } from "../../src/values/json/json.ts";
 import type { AttributeSchema, BlockSchema } from "../../src/values/schema/schema.ts";
-import type { Type } from "../../src/values/type.ts";
-import { listNesting, markdownText, singleNesting, type WireBlock, type WireSchema } from "./messages.ts";
+import { dynamicType, type Type } from "../../src/values/type.ts";
+import {
+  type Block,
+  BlockSchema as BlockMessage,
+  Nesting,
+  type SchemaSchema,
+  type SignatureSchema,
+  StringKind,
+} from "./tfplugin6.generated.ts";
 
-/** @param version of the stored form; a provider's own schema has none */
-export function toWireSchema(schema: BlockSchema, version = 0): WireSchema {
-  return { version, block: toWireBlock(schema) };
+/** @param version The version of the stored form. A provider's own schema has none. */
+export function toWireSchema(schema: BlockSchema, version = 0): MessageInitShape<typeof SchemaSchema> {
+  return { version: BigInt(version), block: convertBlock(schema) };
 }
 
-export const toWireType = (type: Type): Uint8Array => Buffer.from(jsonText(typeToJson(type)));
+const toWireType = (type: Type): Uint8Array => Buffer.from(jsonText(typeToJson(type)));
 
-/** Every kind has the same `ssh` block, which is most of its schema: it is converted, and so encoded, once. */
-const converted = new WeakMap<BlockSchema, WireBlock>();
+/** Every kind has the same `ssh` block, which is most of its schema, so each nested block is encoded only once. */
+const encodedBlocks = new WeakMap<BlockSchema, Uint8Array>();
 
-function toWireBlock(schema: BlockSchema): WireBlock {
-  const block = converted.get(schema) ?? convertBlock(schema);
-  converted.set(schema, block);
-  return block;
+function encodeBlock(schema: BlockSchema): Uint8Array {
+  const encoded = encodedBlocks.get(schema) ?? toBinary(BlockMessage, convertBlock(schema));
+  encodedBlocks.set(schema, encoded);
+  return encoded;
 }
 
-function convertBlock({ attributes, blocks, describe }: BlockSchema): WireBlock {
-  return {
+function convertBlock({ attributes, blocks, describe }: BlockSchema): Block {
+  return create(BlockMessage, {
     attributes: Object.entries(attributes).map(toWireAttribute),
     blocks: Object.entries(blocks).map(([typeName, block]) => ({
       typeName,
-      block: toWireBlock(block),
-      nesting: block.repeated ? listNesting : singleNesting,
+      block: encodeBlock(block),
+      nesting: block.repeated ? Nesting.LIST : Nesting.SINGLE,
     })),
     description: describe,
-    descriptionKind: markdownText,
-  };
+    descriptionKind: StringKind.MARKDOWN,
+  });
 }
 
-function toWireAttribute([name, attribute]: [string, AttributeSchema]): WireBlock["attributes"][number] {
+function toWireAttribute([name, attribute]: [string, AttributeSchema]) {
   return {
     name,
     type: toWireType(attribute.type),
@@ -46,6 +54,28 @@ function toWireAttribute([name, attribute]: [string, AttributeSchema]): WireBloc
     computed: attribute.computed ?? false,
     sensitive: attribute.sensitive ?? false,
     writeOnly: attribute.writeOnly !== undefined,
-    descriptionKind: markdownText,
+    descriptionKind: StringKind.MARKDOWN,
   };
 }
+
+const toWireParameter = ({ name, type, describe }: ProviderParameter) => ({
+  name,
+  type: toWireType(type),
+  description: describe,
+  descriptionKind: StringKind.MARKDOWN,
+});
+
+/** Returns the signatures of all provider functions by name. */
+export const wireSignatures = (): Record<string, MessageInitShape<typeof SignatureSchema>> =>
+  Object.fromEntries(
+    providerFunctions.map(({ name, params, variadic, describe }) => [
+      name,
+      {
+        parameters: params.map(toWireParameter),
+        variadic: variadic && toWireParameter(variadic),
+        result: { type: toWireType(dynamicType) },
+        description: describe,
+        descriptionKind: StringKind.MARKDOWN,
+      },
+    ]),
+  );

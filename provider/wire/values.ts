@@ -1,6 +1,7 @@
 /**
  * @module Values on the wire: a `DynamicValue` and the value of a known type that it stands for.
  */
+import { create } from "@bufbuild/protobuf";
 import { fromJson, parseJson } from "../../src/values/json/json.ts";
 import { decodeMsgpack, encodeMsgpack } from "../../src/values/msgpack/msgpack.ts";
 import { MsgpackValueError } from "../../src/values/msgpack/value-error.ts";
@@ -8,13 +9,11 @@ import { formatPath, type Path } from "../../src/values/path.ts";
 import type { Type } from "../../src/values/type.ts";
 import { nullValue, type Value } from "../../src/values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../../src/values/walk.ts";
-import type { WireValue } from "./messages.ts";
-
-const noBytes = new Uint8Array();
+import { type DynamicValue, DynamicValueSchema } from "./tfplugin6.generated.ts";
 
 /** @throws MsgpackValueError when the value is not of the type */
-export function toWireValue(value: Value, type: Type): WireValue {
-  return { msgpack: encodeMsgpack(value, type), json: noBytes };
+export function toWireValue(value: Value, type: Type): DynamicValue {
+  return create(DynamicValueSchema, { msgpack: encodeMsgpack(value, type) });
 }
 
 /** What was sent is no value that the call can take. */
@@ -36,7 +35,7 @@ export class WireValueError extends Error {
  *
  * @throws WireValueError when what was sent is not a value of the type
  */
-export function fromWireValue(wire: WireValue | undefined, type: Type): Value {
+export function fromWireValue(wire: DynamicValue | undefined, type: Type): Value {
   if (wire === undefined) return nullValue(type);
   if (wire.msgpack.length > 0) return fromMsgpack(wire.msgpack, type);
   if (wire.json.length === 0) return nullValue(type);
@@ -62,7 +61,7 @@ function fromMsgpack(bytes: Uint8Array, type: Type): Value {
  *
  * @throws WireValueError also when something in it is unknown
  */
-export function fromKnownWireValue(wire: WireValue | undefined, type: Type): Value {
+export function fromKnownWireValue(wire: DynamicValue | undefined, type: Type): Value {
   const value = fromWireValue(wire, type);
   const path = unknownPath(value, []);
   if (path === undefined) return value;

@@ -1,21 +1,27 @@
 /**
  * @module The bundled provider's process, called through the wire as core calls it, in the form of the core's own calls.
  */
+import { fromBinary } from "@bufbuild/protobuf";
 import { expect } from "vitest";
-import { applyResourceChange } from "../../provider/rpc/apply-resource-change.ts";
-import { configureProvider } from "../../provider/rpc/configure-provider.ts";
-import { planResourceChange } from "../../provider/rpc/plan-resource-change.ts";
-import { readResource } from "../../provider/rpc/read-resource.ts";
-import { upgradeResourceState } from "../../provider/rpc/upgrade-resource-state.ts";
-import { validateResourceConfig } from "../../provider/rpc/validate-resource-config.ts";
+import { configureProvider } from "../../provider/rpc/provider-calls.ts";
+import {
+  applyResourceChange,
+  planResourceChange,
+  readResource,
+  upgradeResourceState,
+  validateResourceConfig,
+} from "../../provider/rpc/resource-calls.ts";
 import { type ProviderClient, startProvider } from "../../provider/testing/client.ts";
-import type { WireDiagnostic } from "../../provider/wire/messages.ts";
-import { wireSeverity } from "../../provider/wire/messages.ts";
+import type { Diagnostic as WireDiagnostic } from "../../provider/wire/tfplugin6.generated.ts";
+import {
+  type AttributePath,
+  PlanResourceChangeResponseSchema,
+  Severity,
+} from "../../provider/wire/tfplugin6.generated.ts";
 import { fromWireValue, toWireValue } from "../../provider/wire/values.ts";
 import { providerSchema } from "../../src/core/create-provider.ts";
 import type { PlanRequest } from "../../src/core/provider.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
-import { bool, bytes, field, message } from "../../src/platform/grpc/protobuf.ts";
 import type { ContractProvider } from "../../src/sdk/testing/harness.ts";
 import { actionOf } from "../../src/sdk/testing/rules.ts";
 import type { Path } from "../../src/values/path.ts";
@@ -53,7 +59,7 @@ export async function openWireProvider(program: string): Promise<ContractProvide
       const { version } = providerSchema.resources.get(type)!;
       const answer = await client.call(upgradeResourceState, {
         typeName: type,
-        version,
+        version: BigInt(version),
         rawState: { json: Buffer.from(json) },
       });
       return {
@@ -96,9 +102,6 @@ export async function openWireProvider(program: string): Promise<ContractProvide
   };
 }
 
-/** What core must never be told: that its checks do not hold, and that it is to come back later. */
-const forbidden = message({ legacyTypeSystem: field(5, bool), deferred: field(6, bytes) });
-
 async function plan(client: ProviderClient, { type, prior, config, priorPrivate }: PlanRequest) {
   const answered = await client.raw(
     "/tfplugin6.Provider/PlanResourceChange",
@@ -109,9 +112,9 @@ async function plan(client: ProviderClient, { type, prior, config, priorPrivate 
       priorPrivate,
     }),
   );
-  const { legacyTypeSystem, deferred } = forbidden.decode(answered);
-  expect([legacyTypeSystem, deferred.length], "E12").toEqual([false, 0]);
-  const answer = planResourceChange.response.decode(answered);
+  const answer = fromBinary(PlanResourceChangeResponseSchema, answered);
+  // The fields legacy_type_system and deferred are not in our .proto file, so they would show up as unknown fields.
+  expect(answer.$unknown, "E12").toBeUndefined();
   const planned = fromWireValue(answer.plannedState, typeOf(type));
   const requiresReplace = answer.requiresReplace.map(pathFrom);
   return {
@@ -129,22 +132,14 @@ async function plan(client: ProviderClient, { type, prior, config, priorPrivate 
   };
 }
 
-const pathFrom = ({
-  steps,
-}: {
-  readonly steps: readonly {
-    readonly attributeName?: string | undefined;
-    readonly elementKeyString?: string | undefined;
-    readonly elementKeyInt?: bigint | number | undefined;
-  }[];
-}): Path =>
-  steps.map(({ attributeName, elementKeyString, elementKeyInt }) => {
-    if (attributeName !== undefined) return { attribute: attributeName };
-    return elementKeyString !== undefined ? { key: elementKeyString } : { index: Number(elementKeyInt) };
+const pathFrom = ({ steps }: AttributePath): Path =>
+  steps.map(({ selector }) => {
+    if (selector.case === "attributeName") return { attribute: selector.value };
+    return selector.case === "elementKeyString" ? { key: selector.value } : { index: Number(selector.value) };
   });
 
 const fromWire = ({ severity, summary, detail, attribute }: WireDiagnostic): Diagnostic => ({
-  severity: severity === wireSeverity.error ? "error" : "warning",
+  severity: severity === Severity.ERROR ? "error" : "warning",
   // The plug-in protocol has no field for a code.
   code: "engine-diagnostic",
   summary,

@@ -1,6 +1,8 @@
 /**
  * @module Analyzers as programs, `conn3x-analyzer-NAME`: found, pinned and started like any plug-in.
  */
+
+import { createMethod } from "../../platform/grpc/protobuf.ts";
 import type { PluginContext } from "../../plugins/permission.ts";
 import { findProgram } from "../../plugins/program/discovery.ts";
 import { pinnedProgram } from "../../plugins/program/pinned.ts";
@@ -13,9 +15,18 @@ import {
   type Request,
   type RuleViolation,
 } from "../open-analyzer.ts";
+import { Analyzer } from "./analyzer.generated.ts";
 import { checkedRules, flag } from "./answers.ts";
-import { analyzerMethods, severities } from "./service.ts";
 import { shippedAnalyzers } from "./shipped.ts";
+
+const analyzerMethods = {
+  getRules: createMethod(Analyzer.method.getRules, "refuse"),
+  analyze: createMethod(Analyzer.method.analyze, "refuse"),
+  analyzeResource: createMethod(Analyzer.method.analyzeResource, "refuse"),
+};
+
+/** Indexed by the values of the enum `Severity` in `proto/analyzer.proto`. */
+const severities = ["error", "warning", "off"] as const;
 
 /** Few, since the time of a call counts from when it is made and a server may answer one at a time. */
 const callsAtOnce = 8;
@@ -54,8 +65,10 @@ function rethrow(error: unknown, before = ""): never {
 
 async function rulesOf(plugin: PluginProcess): Promise<readonly DescribedRule[]> {
   const { rules } = await plugin.call(analyzerMethods.getRules, {});
-  const described = rules.map(({ severity, help, deployment, ...rule }) => ({
-    ...rule,
+  const described = rules.map(({ id, description, needsPlan, severity, help, deployment }) => ({
+    id,
+    description,
+    needsPlan,
     severity: severities[severity] ?? severity,
     help: help || undefined,
     readsDocument: deployment,
@@ -77,9 +90,9 @@ async function analyze(
     if (rules.length === 0) return [];
     const method = isWhole ? analyzerMethods.analyze : analyzerMethods.analyzeResource;
     const { violations } = await plugin.call(method, { json: JSON.stringify(subject), settingsJson, rules });
-    return violations.map(({ address: named, path, ...violation }) => {
+    return violations.map(({ rule, message, undecided, address: named, path }) => {
       const address = named || about;
-      return { ...violation, ...(address !== undefined && { address }), path: pathOf(path) };
+      return { rule, message, undecided, ...(address !== undefined && { address }), path: pathOf(path) };
     });
   };
   const answers: (readonly RuleViolation[])[] = [];

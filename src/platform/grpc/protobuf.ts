@@ -1,196 +1,116 @@
 /**
- * @module A small Protocol Buffers (proto3) codec: messages are declared as tables of numbered fields, and the
- * TypeScript type of a message follows from its table.
- *
- * ```ts
- * const step = message({ name: field(1, string), index: field(2, optional(int64)) });
- * type Step = MessageOf<typeof step>; // { name: string; index: number | undefined }
- * step.decode(step.encode({ name: "a", index: 0 }));
- * ```
- *
- * Fields that are not in a table are skipped when read, as the format demands, so a table holds what is used only.
- * Source: Protocol Buffers encoding, https://protobuf.dev/programming-guides/encoding/.
+ * @module Encodes and decodes the messages that `npm run protobuf` generates, with `@bufbuild/protobuf`.
  */
-import { ProtobufError, ProtobufReader, type WireType } from "./protobuf-reader.ts";
-import { ProtobufWriter } from "./protobuf-writer.ts";
+import {
+  create,
+  type DescField,
+  type DescMessage,
+  type DescMethod,
+  fromBinary,
+  type MessageInitShape,
+  type MessageShape,
+  ScalarType,
+  toBinary,
+} from "@bufbuild/protobuf";
+import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
+import { PlainError } from "../../diagnostics/unexpected-error.ts";
 
-/** How the values of one field travel. Methods, so that a table may hold fields of any type. */
-export interface FieldType<T> {
-  /** What a message that does not have the field is read as. */
-  absent(): T;
-  /** Writes nothing for a value that is the same as absent. */
-  write(writer: ProtobufWriter, number: number, value: T): void;
-  /** @param before what this field held already: a repeated field comes item by item */
-  read(reader: ProtobufReader, wire: WireType, before: T): T;
+/** The bytes are not a valid message of the expected type. The error message never quotes a value. */
+export class ProtobufError extends PlainError {
+  override readonly name = "ProtobufError";
 }
 
-export interface Field<T> {
-  readonly number: number;
-  readonly type: FieldType<T>;
+/** Converts messages of one type to and from the binary format. */
+export interface Codec<Schema extends DescMessage> {
+  /** Omitted fields have their default values. */
+  encode(message: MessageInitShape<Schema>): Buffer;
+  /** @throws ProtobufError */
+  decode(bytes: Uint8Array): MessageShape<Schema>;
 }
 
-/** Methods, so that a list may hold messages of any type. */
-export interface Message<T> {
-  encode(value: T): Buffer;
-  /** @throws ProtobufError when the bytes are not a message */
-  decode(bytes: Uint8Array): T;
-}
+/** Use `"refuse"` for instructions, of which no part may be dropped silently. */
+export type UnknownFields = "skip" | "refuse";
 
-/** The value type of a message. */
-export type MessageOf<M> = M extends Message<infer T> ? T : never;
-
-export const field = <T>(number: number, type: FieldType<T>): Field<T> => ({ number, type });
-
-type Fields = { readonly [name: string]: Field<unknown> };
-type Values<F extends Fields> = { readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never };
-
-/** Declares a message. Fields are written in the order of the table. */
-export const message = <F extends Fields>(fields: F) => declared(fields, "skip");
-
-/** Like {@link message}, but an unknown field is an error: for instructions, of which no part may be dropped unseen. */
-export const strictMessage = <F extends Fields>(fields: F) => declared(fields, "refuse");
-
-function declared<F extends Fields>(fields: F, unknownFields: "skip" | "refuse"): Message<Values<F>> {
-  const table = Object.entries(fields);
-  const byNumber = new Map(table.map(([name, { number, type }]) => [number, { name, type }]));
+/** Creates the codec for a generated message schema. */
+export function createCodec<Schema extends DescMessage>(
+  schema: Schema,
+  unknownFields: UnknownFields = "skip",
+): Codec<Schema> {
   return {
-    encode(value) {
-      const writer = new ProtobufWriter();
-      const values = value as Readonly<Record<string, unknown>>;
-      for (const [name, { number, type }] of table) type.write(writer, number, values[name]);
-      return writer.bytes();
+    encode(message) {
+      const bytes = toBinary(schema, create(schema, message));
+      return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     },
     decode(bytes) {
-      const reader = new ProtobufReader(bytes);
-      const values: Record<string, unknown> = {};
-      for (const [name, { type }] of table) values[name] = type.absent();
-      while (!reader.done) {
-        const { number, wire } = reader.tag();
-        const known = byNumber.get(number);
-        if (known !== undefined) values[known.name] = known.type.read(reader, wire, values[known.name]);
-        else if (unknownFields === "skip") reader.skip(wire);
-        else throw new ProtobufError(`field ${number} is unknown`);
-      }
-      return values as Values<F>;
-    },
-  };
-}
-
-export const string: FieldType<string> = {
-  absent: () => "",
-  write: (writer, number, value) => {
-    if (value !== "") writer.delimited(number, Buffer.from(value, "utf8"));
-  },
-  read: (reader, wire) => reader.delimited(wire).toString("utf8"),
-};
-
-const noBytes = Buffer.alloc(0);
-
-export const bytes: FieldType<Uint8Array> = {
-  absent: () => noBytes,
-  write: (writer, number, value) => {
-    if (value.length > 0) writer.delimited(number, value);
-  },
-  read: (reader, wire) => reader.delimited(wire),
-};
-
-export const bool: FieldType<boolean> = {
-  absent: () => false,
-  write: (writer, number, value) => {
-    if (value) writer.varint(number, 1);
-  },
-  read: (reader, wire) => reader.varint(wire) !== 0n,
-};
-
-/** A signed integer. Values beyond ±2^53 lose precision: nothing of the protocol goes there. */
-export const int64: FieldType<number> = {
-  absent: () => 0,
-  write: (writer, number, value) => {
-    if (value !== 0) writer.varint(number, value);
-  },
-  read: (reader, wire) => Number(BigInt.asIntN(64, reader.varint(wire))),
-};
-
-/** An enumeration, as its number. */
-export const enumeration = int64;
-
-/** A field that distinguishes "absent" from its zero value: `optional`, a member of a `oneof`. */
-export function optional<T>(type: FieldType<T>): FieldType<T | undefined> {
-  return {
-    absent: () => undefined,
-    write: (writer, number, value) => {
-      if (value === undefined) return;
-      const before = writer.length;
-      type.write(writer, number, value);
-      // A zero value, which a plain field leaves out.
-      if (writer.length === before) {
-        if (typeof value === "number" || typeof value === "boolean") writer.varint(number, 0);
-        else writer.delimited(number, noBytes);
+      try {
+        checkFields(schema, bytes, unknownFields);
+        return fromBinary(schema, bytes, { readUnknownFields: false });
+      } catch (error) {
+        if (error instanceof ProtobufError || !(error instanceof Error)) throw error;
+        // The library's own messages name only field numbers and encodings.
+        throw new ProtobufError(error instanceof RangeError ? "the message ends too early" : error.message);
       }
     },
-    read: (reader, wire) => type.read(reader, wire, type.absent()),
   };
 }
 
-/** A message inside a message; undefined when it is not there. A thunk, so that messages may hold each other. */
-export function nested<T>(type: () => Message<T>): FieldType<T | undefined> {
+/** A unary gRPC method with the codecs of its messages. */
+export interface Method<Request extends DescMessage, Response extends DescMessage> {
+  /** For example `Plan`. */
+  readonly name: string;
+  /** For example `/conn3x.resource.v1.Resource/Plan`. */
+  readonly path: string;
+  readonly request: Codec<Request>;
+  readonly response: Codec<Response>;
+}
+
+/** A method of a generated service, such as `Resource.method.plan`. */
+export type MethodSchema<Request extends DescMessage, Response extends DescMessage> = Pick<
+  DescMethod,
+  "name" | "parent"
+> & { readonly input: Request; readonly output: Response };
+
+/** Creates the path and the codecs for a method of a generated service. */
+export function createMethod<Request extends DescMessage, Response extends DescMessage>(
+  { name, parent, input, output }: MethodSchema<Request, Response>,
+  unknownFields: UnknownFields = "skip",
+): Method<Request, Response> {
   return {
-    absent: () => undefined,
-    write: (writer, number, value) => {
-      if (value !== undefined) writer.delimited(number, type().encode(value));
-    },
-    read: (reader, wire) => type().decode(reader.delimited(wire)),
+    name,
+    path: `/${parent.typeName}/${name}`,
+    request: createCodec(input, unknownFields),
+    response: createCodec(output, unknownFields),
   };
 }
 
-/** Any number of messages. */
-export function repeated<T>(type: () => Message<T>): FieldType<readonly T[]> {
-  return {
-    absent: () => [],
-    write: (writer, number, values) => {
-      for (const value of values) writer.delimited(number, type().encode(value));
-    },
-    read: (reader, wire, before) => {
-      // The array is this decoding's own until the message is handed out.
-      (before as T[]).push(type().decode(reader.delimited(wire)));
-      return before;
-    },
-  };
+const maxVarintBytes = 10;
+
+/**
+ * Checks the framing of a message and of its nested messages. The library reads a known field by its declared type and ignores
+ * the wire type, so it would misread a message from a plug-in that was built with a different `.proto` file.
+ */
+function checkFields(schema: DescMessage, bytes: Uint8Array, unknownFields: UnknownFields): void {
+  const reader = new BinaryReader(bytes);
+  while (reader.pos < reader.len) {
+    const [number, wireType] = reader.tag();
+    if (wireType === WireType.StartGroup || wireType === WireType.EndGroup)
+      throw new ProtobufError(`wire type ${wireType} is not used`);
+    const field = schema.fields.find((candidate) => candidate.number === number);
+    if (field === undefined && unknownFields === "refuse")
+      throw new ProtobufError(`field ${number} is unknown`);
+    const expected = field === undefined ? wireType : declaredWireType(field);
+    if (wireType !== expected)
+      throw new ProtobufError(`a field has wire type ${wireType} instead of ${expected}`);
+    if (field?.message !== undefined && field.fieldKind !== "map")
+      checkFields(field.message, reader.bytes(), unknownFields);
+    else if (reader.skip(wireType).length > maxVarintBytes && wireType === WireType.Varint)
+      throw new ProtobufError("a varint has more than ten bytes");
+  }
 }
 
-/** Any number of strings. */
-export const strings: FieldType<readonly string[]> = repeated(() => text);
-
-const text: Message<string> = {
-  encode: (value) => Buffer.from(value, "utf8"),
-  decode: (encoded) => Buffer.from(encoded).toString("utf8"),
-};
-
-/** A map with string keys: on the wire, repeated messages of key (1) and value (2). */
-export function mapOf<T>(type: () => Message<T>): FieldType<ReadonlyMap<string, T>> {
-  const entry = message({ key: field(1, string), value: field(2, nested(type)) });
-  return {
-    absent: () => new Map(),
-    write: (writer, number, values) => {
-      for (const [key, value] of values) writer.delimited(number, entry.encode({ key, value }));
-    },
-    read: (reader, wire, before) => {
-      const { key, value } = entry.decode(reader.delimited(wire));
-      (before as Map<string, T>).set(key, value ?? type().decode(noBytes));
-      return before;
-    },
-  };
-}
-
-/** The same message, for immutable values that stand many times in one response: each is encoded once. */
-export function encodedOnce<T extends object>({ encode, decode }: Message<T>): Message<T> {
-  const encoded = new WeakMap<T, Buffer>();
-  return {
-    decode,
-    encode(value) {
-      const result = encoded.get(value) ?? encode(value);
-      encoded.set(value, result);
-      return result;
-    },
-  };
+/** None of our `.proto` files has a floating-point, fixed-width or packed field. */
+function declaredWireType({ fieldKind, scalar }: DescField): WireType {
+  const isText = scalar === ScalarType.STRING || scalar === ScalarType.BYTES;
+  const isVarint = fieldKind === "enum" || (fieldKind === "scalar" && !isText);
+  return isVarint ? WireType.Varint : WireType.LengthDelimited;
 }

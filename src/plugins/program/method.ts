@@ -1,16 +1,10 @@
 /**
- * @module A unary method of a plug-in's gRPC service.
+ * @module Calls to a plug-in's gRPC service: sending requests and decoding responses.
  */
+import type { DescMessage, MessageShape } from "@bufbuild/protobuf";
 import { PlainError } from "../../diagnostics/unexpected-error.ts";
-import type { Message } from "../../platform/grpc/protobuf.ts";
+import type { Method } from "../../platform/grpc/protobuf.ts";
 import { protocolError } from "./plugin-error.ts";
-
-export interface Method<Request, Response> {
-  /** `/conn3x.resource.v1.Resource/Plan` */
-  readonly path: string;
-  readonly request: Message<Request>;
-  readonly response: Message<Response>;
-}
 
 /** A synchronous call with encoded messages. @throws PluginError */
 export type Send = (path: string, request: Uint8Array) => Uint8Array;
@@ -18,15 +12,15 @@ export type Send = (path: string, request: Uint8Array) => Uint8Array;
 export const methodName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
 /** @throws PluginError when the bytes are not the method's response */
-export function decodeAnswer<Request, Response>(
+export function decodeAnswer<Request extends DescMessage, Response extends DescMessage>(
   plugin: string,
   method: Method<Request, Response>,
   bytes: Uint8Array,
-): Response {
+): MessageShape<Response> {
   try {
     return method.response.decode(bytes);
   } catch (error) {
     const why = error instanceof PlainError ? `: ${error.message}` : "";
-    throw protocolError(plugin, `Its answer to ${methodName(method.path)} cannot be decoded${why}.`);
+    throw protocolError(plugin, `Its answer to ${method.name} cannot be decoded${why}.`);
   }
 }

@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
-import { field, message, string } from "../../platform/grpc/protobuf.ts";
+import { createMethod } from "../../platform/grpc/protobuf.ts";
+import { Test } from "../../platform/grpc/testing/examples.generated.ts";
 import { type Launch, launchOf } from "./launch.ts";
 import { startPlugin } from "./plugin-process.ts";
 import { fakeProgram, isRunning, writeProgram } from "./testing/fake-program.ts";
@@ -12,8 +13,7 @@ vi.setConfig({ testTimeout: 60_000 });
 const root = mkdtempSync(join(tmpdir(), "conn3x-plugin-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
-const note = message({ text: field(1, string) });
-const echo = { path: "/test.Test/Echo", request: note, response: note };
+const echo = createMethod(Test.method.echo);
 const own = { PATH: process.env.PATH, HOME: "/home/a", SSH_AUTH_SOCK: "/agent", REGION: "north" };
 
 async function start(text: string, changes: Partial<Launch> = {}) {
@@ -99,7 +99,7 @@ describe("a port", () => {
     const plugin = await start(
       fakeProgram("answer(request)", { tls: "{ cert, key, ca: cert, requestCert: true }" }),
     );
-    expect(await plugin.call(echo, { text: "a" })).toEqual({ text: "a" });
+    expect(await plugin.call(echo, { text: "a" })).toEqual({ $typeName: "test.Note", text: "a" });
   });
 
   test.each([

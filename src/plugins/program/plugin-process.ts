@@ -2,13 +2,15 @@
  * @module A running plug-in, whatever its role: the handshake, and calls with limits of time and size.
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
 import { type CallResult, unaryCall } from "../../platform/grpc/client.ts";
+import type { Method } from "../../platform/grpc/protobuf.ts";
 import { type Child, startChild } from "./child.ts";
 import { connectTo } from "./connection.ts";
 import { type Handshake, parseHandshake, protocolVersion } from "./handshake.ts";
 import { type Launch, withDeclared } from "./launch.ts";
-import { decodeAnswer, type Method, methodName } from "./method.ts";
+import { decodeAnswer, methodName } from "./method.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
 import { Supervisor } from "./supervisor.ts";
 
@@ -19,7 +21,10 @@ export interface PluginProcess {
   readonly pid: number;
   readonly manifest: Manifest;
   /** Calls may overlap; the time of each counts from when it is made. @throws PluginError */
-  call<Request, Response>(method: Method<Request, Response>, request: Request): Promise<Response>;
+  call<Request extends DescMessage, Response extends DescMessage>(
+    method: Method<Request, Response>,
+    request: NoInfer<MessageInitShape<Request>>,
+  ): Promise<MessageShape<Response>>;
   /** The same with encoded messages. */
   send(path: string, request: Uint8Array): Promise<Uint8Array>;
   /** Ends it. Until then it keeps the event loop alive. */

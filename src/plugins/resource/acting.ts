@@ -9,7 +9,12 @@ import { BadAnswer, type Call, ReportedError } from "./client.ts";
 import type { Declaration } from "./declaration.ts";
 import type { ProgramKind } from "./reading.ts";
 import { wireChanging, wireFound, wireObject } from "./requests.ts";
-import { service, type WireOperation, type WirePut, type WireScript } from "./service.ts";
+import type {
+  Operation as WireOperation,
+  Put as WirePut,
+  Script as WireScript,
+} from "./resource.generated.ts";
+import { service } from "./service.ts";
 
 export function actingParts(
   call: Call,
@@ -49,18 +54,19 @@ export function actingParts(
 const operationsIn = ({ operations }: { readonly operations: readonly WireOperation[] }) =>
   operations.map(operationOf);
 
-function operationOf({ put, run, wait }: WireOperation): Operation {
-  if (put !== undefined) return putOf(put);
-  if (run !== undefined) {
+function operationOf({ operation }: WireOperation): Operation {
+  if (operation.case === "put") return putOf(operation.value);
+  if (operation.case === "run") {
+    const run = operation.value;
     const stdin = run.stdin.length > 0 && { stdin: Buffer.from(run.stdin) };
     return { do: "command", ...scriptOf(run), ...stdin, accept: [0], shown: (output) => output };
   }
-  if (wait === undefined) throw new BadAnswer("has an operation that is neither put, run nor wait");
-  const { purpose, timeout = 60, ...question } = scriptOf(wait);
+  if (operation.case !== "wait") throw new BadAnswer("has an operation that is neither put, run nor wait");
+  const { purpose, timeout = 60, ...question } = scriptOf(operation.value);
   return { do: "wait", question: { ask: "command", ...question, timeout }, interval: 1, timeout, purpose };
 }
 
-function putOf({ path, content, mode, parents, ...texts }: WirePut): PutOperation {
+function putOf({ path, content, mode, parents, owner, group, validate }: WirePut): PutOperation {
   if (!/^\/.*[^/]$/s.test(path))
     throw new BadAnswer("puts a file at a path that is not absolute, or ends with a slash");
   if (!/^(?:[0-7]{3,4})?$/.test(mode))
@@ -72,7 +78,9 @@ function putOf({ path, content, mode, parents, ...texts }: WirePut): PutOperatio
     follow: false,
     parents,
     ...(mode !== "" && { mode: Number.parseInt(mode, 8) }),
-    ...Object.fromEntries(Object.entries(texts).filter(([, text]) => shellText(text) !== "")),
+    ...Object.fromEntries(
+      Object.entries({ owner, group, validate }).filter(([, text]) => shellText(text) !== ""),
+    ),
   };
 }
 
@@ -80,7 +88,7 @@ const secondsOfWeek = 7 * 24 * 3600;
 
 function scriptOf({ script, purpose, timeout }: WireScript) {
   if (script === "" || purpose === "") throw new BadAnswer("has an operation without a script or a purpose");
-  if (timeout < 0 || timeout > secondsOfWeek) throw new BadAnswer("has a timeout of more than a week");
+  if (timeout > secondsOfWeek) throw new BadAnswer("has a timeout of more than a week");
   // The plug-in may have encoded a secret into the script, where no log would recognise it.
   const written = `(a plug-in's script: ${visibleLine(purpose)})`;
   return {

@@ -1,11 +1,13 @@
 /**
  * @module Calls a method of a kind's program, and turns what is wrong with the answer into an error that names the program.
  */
+import { type DescMessage, isMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { visible, visibleLine } from "../../diagnostics/visible.ts";
-import { decodeAnswer, type Method, methodName, type Send } from "../program/method.ts";
+import type { Method } from "../../platform/grpc/protobuf.ts";
+import { decodeAnswer, type Send } from "../program/method.ts";
 import { PluginError, protocolError } from "../program/plugin-error.ts";
-import type { WireError } from "./service.ts";
+import { ErrorSchema, type Error as WireError } from "./resource.generated.ts";
 
 /** Thrown while an answer is read. The message continues "Its answer to METHOD", and quotes no value. */
 export class BadAnswer extends Error {}
@@ -17,22 +19,22 @@ export class ReportedError extends PluginError {}
  * @param read checks and converts the answer; throws {@link BadAnswer}
  * @throws PluginError
  */
-export type Call = <Request, Response extends { readonly error: WireError | undefined }, Result>(
+export type Call = <Request extends DescMessage, Response extends DescMessage, Result>(
   method: Method<Request, Response>,
-  request: Request,
-  read: (answer: Response) => Result,
+  request: NoInfer<MessageInitShape<Request>>,
+  read: (answer: NoInfer<MessageShape<Response>>) => Result,
 ) => Result;
 
 export const callerOf =
   (plugin: string, send: Send): Call =>
   (method, request, read) => {
     const answer = decodeAnswer(plugin, method, send(method.path, method.request.encode(request)));
-    if (answer.error !== undefined) throw reported(plugin, answer.error);
+    if ("error" in answer && isMessage(answer.error, ErrorSchema)) throw reported(plugin, answer.error);
     try {
       return read(answer);
     } catch (error) {
       if (!(error instanceof BadAnswer)) throw error;
-      throw protocolError(plugin, `Its answer to ${methodName(method.path)} ${error.message}.`);
+      throw protocolError(plugin, `Its answer to ${method.name} ${error.message}.`);
     }
   };
 

@@ -4,7 +4,6 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { visible, visibleLine } from "../../diagnostics/visible.ts";
-import type { MessageOf } from "../../platform/grpc/protobuf.ts";
 import type { ChangeQuestion } from "../../revision/decide.ts";
 import type { ChangeAnswer } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
@@ -15,13 +14,18 @@ import { BadAnswer, type Call } from "./client.ts";
 import type { Declaration } from "./declaration.ts";
 import type { ProgramKind } from "./reading.ts";
 import { wireAround, wireChanging, wireFound, wireObject } from "./requests.ts";
-import { actions, service, type WireDiagnostic } from "./service.ts";
+import type {
+  DiagnosticsResponse,
+  PlanResponse,
+  Diagnostic as WireDiagnostic,
+} from "./resource.generated.ts";
+import { actions, service } from "./service.ts";
 
 export function decidingParts(
   call: Call,
   { schema, own, has }: Declaration,
 ): Pick<ProgramKind, "check" | "plan" | "changed" | "planCheck"> {
-  const diagnosticsIn = ({ diagnostics }: MessageOf<typeof service.check.response>) =>
+  const diagnosticsIn = ({ diagnostics }: DiagnosticsResponse) =>
     diagnostics.map((one) => diagnosticOf(own, one));
   const planCheck: ProgramKind["planCheck"] = (object, found, around) => {
     const request = {
@@ -71,11 +75,7 @@ function planRequest(schema: BlockSchema, diff: ResourceDiff) {
   };
 }
 
-function amendPlan(
-  own: OwnAttributes,
-  diff: ResourceDiff,
-  answer: MessageOf<typeof service.plan.response>,
-): void {
+function amendPlan(own: OwnAttributes, diff: ResourceDiff, answer: PlanResponse): void {
   const computed = settingsIn(answer.computedJson, own, "computed");
   for (const name of [...Object.keys(computed), ...answer.unknown]) {
     const { optional } = ownAttribute(own, name, "computed");

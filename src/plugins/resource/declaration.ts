@@ -14,7 +14,8 @@ import { hasDynamic, type Type } from "../../values/type.ts";
 import { isKindName } from "../plugin-kinds.ts";
 import { type OwnAttributes, ownAttribute, typedValue } from "./answers.ts";
 import { BadAnswer } from "./client.ts";
-import { type OptionalMethod, optionalMethods, type WireAttribute, type WireSchema } from "./service.ts";
+import type { GetSchemaResponse, Attribute as WireAttribute } from "./resource.generated.ts";
+import { type OptionalMethod, optionalMethods } from "./service.ts";
 import { intactAttributes, intactName } from "./write-only.ts";
 
 export interface Declaration {
@@ -47,7 +48,7 @@ const reserved = new Set([
 const anything: Occupies = () => ({ what: "anything", followsLinks: false });
 
 /** @throws BadAnswer */
-export function declarationOf(answer: WireSchema): Declaration {
+export function declarationOf(answer: GetSchemaResponse): Declaration {
   const own = new Map(answer.attributes.map((attribute) => [attribute.name, attributeOf(attribute)]));
   const namesOf = (has: (attribute: WireAttribute) => boolean) =>
     answer.attributes.filter(has).map(({ name }) => name);
@@ -73,7 +74,7 @@ export function declarationOf(answer: WireSchema): Declaration {
   };
 }
 
-function checkNames(answer: WireSchema, own: OwnAttributes, identities: readonly string[]): void {
+function checkNames(answer: GetSchemaResponse, own: OwnAttributes, identities: readonly string[]): void {
   if (own.size < answer.attributes.length) throw new BadAnswer("has two attributes of the same name");
   for (const { writeOnly } of own.values())
     if (writeOnly !== undefined && own.has(writeOnly))
@@ -90,23 +91,20 @@ function checkNames(answer: WireSchema, own: OwnAttributes, identities: readonly
 }
 
 function attributeOf(attribute: WireAttribute): AttributeSchema {
-  const {
-    name,
-    type: typeName,
-    description,
-    defaultJson,
-    follows,
-    queried: _,
-    writeOnly,
-    ...flags
-  } = attribute;
+  const { name, type: typeName, description, defaultJson, follows, writeOnly } = attribute;
+  const { required, optional, computed, sensitive, identity, observed } = attribute;
   const invalid = (why: string) => new BadAnswer(`has an attribute ${quoted(name)} that ${why}`);
   const type = typeFromJson(tryParseJson(typeName) ?? typeName);
   if (type === undefined || hasDynamic(type)) throw invalid(`has the unknown type ${quoted(typeName)}`);
   const problem = attributeProblem(attribute, type);
   if (problem !== undefined) throw invalid(problem);
   return {
-    ...flags,
+    required,
+    optional,
+    computed,
+    sensitive,
+    identity,
+    observed,
     type,
     describe: visible(description),
     ...(writeOnly && { writeOnly: intactName(name), sensitive: true, observed: false }),

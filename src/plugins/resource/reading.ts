@@ -12,7 +12,8 @@ import { type OwnAttributes, settingsIn, shellText } from "./answers.ts";
 import { BadAnswer, type Call } from "./client.ts";
 import type { Declaration } from "./declaration.ts";
 import { wireObject } from "./requests.ts";
-import { service, type WireFound, type WireValue } from "./service.ts";
+import type { Found as WireFound } from "./resource.generated.ts";
+import { service, type WireValue } from "./service.ts";
 import { fingerprint, missingSecrets } from "./write-only.ts";
 
 export type ProgramKind = StepKind<string, WireValue>;
@@ -48,7 +49,7 @@ const factsOf = (call: Call, { schema, queried }: Declaration): Facts<string, Wi
   ask: (subjects, acts = false) =>
     call(
       service.query,
-      { subjects, acts },
+      { subjects: [...subjects], acts },
       (answer) =>
         // After `&&` the shell would ignore a `set -e` in the query.
         script`(eval ${shellText(answer.script)}); [ $? -eq 0 ] && printf ${complete}`,
@@ -56,7 +57,8 @@ const factsOf = (call: Call, { schema, queried }: Declaration): Facts<string, Wi
   parse(output, subjects) {
     if (output.subarray(-complete.length).toString() !== complete)
       throw new AnswerError("could not be looked at: the plug-in's query failed");
-    return call(service.parse, { subjects, stdout: output.subarray(0, -complete.length) }, ({ found }) => {
+    const request = { subjects: [...subjects], stdout: output.subarray(0, -complete.length) };
+    return call(service.parse, request, ({ found }) => {
       if (found.length !== subjects.length)
         throw new BadAnswer(`has ${found.length} results instead of ${subjects.length}`);
       return found.map(foundOf);
@@ -64,10 +66,10 @@ const factsOf = (call: Call, { schema, queried }: Declaration): Facts<string, Wi
   },
 });
 
-function foundOf({ factsJson, absent, unreadable }: WireFound): Found<string> {
-  if (unreadable !== undefined) return { state: "unreadable", why: visibleLine(unreadable) };
-  if (factsJson !== undefined) return { state: "present", facts: factsJson };
-  if (absent) return { state: "absent" };
+function foundOf({ state }: WireFound): Found<string> {
+  if (state.case === "unreadable") return { state: "unreadable", why: visibleLine(state.value) };
+  if (state.case === "factsJson") return { state: "present", facts: state.value };
+  if (state.case === "absent" && state.value) return { state: "absent" };
   throw new BadAnswer("has a result that is neither facts, absent nor unreadable");
 }
 

@@ -10,7 +10,8 @@ import type { Changing } from "../../revision/decide.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
-import { actions, type WireFound, type WireValue } from "./service.ts";
+import type { Found as WireFound } from "./resource.generated.ts";
+import { actions, type WireValue } from "./service.ts";
 
 const loginBlock = "ssh";
 
@@ -53,11 +54,11 @@ export function wireObject({ attributes }: BlockSchema, object: PlainObject): Wi
   return wireValue(Object.fromEntries(settings));
 }
 
-export const wireFound = (found: Found<string>): WireFound => ({
-  factsJson: found.state === "present" ? found.facts : undefined,
-  absent: found.state === "absent",
-  unreadable: found.state === "unreadable" ? found.why : undefined,
-});
+export function wireFound(found: Found<string>): Pick<WireFound, "state"> {
+  if (found.state === "present") return { state: { case: "factsJson", value: found.facts } };
+  if (found.state === "unreadable") return { state: { case: "unreadable", value: found.why } };
+  return { state: { case: "absent", value: true } };
+}
 
 export const wireChanging = ({ changes = [], dependencies = [] }: Partial<Changing> = {}) => ({
   changes: changes.flatMap(wireChange),

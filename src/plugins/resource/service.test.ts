@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { DescMessage } from "@bufbuild/protobuf";
 import protobuf from "protobufjs";
 import { expect, test, vi } from "vitest";
-import type { Message } from "../../platform/grpc/protobuf.ts";
+import type { Codec } from "../../platform/grpc/protobuf.ts";
 import { cachingAnswers } from "./answer-cache.ts";
 import { service } from "./service.ts";
 import { protoFile } from "./testing/fake-kind.ts";
@@ -10,13 +11,14 @@ import { protoFile } from "./testing/fake-kind.ts";
 const source = readFileSync(protoFile, "utf8");
 const root = protobuf.parse(source).root.resolveAll();
 
-/** A message with every field set. */
-function filled({ fieldsArray }: protobuf.Type): object {
+/** Builds a message with every field set, except that only the member at `choice` of each oneof is set. */
+function filled({ fieldsArray }: protobuf.Type, choice: number): object {
   const sample = ({ resolvedType, type, name }: protobuf.Field) =>
     resolvedType instanceof protobuf.Type
-      ? filled(resolvedType)
+      ? filled(resolvedType, choice)
       : ({ string: name, bytes: Buffer.from(name), bool: true }[type] ?? 2);
-  return Object.fromEntries(fieldsArray.map((one) => [one.name, one.repeated ? [sample(one)] : sample(one)]));
+  const fields = fieldsArray.filter((field) => !field.partOf || field.partOf.fieldsArray[choice] === field);
+  return Object.fromEntries(fields.map((one) => [one.name, one.repeated ? [sample(one)] : sample(one)]));
 }
 
 test.each(root.lookupService("Resource").methodsArray)(
@@ -25,15 +27,16 @@ test.each(root.lookupService("Resource").methodsArray)(
     const { request, response } = Object.values(service).find(
       ({ path }) => path === `/conn3x.resource.v1.Resource/${method.name}`,
     )!;
-    const sides: [Message<unknown>, protobuf.Type][] = [
+    const sides: [Codec<DescMessage>, protobuf.Type][] = [
       [request, method.resolvedRequestType!],
       [response, method.resolvedResponseType!],
     ];
-    for (const [ours, theirs] of sides) {
-      const bytes = Buffer.from(theirs.encode(filled(theirs)).finish());
-      expect(ours.decode(bytes)).toEqual(filled(theirs));
-      expect(ours.encode(filled(theirs))).toEqual(bytes);
-    }
+    for (const [ours, theirs] of sides)
+      for (const choice of [0, 1, 2]) {
+        const bytes = Buffer.from(theirs.encode(filled(theirs, choice)).finish());
+        // The codecs refuse unknown fields, so the bytes survive only if both sides define the same fields.
+        expect(ours.encode(ours.decode(bytes))).toEqual(bytes);
+      }
   },
 );
 

@@ -6,7 +6,7 @@ import { isJsonObject, tryParseJson } from "../../values/json/json-text.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type BlockSchema, bool } from "../../values/schema/schema.ts";
 import { writeOnlySettings } from "../../values/schema/write-only.ts";
-import type { WireAttribute } from "./service.ts";
+import type { Attribute as WireAttribute } from "./resource.generated.ts";
 
 export const intactName = (name: string): string => `${name}_intact`;
 

@@ -3,7 +3,7 @@
  * The tests use the calls that the contract suite has made before them.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { ProtobufWriter } from "../../platform/grpc/protobuf-writer.ts";
+import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
 import type { Launch } from "../../plugins/program/launch.ts";
 import { methodName } from "../../plugins/program/method.ts";
@@ -44,10 +44,12 @@ export function messageTests(subject: PluginUnderTest): void {
   });
 
   test("a request may have 5 MiB, and fields of a later version", () => {
-    const later = new ProtobufWriter();
-    later.delimited(1000, Buffer.alloc(5 * 2 ** 20));
+    const later = new BinaryWriter()
+      .tag(1000, WireType.LengthDelimited)
+      .bytes(Buffer.alloc(5 * 2 ** 20))
+      .finish();
     for (const call of oneOfEachMethod(subject.calls))
-      expectAgain({ ...call, request: Buffer.concat([call.request, later.bytes()]) });
+      expectAgain({ ...call, request: Buffer.concat([call.request, later]) });
   });
 
   test("garbage and unknown methods are refused, and it goes on", () => {
@@ -64,7 +66,7 @@ export function messageTests(subject: PluginUnderTest): void {
     const { found } = response.decode(
       subject.plugin.send(path, request.encode({ subjects, stdout: garbage })),
     );
-    expect(found.filter(({ unreadable }) => unreadable === undefined)).toEqual([]);
+    expect(found.filter(({ state }) => state.case !== "unreadable")).toEqual([]);
   });
 }
 

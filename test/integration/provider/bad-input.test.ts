@@ -8,19 +8,23 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { magicCookie } from "../../../provider/handshake.ts";
-import { applyResourceChange } from "../../../provider/rpc/apply-resource-change.ts";
-import { configureProvider } from "../../../provider/rpc/configure-provider.ts";
-import { getMetadata } from "../../../provider/rpc/get-metadata.ts";
-import { getProviderSchema } from "../../../provider/rpc/get-provider-schema.ts";
-import { importResourceState } from "../../../provider/rpc/import-resource-state.ts";
-import { planResourceChange } from "../../../provider/rpc/plan-resource-change.ts";
-import { readResource } from "../../../provider/rpc/read-resource.ts";
-import { upgradeResourceState } from "../../../provider/rpc/upgrade-resource-state.ts";
-import { validateProviderConfig } from "../../../provider/rpc/validate-provider-config.ts";
-import { validateResourceConfig } from "../../../provider/rpc/validate-resource-config.ts";
+import {
+  configureProvider,
+  getMetadata,
+  getProviderSchema,
+  validateProviderConfig,
+} from "../../../provider/rpc/provider-calls.ts";
+import {
+  applyResourceChange,
+  importResourceState,
+  planResourceChange,
+  readResource,
+  upgradeResourceState,
+  validateResourceConfig,
+} from "../../../provider/rpc/resource-calls.ts";
 import { connectProvider } from "../../../provider/testing/client.ts";
 import { providerProcesses } from "../../../provider/testing/process.ts";
-import type { WireDiagnostic } from "../../../provider/wire/messages.ts";
+import type { Diagnostic as WireDiagnostic } from "../../../provider/wire/tfplugin6.generated.ts";
 import { toWireValue } from "../../../provider/wire/values.ts";
 import { providerSchema } from "../../../src/core/create-provider.ts";
 import { encodeMsgpack } from "../../../src/values/msgpack/msgpack.ts";
@@ -58,10 +62,7 @@ const misfit = (settings: PlainObject) => {
 /** `summary @ attribute` */
 const shown = (diagnostics: readonly WireDiagnostic[]) =>
   diagnostics.map(({ summary, attribute }) => {
-    const steps = attribute?.steps.map(
-      ({ attributeName, elementKeyString, elementKeyInt }) =>
-        attributeName ?? elementKeyString ?? String(elementKeyInt),
-    );
+    const steps = attribute?.steps.map(({ selector }) => String(selector.value));
     return steps === undefined ? summary : `${summary} @ ${steps.join(".")}`;
   });
 
@@ -97,7 +98,7 @@ describe("an unknown resource type", () => {
       (
         await client.call(upgradeResourceState, {
           ...wrong,
-          version: 0,
+          version: 0n,
           rawState: { json: Buffer.from("{}") },
         })
       ).diagnostics,
@@ -210,7 +211,7 @@ describe("a stored object", () => {
     const { client } = await start();
     const { diagnostics, upgradedState } = await client.call(upgradeResourceState, {
       typeName,
-      version,
+      version: BigInt(version),
       rawState: { json: Buffer.from(json) },
     });
     expect(upgradedState).toBeUndefined();

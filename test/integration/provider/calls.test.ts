@@ -2,22 +2,26 @@
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { applyResourceChange } from "../../../provider/rpc/apply-resource-change.ts";
-import { callFunction } from "../../../provider/rpc/call-function.ts";
-import { configureProvider } from "../../../provider/rpc/configure-provider.ts";
-import { getFunctions } from "../../../provider/rpc/get-functions.ts";
-import { getMetadata } from "../../../provider/rpc/get-metadata.ts";
-import { getProviderSchema } from "../../../provider/rpc/get-provider-schema.ts";
-import { importResourceState } from "../../../provider/rpc/import-resource-state.ts";
-import { moveResourceState } from "../../../provider/rpc/move-resource-state.ts";
-import { planResourceChange } from "../../../provider/rpc/plan-resource-change.ts";
-import { readDataSource } from "../../../provider/rpc/read-data-source.ts";
-import { readResource } from "../../../provider/rpc/read-resource.ts";
-import { stopProvider } from "../../../provider/rpc/stop-provider.ts";
-import { upgradeResourceState } from "../../../provider/rpc/upgrade-resource-state.ts";
-import { validateDataResourceConfig } from "../../../provider/rpc/validate-data-resource-config.ts";
-import { validateProviderConfig } from "../../../provider/rpc/validate-provider-config.ts";
-import { validateResourceConfig } from "../../../provider/rpc/validate-resource-config.ts";
+import {
+  callFunction,
+  configureProvider,
+  getFunctions,
+  getMetadata,
+  getProviderSchema,
+  stopProvider,
+  validateProviderConfig,
+} from "../../../provider/rpc/provider-calls.ts";
+import {
+  applyResourceChange,
+  importResourceState,
+  moveResourceState,
+  planResourceChange,
+  readDataSource,
+  readResource,
+  upgradeResourceState,
+  validateDataResourceConfig,
+  validateResourceConfig,
+} from "../../../provider/rpc/resource-calls.ts";
 import { createMemoryProvider } from "../../../provider/testing/memory-provider.ts";
 import { providerProcesses } from "../../../provider/testing/process.ts";
 import { fromWireValue, toWireValue } from "../../../provider/wire/values.ts";
@@ -41,13 +45,14 @@ describe("the schema", () => {
     const { resources, provider, capabilities, diagnostics } = await client.call(getProviderSchema, {});
     expect(diagnostics).toEqual([]);
     expect(capabilities).toEqual({
+      $typeName: "tfplugin6.ServerCapabilities",
       planDestroy: true,
       getProviderSchemaOptional: true,
       moveResourceState: true,
     });
     expect(provider?.block?.attributes.map(({ name }) => name)).toEqual(["prefix"]);
-    const note = resources.get(typeName)!;
-    expect(note.version).toBe(1);
+    const note = resources[typeName]!;
+    expect(note.version).toBe(1n);
     const byName = new Map(note.block!.attributes.map((attribute) => [attribute.name, attribute]));
     expect(byName.get("name")).toMatchObject({ required: true, optional: false, computed: false });
     expect(byName.get("secret")).toMatchObject({ optional: true, sensitive: true });
@@ -99,7 +104,7 @@ describe("a resource's life", () => {
     });
     const upgraded = await client.call(upgradeResourceState, {
       typeName,
-      version: 1,
+      version: 1n,
       rawState: { json: Buffer.from(json.replace('"@"', String(2n ** 60n + 1n))) },
     });
     expect(upgraded.diagnostics).toEqual([]);
@@ -135,7 +140,11 @@ describe("a resource's life", () => {
       config: wireNote({ name: "a", text: "invalid" }),
     });
     expect(diagnostics).toMatchObject([
-      { severity: 1, summary: "Invalid text", attribute: { steps: [{ attributeName: "text" }] } },
+      {
+        severity: 1,
+        summary: "Invalid text",
+        attribute: { steps: [{ selector: { case: "attributeName", value: "text" } }] },
+      },
     ]);
     const { requiresReplace } = await client.call(planResourceChange, {
       typeName,
@@ -143,7 +152,9 @@ describe("a resource's life", () => {
       config: wireNote({ name: "b" }),
       priorPrivate: none,
     });
-    expect(requiresReplace).toMatchObject([{ steps: [{ attributeName: "name" }] }]);
+    expect(requiresReplace).toMatchObject([
+      { steps: [{ selector: { case: "attributeName", value: "name" } }] },
+    ]);
   });
 
   it("carries messages of more than 64 MiB both ways", async () => {
@@ -215,7 +226,10 @@ describe("StopProvider", () => {
     const request = { typeName, priorState: noNote, plannedState: config, config, plannedPrivate: none };
     const applied = client.call(applyResourceChange, request);
     await new Promise((resolve) => setTimeout(resolve, 100));
-    expect(await client.call(stopProvider, {})).toEqual({ error: "" });
+    expect(await client.call(stopProvider, {})).toEqual({
+      $typeName: "tfplugin6.StopProviderResponse",
+      error: "",
+    });
     expect((await applied).diagnostics).toMatchObject([{ summary: "Stopped" }]);
   });
 });
@@ -223,7 +237,7 @@ describe("StopProvider", () => {
 describe("what there is none of", () => {
   it("is answered in the way of each call", async () => {
     const { client } = await start();
-    expect((await client.call(getFunctions, {})).functions.has("f")).toBe(false);
+    expect((await client.call(getFunctions, {})).functions).not.toHaveProperty("f");
     expect((await client.call(callFunction, { name: "f", args: [] })).error?.text).toContain(
       'no function "f"',
     );

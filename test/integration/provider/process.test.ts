@@ -3,9 +3,9 @@ import { spawn, spawnSync } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { method } from "../../../provider/grpc-method.ts";
 import { magicCookie } from "../../../provider/handshake.ts";
-import { getMetadata } from "../../../provider/rpc/get-metadata.ts";
+import { method } from "../../../provider/plugin-services.ts";
+import { getMetadata } from "../../../provider/rpc/provider-calls.ts";
 import { connectProvider } from "../../../provider/testing/client.ts";
 import { providerProcesses } from "../../../provider/testing/process.ts";
 
@@ -52,7 +52,7 @@ describe("the handshake", () => {
   it("serves without TLS a client that offers no certificate", async () => {
     const { line, client } = await start({ plain: true });
     expect(line).toMatch(/\|grpc\|$/);
-    expect((await client.call(getMetadata, {})).resources).toEqual([{ typeName }]);
+    expect((await client.call(getMetadata, {})).resources).toMatchObject([{ typeName }]);
   });
 
   it("lets a client that speaks other versions only find out itself", async () => {

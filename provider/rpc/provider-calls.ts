@@ -1,0 +1,100 @@
+/**
+ * @module The calls that concern the provider as a whole: its schema, its configuration, its functions and stopping it.
+ */
+import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
+import { callProviderFunction, providerFunctions } from "../../src/host/inventory/functions.ts";
+import type { ResourceSchema } from "../../src/values/schema/schema.ts";
+import { dynamicType } from "../../src/values/type.ts";
+import { toWireDiagnostics } from "../wire/diagnostics.ts";
+import { toWireSchema, wireSignatures } from "../wire/schemas.ts";
+import { Provider } from "../wire/tfplugin6.generated.ts";
+import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";
+import { onlyDiagnostics, providerType, rpc } from "./rpc.ts";
+
+const capabilities = {
+  /** The provider plans destroys too, so that it can refuse them or warn about them. */
+  planDestroy: true,
+  /** The engine may reuse a schema from another process of this provider. */
+  getProviderSchemaOptional: true,
+  /** The provider itself reports why a `moved` block between resource types is invalid. */
+  moveResourceState: true,
+};
+
+/** Lists the resource types, data sources and functions, without their schemas. */
+export const getMetadata = rpc(Provider.method.getMetadata, {
+  handle: (_, { provider }) => ({
+    capabilities,
+    dataSources: [...provider.schema.dataSources.keys()].map((typeName) => ({ typeName })),
+    resources: [...provider.schema.resources.keys()].map((typeName) => ({ typeName })),
+    functions: providerFunctions.map(({ name }) => ({ name })),
+  }),
+  failed: (problems) => ({ capabilities, ...onlyDiagnostics(problems) }),
+});
+
+const toWireSchemas = (schemas: ReadonlyMap<string, ResourceSchema>) =>
+  Object.fromEntries([...schemas].map(([name, schema]) => [name, toWireSchema(schema, schema.version)]));
+
+/** Returns the schemas of the provider, its resource types and its data sources. */
+export const getProviderSchema = rpc(Provider.method.getProviderSchema, {
+  handle: (_, { provider }) => ({
+    provider: toWireSchema(provider.schema.provider),
+    resources: toWireSchemas(provider.schema.resources),
+    dataSources: toWireSchemas(provider.schema.dataSources),
+    diagnostics: toWireDiagnostics(provider.problems ?? []),
+    functions: wireSignatures(),
+    capabilities,
+  }),
+  failed: (problems) => ({ capabilities, ...onlyDiagnostics(problems) }),
+});
+
+/** Validates the provider's configuration, which may contain unknown values. */
+export const validateProviderConfig = rpc(Provider.method.validateProviderConfig, {
+  handle: ({ config }, context) =>
+    onlyDiagnostics(context.provider.validateProviderConfig(fromWireValue(config, providerType(context)))),
+  failed: onlyDiagnostics,
+});
+
+/** Configures the provider. The engine calls it before any call that connects to a host. */
+export const configureProvider = rpc(Provider.method.configureProvider, {
+  handle: ({ config, engineVersion }, context) => {
+    context.log("info", "configured", { engineVersion });
+    return onlyDiagnostics(context.provider.configure(fromWireValue(config, providerType(context))));
+  },
+  failed: onlyDiagnostics,
+});
+
+/** Formats diagnostics for the two calls whose responses have only an error string. */
+const errorText = (problems: readonly Diagnostic[]): string =>
+  problems.map(({ summary, detail }) => `${summary}. ${detail}`).join("\n");
+
+/** Stops the provider at the user's request. Calls in progress end cleanly and send their own responses. */
+export const stopProvider = rpc(Provider.method.stopProvider, {
+  handle: (_, { provider, log }) => {
+    log("info", "asked to stop");
+    provider.stop();
+    return {};
+  },
+  failed: (problems) => ({ error: errorText(problems) }),
+});
+
+/** Returns the signatures of the `provider::conn3x::…` functions. */
+export const getFunctions = rpc(Provider.method.getFunctions, {
+  handle: () => ({ functions: wireSignatures() }),
+  failed: onlyDiagnostics,
+});
+
+/** Evaluates a `provider::conn3x::…` function. */
+export const callFunction = rpc(Provider.method.callFunction, {
+  handle({ name, args }) {
+    const called = providerFunctions.find((candidate) => candidate.name === name);
+    if (called === undefined) return { error: { text: `Conn3x has no function "${name}"` } };
+    const values = args.map((arg, index) =>
+      fromKnownWireValue(arg, (called.params[index] ?? called.variadic)?.type ?? dynamicType),
+    );
+    const result = callProviderFunction(called, values, process.cwd());
+    return "error" in result
+      ? { error: { text: result.error } }
+      : { result: toWireValue(result, dynamicType) };
+  },
+  failed: (problems) => ({ error: { text: errorText(problems) } }),
+});

@@ -1,0 +1,177 @@
+/**
+ * @module The calls that concern one instance of a resource or a data source.
+ */
+import { type Diagnostic, errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
+import { at } from "../../src/values/path.ts";
+import type { BlockSchema } from "../../src/values/schema/schema.ts";
+import { writeOnlySettings } from "../../src/values/schema/write-only.ts";
+import { isNull, type Value } from "../../src/values/value.ts";
+import { getPath } from "../../src/values/walk.ts";
+import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
+import { Provider } from "../wire/tfplugin6.generated.ts";
+import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";
+import { dataType, onlyDiagnostics, resourceType, rpc } from "./rpc.ts";
+
+/** Validates a resource's configuration, which may contain unknown values. */
+export const validateResourceConfig = rpc(Provider.method.validateResourceConfig, {
+  handle: ({ typeName, config, clientCapabilities }, context) => {
+    const type = resourceType(typeName, context);
+    const object = fromWireValue(config, type);
+    const refused = clientCapabilities?.writeOnlyAttributesAllowed
+      ? []
+      : writeOnlySet(context.provider.schema.resources.get(typeName)!, object);
+    return onlyDiagnostics([...refused, ...context.provider.validateResourceConfig(typeName, object)]);
+  },
+  failed: onlyDiagnostics,
+});
+
+/** An engine that does not support write-only settings would store their values. */
+function writeOnlySet(schema: BlockSchema, object: Value): readonly Diagnostic[] {
+  return writeOnlySettings(schema)
+    .filter(({ name }) => {
+      const set = getPath(object, at(name));
+      return set !== undefined && !isNull(set);
+    })
+    .map(({ name }) =>
+      errorDiagnostic(
+        "secret-in-state",
+        "Engine would store a secret",
+        `${name} is write-only, which this engine does not know. Use OpenTofu 1.11, Terraform 1.11, or a newer one.`,
+        { attribute: at(name) },
+      ),
+    );
+}
+
+/** Converts a stored object to the current schema. The engine calls it for every instance in every plan. */
+export const upgradeResourceState = rpc(Provider.method.upgradeResourceState, {
+  handle: ({ typeName, version, rawState }, context) => {
+    const type = resourceType(typeName, context);
+    if (rawState === undefined || rawState.json.length === 0) return onlyDiagnostics([tooOld(typeName)]);
+    const json = Buffer.from(rawState.json).toString("utf8");
+    const upgraded = context.provider.upgradeState(typeName, Number(version), json);
+    return {
+      upgradedState: upgraded.value === undefined ? undefined : toWireValue(upgraded.value, type),
+      diagnostics: toWireDiagnostics(upgraded.diagnostics),
+    };
+  },
+  failed: onlyDiagnostics,
+});
+
+const tooOld = (typeName: string) =>
+  errorDiagnostic(
+    "invalid-stored-object",
+    "Stored object cannot be read",
+    `The state holds a ${typeName} that is not in JSON, a form which ended with Terraform 0.11. Conn3x never wrote it: remove the instance from the state and import it again.`,
+  );
+
+/** Reads the object's current state from its host. */
+export const readResource = rpc(Provider.method.readResource, {
+  handle: async (request, context) => {
+    const type = resourceType(request.typeName, context);
+    const read = await context.provider.readResource({
+      type: request.typeName,
+      current: fromKnownWireValue(request.currentState, type),
+      private: request.private,
+    });
+    return {
+      newState: toWireValue(read.state, type),
+      diagnostics: toWireDiagnostics(read.diagnostics),
+      private: read.private,
+    };
+  },
+  failed: onlyDiagnostics,
+});
+
+/** Plans an instance from its prior state and its configuration. */
+export const planResourceChange = rpc(Provider.method.planResourceChange, {
+  handle: async (request, context) => {
+    const type = resourceType(request.typeName, context);
+    const plan = await context.provider.planResource({
+      type: request.typeName,
+      prior: fromKnownWireValue(request.priorState, type),
+      config: fromWireValue(request.config, type),
+      priorPrivate: request.priorPrivate,
+      // Destroys are planned one after the other.
+      mayFollow: true,
+    });
+    return {
+      plannedState: toWireValue(plan.planned, type),
+      requiresReplace: plan.requiresReplace.map(toWirePath),
+      plannedPrivate: plan.private,
+      diagnostics: toWireDiagnostics(plan.diagnostics),
+    };
+  },
+  failed: onlyDiagnostics,
+});
+
+/** Applies a planned change to the host. */
+export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
+  handle: async (request, context) => {
+    const type = resourceType(request.typeName, context);
+    const applied = await context.provider.applyResource({
+      type: request.typeName,
+      prior: fromKnownWireValue(request.priorState, type),
+      planned: fromWireValue(request.plannedState, type),
+      config: fromKnownWireValue(request.config, type),
+      plannedPrivate: request.plannedPrivate,
+    });
+    return {
+      newState: toWireValue(applied.state, type),
+      private: applied.private,
+      diagnostics: toWireDiagnostics(applied.diagnostics),
+    };
+  },
+  // The engine keeps the prior state when a response has errors and no state.
+  failed: onlyDiagnostics,
+});
+
+/** Imports an existing object by its ID. */
+export const importResourceState = rpc(Provider.method.importResourceState, {
+  handle: async ({ typeName, id }, context) => {
+    const { imported, diagnostics } = await context.provider.importResource(typeName, id);
+    return {
+      importedResources: imported.map((instance) => ({
+        typeName: instance.type,
+        state: toWireValue(instance.state, resourceType(instance.type, context)),
+        private: instance.private,
+      })),
+      diagnostics: toWireDiagnostics(diagnostics),
+    };
+  },
+  failed: onlyDiagnostics,
+});
+
+/** Refuses a `moved` block between resource types, because no two types represent the same object on a host. */
+export const moveResourceState = rpc(Provider.method.moveResourceState, {
+  handle: ({ sourceTypeName, targetTypeName }) =>
+    onlyDiagnostics([
+      errorDiagnostic(
+        "resource-type-change",
+        `A ${sourceTypeName} cannot become a ${targetTypeName}`,
+        `They are different things on a host. Remove the "moved" block; to keep what is on the host, take the old instance out of the state with a "removed" block and import it under the new address.`,
+      ),
+    ]),
+  failed: onlyDiagnostics,
+});
+
+/** Validates a data source's configuration, which may contain unknown values. */
+export const validateDataResourceConfig = rpc(Provider.method.validateDataResourceConfig, {
+  handle: ({ typeName, config }, context) => {
+    const object = fromWireValue(config, dataType(typeName, context));
+    return onlyDiagnostics(context.provider.validateDataConfig(typeName, object));
+  },
+  failed: onlyDiagnostics,
+});
+
+/** Reads a data source from its host. */
+export const readDataSource = rpc(Provider.method.readDataSource, {
+  handle: async ({ typeName, config }, context) => {
+    const type = dataType(typeName, context);
+    const read = await context.provider.readData({
+      type: typeName,
+      config: fromKnownWireValue(config, type),
+    });
+    return { state: toWireValue(read.state, type), diagnostics: toWireDiagnostics(read.diagnostics) };
+  },
+  failed: onlyDiagnostics,
+});
