@@ -45,6 +45,16 @@ const protobufApart = {
     ),
 };
 
+/** Keeps the X.509 library out of the CLI's main bundle. Only runs with a plug-in program create a certificate. */
+const certificateApart = {
+  name: "certificate-apart",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /\/grpc\/certificate\.ts$/ }, () => ({
+      path: "./conn3x-certificate.cjs",
+      external: true,
+    })),
+};
+
 /** Puts the bundle of the worker thread for plug-ins into a program as text. */
 const withPluginThread = {
   name: "with-plugin-thread",
@@ -111,7 +121,7 @@ export async function buildCli(directory, version) {
     buildProgram("src/cli/main.ts", join(directory, "conn3x.cjs"), version),
     build({
       ...commands,
-      plugins: [...commands.plugins, protobufApart],
+      plugins: [...commands.plugins, protobufApart, certificateApart],
       outfile: join(directory, "conn3x-commands.cjs"),
     }),
     build({
@@ -128,6 +138,7 @@ export async function buildCli(directory, version) {
       entryPoints: {
         "conn3x-analyzer": "src/analyzers/forms/script-host.ts",
         "conn3x-typescript": "src/analyzers/forms/typescript-hooks.ts",
+        "conn3x-certificate": "src/platform/grpc/certificate.ts",
         "conn3x-cel": "src/analyzers/forms/cel-library.ts",
       },
       outdir: directory,

@@ -1,33 +1,53 @@
 /**
  * @module A self-signed certificate for the connection with OpenTofu or a plug-in, made anew by every process.
  *
- * Node cannot make one, and the libraries that have take longer to load than the whole start may take. The form
- * is X.509 version 3 (RFC 5280) with an ECDSA P-256 key.
+ * Node generates the ECDSA P-256 key and signs, but cannot build a certificate. `@peculiar/asn1-x509` builds and encodes the
+ * X.509 version 3 structure (RFC 5280).
  */
 import { generateKeyPairSync, randomBytes, sign } from "node:crypto";
+import { AsnConvert, OctetString } from "@peculiar/asn1-schema";
 import {
-  bitString,
-  boolean,
-  explicit,
-  generalizedTime,
-  implicit,
-  integer,
-  objectIdentifier,
-  octetString,
-  sequence,
-  set,
-  utcTime,
-  utf8String,
-} from "./der.ts";
+  AlgorithmIdentifier,
+  AttributeTypeAndValue,
+  AttributeValue,
+  BasicConstraints,
+  ExtendedKeyUsage,
+  Extension,
+  Extensions,
+  GeneralName,
+  id_ce_basicConstraints,
+  id_ce_extKeyUsage,
+  id_ce_keyUsage,
+  id_ce_subjectAltName,
+  id_kp_clientAuth,
+  id_kp_serverAuth,
+  KeyUsage,
+  KeyUsageFlags,
+  Name,
+  RelativeDistinguishedName,
+  Certificate as SignedCertificate,
+  SubjectAlternativeName,
+  SubjectPublicKeyInfo,
+  TBSCertificate,
+  Validity,
+  Version,
+} from "@peculiar/asn1-x509";
 
-export interface Certificate {
-  readonly der: Buffer;
-  /** The same as text, as TLS takes it. */
+/** A certificate and its private key in the form that TLS takes. */
+export interface PemCertificate {
   readonly certificatePem: string;
   readonly privateKeyPem: string;
 }
 
-const ecdsaWithSha256 = sequence(objectIdentifier("1.2.840.10045.4.3.2"));
+export interface Certificate extends PemCertificate {
+  readonly der: Buffer;
+}
+
+/** Object identifiers from RFC 5758, section 3.2, and RFC 5280, appendix A.1. */
+const ecdsaWithSha256 = "1.2.840.10045.4.3.2";
+const organizationName = "2.5.4.10";
+const commonName = "2.5.4.3";
+
 const day = 24 * 60 * 60 * 1000;
 
 /**
@@ -38,9 +58,14 @@ const day = 24 * 60 * 60 * 1000;
  */
 export function selfSignedCertificate(now = new Date()): Certificate {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  const signed = toBeSigned(publicKey.export({ type: "spki", format: "der" }), now);
-  const signature = sign("sha256", signed, privateKey);
-  const der = sequence(signed, ecdsaWithSha256, bitString(signature));
+  const tbsCertificate = toBeSigned(publicKey.export({ type: "spki", format: "der" }), now);
+  const signature = sign("sha256", Buffer.from(AsnConvert.serialize(tbsCertificate)), privateKey);
+  const signed = new SignedCertificate({
+    tbsCertificate,
+    signatureAlgorithm: tbsCertificate.signature,
+    signatureValue: new Uint8Array(signature).buffer,
+  });
+  const der = Buffer.from(AsnConvert.serialize(signed));
   return {
     der,
     certificatePem: pem("CERTIFICATE", der),
@@ -48,55 +73,49 @@ export function selfSignedCertificate(now = new Date()): Certificate {
   };
 }
 
-/** TBSCertificate of RFC 5280, section 4.1. */
-function toBeSigned(publicKey: Buffer, now: Date): Buffer {
-  const name = sequence(
-    set(sequence(objectIdentifier("2.5.4.10"), utf8String("Conn3x"))),
-    set(sequence(objectIdentifier("2.5.4.3"), utf8String("localhost"))),
-  );
-  const version3 = explicit(0, integer(Buffer.from([2])));
-  return sequence(
-    version3,
-    integer(serialNumber()),
-    ecdsaWithSha256,
-    name,
-    sequence(time(new Date(now.getTime() - day)), time(new Date(now.getTime() + 365 * day))),
-    name,
-    publicKey,
-    explicit(3, extensions()),
-  );
+/** Builds the part of the certificate that is signed (RFC 5280, section 4.1). */
+function toBeSigned(publicKey: Buffer, now: Date): TBSCertificate {
+  const name = new Name([namePart(organizationName, "Conn3x"), namePart(commonName, "localhost")]);
+  return new TBSCertificate({
+    version: Version.v3,
+    serialNumber: serialNumber(),
+    signature: new AlgorithmIdentifier({ algorithm: ecdsaWithSha256 }),
+    issuer: name,
+    validity: new Validity({
+      notBefore: new Date(now.getTime() - day),
+      notAfter: new Date(now.getTime() + 365 * day),
+    }),
+    subject: name,
+    subjectPublicKeyInfo: AsnConvert.parse(publicKey, SubjectPublicKeyInfo),
+    extensions: extensions(),
+  });
 }
 
-/** 127 random bits, so that it is positive without a leading zero byte. */
-function serialNumber(): Buffer {
-  const serial = randomBytes(16);
-  serial[0] = serial[0]! & 0x7f;
-  return serial;
+const namePart = (type: string, utf8String: string) =>
+  new RelativeDistinguishedName([
+    new AttributeTypeAndValue({ type, value: new AttributeValue({ utf8String }) }),
+  ]);
+
+/** Returns 126 random bits after the bits 01, because DER allows neither a negative serial number nor a leading zero byte. */
+function serialNumber(): ArrayBuffer {
+  const serial = new Uint8Array(randomBytes(16));
+  serial[0] = (serial[0]! & 0x3f) | 0x40;
+  return serial.buffer;
 }
 
-/** RFC 5280, section 4.1.2.5: two digits of the year up to 2049. */
-const time = (date: Date): Buffer => (date.getUTCFullYear() < 2050 ? utcTime(date) : generalizedTime(date));
-
-function extensions(): Buffer {
-  const dnsName = implicit(2, Buffer.from("localhost"));
-  const serverAndClient = sequence(
-    objectIdentifier("1.3.6.1.5.5.7.3.1"),
-    objectIdentifier("1.3.6.1.5.5.7.3.2"),
-  );
-  // digitalSignature, keyEncipherment, keyAgreement, keyCertSign: bits 0, 2, 4, 5.
-  const keyUsage = bitString(Buffer.from([0b1010_1100]), 2);
-  return sequence(
-    extension("2.5.29.15", keyUsage, true),
-    extension("2.5.29.37", serverAndClient),
-    extension("2.5.29.19", sequence(boolean(true)), true),
-    extension("2.5.29.17", sequence(dnsName)),
-  );
+function extensions(): Extensions {
+  const { digitalSignature, keyEncipherment, keyAgreement, keyCertSign } = KeyUsageFlags;
+  const keyUsage = new KeyUsage(digitalSignature | keyEncipherment | keyAgreement | keyCertSign);
+  return new Extensions([
+    extension(id_ce_keyUsage, keyUsage, true),
+    extension(id_ce_extKeyUsage, new ExtendedKeyUsage([id_kp_serverAuth, id_kp_clientAuth])),
+    extension(id_ce_basicConstraints, new BasicConstraints({ cA: true }), true),
+    extension(id_ce_subjectAltName, new SubjectAlternativeName([new GeneralName({ dNSName: "localhost" })])),
+  ]);
 }
 
-function extension(identifier: string, value: Buffer, critical = false): Buffer {
-  const flag = critical ? [boolean(true)] : [];
-  return sequence(objectIdentifier(identifier), ...flag, octetString(value));
-}
+const extension = (extnID: string, value: object, critical = false) =>
+  new Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
 
 function pem(label: string, der: Buffer): string {
   const lines = der.toString("base64").match(/.{1,64}/g) ?? [];

@@ -5,6 +5,7 @@
 import { once } from "node:events";
 import { runInNewContext } from "node:vm";
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
 import type { Launch } from "./launch.ts";
 import type { Send } from "./method.ts";
 import { PluginError, pluginError } from "./plugin-error.ts";
@@ -27,7 +28,7 @@ const threadGrace = 30;
 export async function startBlockingPlugin(launch: Launch): Promise<BlockingPlugin> {
   const { port1: port, port2 } = new MessageChannel();
   const answered = new Int32Array(new SharedArrayBuffer(4));
-  const workerData: ThreadData = { launch, port: port2, answered };
+  const workerData: ThreadData = { launch, certificate: selfSignedCertificate(), port: port2, answered };
   const worker = new Worker(pluginThreadSource, {
     eval: true,
     execArgv: [],

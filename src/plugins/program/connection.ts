@@ -5,7 +5,7 @@
 import type { ClientHttp2Session } from "node:http2";
 import { connect } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
-import type { Certificate } from "../../platform/grpc/certificate.ts";
+import type { PemCertificate } from "../../platform/grpc/certificate.ts";
 import { connectOver } from "../../platform/grpc/client.ts";
 import type { Address } from "./handshake.ts";
 import { protocolError } from "./plugin-error.ts";
@@ -14,7 +14,7 @@ import { protocolError } from "./plugin-error.ts";
 export async function connectTo(
   name: string,
   address: Address,
-  certificate: Certificate,
+  certificate: PemCertificate,
 ): Promise<ClientHttp2Session> {
   if ("path" in address) {
     const session = connectOver(connect(address));

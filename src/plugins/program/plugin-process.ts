@@ -3,7 +3,7 @@
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
-import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
+import { type PemCertificate, selfSignedCertificate } from "../../platform/grpc/certificate.ts";
 import { type CallResult, unaryCall } from "../../platform/grpc/client.ts";
 import type { Method } from "../../platform/grpc/protobuf.ts";
 import { type Child, startChild } from "./child.ts";
@@ -35,9 +35,17 @@ const mebibyte = 2 ** 20;
 const largestAnswer = 64 * mebibyte;
 
 /** @throws PluginError; nothing is then left of it */
-export async function startPlugin(launch: Launch): Promise<PluginProcess> {
+export const startPlugin = async (launch: Launch): Promise<PluginProcess> =>
+  startPluginWith(launch, selfSignedCertificate());
+
+/**
+ * Starts a plug-in with a certificate that was created for it. The worker thread uses this function, so that its bundle does not
+ * contain the X.509 library.
+ *
+ * @throws PluginError
+ */
+export async function startPluginWith(launch: Launch, certificate: PemCertificate): Promise<PluginProcess> {
   const { name } = launch;
-  const certificate = selfSignedCertificate();
   const child = await startChild(launch, {
     CONN3X_PLUGIN_PROTOCOLS: protocolVersion,
     CONN3X_PLUGIN_CERTIFICATE: certificate.certificatePem,

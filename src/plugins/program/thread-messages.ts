@@ -3,10 +3,12 @@
  */
 import type { MessagePort } from "node:worker_threads";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { PemCertificate } from "../../platform/grpc/certificate.ts";
 import type { Launch } from "./launch.ts";
 
 export interface ThreadData {
   readonly launch: Launch;
+  readonly certificate: PemCertificate;
   /** Carries a {@link Reply} with the process id, then one with the answer for each {@link ThreadRequest}. Closing it ends the plug-in. */
   readonly port: MessagePort;
   /** Shared memory: the number of calls that have been answered. */

@@ -4,11 +4,11 @@
 import { workerData } from "node:worker_threads";
 import { defect } from "../../diagnostics/defect.ts";
 import { PluginError } from "./plugin-error.ts";
-import { startPlugin } from "./plugin-process.ts";
+import { startPluginWith } from "./plugin-process.ts";
 import type { Reply, ThreadData, ThreadRequest } from "./thread-messages.ts";
 
-const { launch, port, answered } = workerData as ThreadData;
-const started = startPlugin(launch);
+const { launch, certificate, port, answered } = workerData as ThreadData;
+const started = startPluginWith(launch, certificate);
 
 async function reply<T>(work: Promise<T>): Promise<void> {
   const message: Reply<T> = await work.then(
