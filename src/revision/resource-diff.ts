@@ -5,14 +5,27 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import { valuesEqual } from "../values/equal.ts";
 import { at, formatPath, type Path } from "../values/path.ts";
-import { fromPlain, type Plain, toPlain } from "../values/plain.ts";
-import { type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
+import { fromPlain, type MaybeUnknown, type Plain, toPlain } from "../values/plain.ts";
+import { type Attribute, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown, unknownValue, type Value } from "../values/value.ts";
 import { getPath, isWhollyKnown } from "../values/walk.ts";
 import { type Fields, sameOnHost } from "./proposal.ts";
 
 /** An attribute's name, or a path into it. */
-export type AttributePath = string | Path;
+export type AttributePath<S = AnyAttributes> = Name<S> | Path;
+
+/** The declarations of a kind that is not known statically. */
+type AnyAttributes = Readonly<Record<string, Attribute<Plain>>>;
+
+type Name<S> = keyof S & string;
+
+type KnownValue<A> = (A extends Attribute<infer T> ? T : never) | null;
+
+/** The value that a name or path selects. A path may select a value of any type. */
+type Selected<S, T> = T extends keyof S ? MaybeUnknown<KnownValue<S[T]>> : Plain;
+
+/** Like {@link Selected}, in an object from the state, where every value is known. */
+type SelectedStored<S, T> = T extends keyof S ? KnownValue<S[T]> : Plain;
 
 /** Programming error of a kind: its plan logic did what it must not. */
 class PlanLogicError extends Error {
@@ -43,8 +56,10 @@ export interface DiffInstance {
 /**
  * The difference between the prior and the planned object of one instance. Reading gives plain data, with `Unknown`
  * where a value is not known yet. Only computed attributes may be written. Never made for a destroy.
+ *
+ * @template S the declarations of the kind's settings, against which names and values are checked
  */
-export class ResourceDiff {
+export class ResourceDiff<S = AnyAttributes> {
   readonly #type: string;
   readonly #schema: BlockSchema;
   readonly #config: Fields;
@@ -69,7 +84,7 @@ export class ResourceDiff {
   }
 
   /** Whether somebody else owns the setting: what follows from it stays as it was observed, too. */
-  isTheirs(name: string): boolean {
+  isTheirs(name: Name<S>): boolean {
     return this.#theirs.has(name);
   }
 
@@ -79,27 +94,27 @@ export class ResourceDiff {
   }
 
   /** The planned value. */
-  get(target: AttributePath): Plain {
-    return this.#plain(this.#planned, target);
+  get<T extends AttributePath<S>>(target: T): Selected<S, T> {
+    return this.#plain(this.#planned, target) as Selected<S, T>;
   }
 
   /** What the configuration says; null where it says nothing. */
-  config(target: AttributePath): Plain {
-    return this.#plain(this.#config, target);
+  config<T extends AttributePath<S>>(target: T): Selected<S, T> {
+    return this.#plain(this.#config, target) as Selected<S, T>;
   }
 
   /** The value before; null when there is no prior object. */
-  prior(target: AttributePath): Plain {
-    return this.#prior === undefined ? null : this.#plain(this.#prior, target);
+  prior<T extends AttributePath<S>>(target: T): SelectedStored<S, T> {
+    return (this.#prior === undefined ? null : this.#plain(this.#prior, target)) as SelectedStored<S, T>;
   }
 
   /** The value as last applied, before any drift; null when there is no prior object. */
-  lastApplied(target: AttributePath): Plain {
-    return this.#applied === undefined ? null : this.#plain(this.#applied, target);
+  lastApplied<T extends AttributePath<S>>(target: T): SelectedStored<S, T> {
+    return (this.#applied === undefined ? null : this.#plain(this.#applied, target)) as SelectedStored<S, T>;
   }
 
   /** Whether the planned value differs from the prior one, or there is no prior one. */
-  hasChange(target: AttributePath): boolean {
+  hasChange(target: AttributePath<S>): boolean {
     const path = toPath(target);
     const before = this.#prior === undefined ? undefined : this.#value(this.#prior, path);
     const after = this.#value(this.#planned, path);
@@ -107,7 +122,7 @@ export class ResourceDiff {
   }
 
   /** Whether the planned value of a setting means something else on the host than the prior one. */
-  meansOther(name: string): boolean {
+  meansOther(name: Name<S>): boolean {
     if (!this.hasChange(name)) return false;
     const [before, after, attribute] = [
       this.#prior?.get(name),
@@ -119,41 +134,41 @@ export class ResourceDiff {
   }
 
   /** Whether the planned value is wholly known. */
-  isKnown(target: AttributePath): boolean {
+  isKnown(target: AttributePath<S>): boolean {
     const value = this.#value(this.#planned, toPath(target));
     return value === undefined || isWhollyKnown(value);
   }
 
   /** Gives a computed attribute, which the configuration leaves out, a value. */
-  setNew(name: string, value: Plain): void {
-    this.#planned.set(name, fromPlain(value, this.#writable(name).type));
+  setNew<N extends Name<S>>(name: N, value: MaybeUnknown<KnownValue<S[N]>>): void {
+    this.#planned.set(name, fromPlain(value as Plain, this.#writable(name).type));
   }
 
   /** Says that a computed attribute will be known after apply. */
-  setNewComputed(name: string): void {
+  setNewComputed(name: Name<S>): void {
     this.#planned.set(name, unknownValue(this.#writable(name).type));
   }
 
   /** Takes the planned change of a computed attribute back. */
-  clear(name: string): void {
+  clear(name: Name<S>): void {
     const { type } = this.#writable(name);
     this.#planned.set(name, this.#prior?.get(name) ?? unknownValue(type));
   }
 
   /** Makes the change at `target` one that needs a new object. */
-  forceReplace(target: AttributePath): void {
+  forceReplace(target: AttributePath<S>): void {
     const path = toPath(target);
     if (!this.hasChange(path)) throw this.#misuse(path, "cannot force a replacement: it does not change");
     if (!this.creating) this.#forced.push(path);
   }
 
   /** Refuses the plan because of the value at `target`. */
-  veto(target: AttributePath, code: string, summary: string, detail: string): void {
+  veto(target: AttributePath<S>, code: string, summary: string, detail: string): void {
     this.#diagnostics.push(errorDiagnostic(code, summary, detail, { attribute: toPath(target) }));
   }
 
   /** Lets the plan stand, with a warning about the value at `target`. */
-  warn(target: AttributePath, code: string, summary: string, detail: string): void {
+  warn(target: AttributePath<S>, code: string, summary: string, detail: string): void {
     this.#diagnostics.push(warningDiagnostic(code, summary, detail, { attribute: toPath(target) }));
   }
 

@@ -27,6 +27,17 @@ export interface PlainObject {
   readonly [name: string]: Plain;
 }
 
+/** A value that may be unknown as a whole, or in any element of a list or map. */
+export type MaybeUnknown<T> =
+  | Unknown
+  | (Plain extends T | null
+      ? T
+      : T extends readonly (infer E)[]
+        ? readonly (E | Unknown)[]
+        : T extends object
+          ? { readonly [K in keyof T]: T[K] | Unknown }
+          : T);
+
 export function isPlainObject(plain: Plain | undefined): plain is PlainObject {
   return typeof plain === "object" && plain !== null && !Array.isArray(plain) && !(plain instanceof Unknown);
 }

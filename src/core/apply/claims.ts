@@ -1,8 +1,8 @@
 /**
- * @module Prepares objects for a kind: which stored settings were configured (`StepKind.claims`), and the current values of
+ * @module Prepares objects for a kind: which stored settings were configured (`StepKind.explicitOnly`), and the current values of
  * settings that only permit something (`StepKind.advice`).
  */
-import type { Going } from "../../resources/framework/kind.ts";
+import type { PlannedRemovals } from "../../resources/framework/kind.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -11,13 +11,13 @@ import type { AnyStep } from "../read/ours.ts";
 import type { PlannedData } from "../stored/planned-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
-/** The stored object, with `null` for settings that were only found so: see `StepKind.claims`. */
+/** The stored object, with `null` for settings that were only found so: see `StepKind.explicitOnly`. */
 export function withClaims(
-  { claims = [] }: AnyStep,
+  { explicitOnly = [] }: AnyStep,
   prior: PlainObject,
   { claimed = [] }: PrivateData,
 ): PlainObject {
-  const found = claims.filter((name) => !claimed.includes(name));
+  const found = explicitOnly.filter((name) => !claimed.includes(name));
   return found.length === 0 ? prior : { ...prior, ...Object.fromEntries(found.map((name) => [name, null])) };
 }
 
@@ -27,12 +27,12 @@ export function withClaims(
  * @param after the object when everything is done
  */
 export const claimedIn = (
-  { claims = [] }: AnyStep,
+  { explicitOnly = [] }: AnyStep,
   config: Value,
   prior: PlainObject | undefined,
   after: PlainObject,
 ): readonly string[] =>
-  claims.filter(
+  explicitOnly.filter(
     (name) =>
       !isNull(fieldsOf(config)!.get(name)!) ||
       (prior !== undefined && prior[name] !== null && prior[name] === after[name]),
@@ -50,4 +50,7 @@ export const goingOf = (
   host: string,
   { type }: AnyStep,
   { shown }: PlannedData = {},
-): Going => ({ named: plannedChanges.takenAway(host, type), ...(shown === undefined ? {} : { shown }) });
+): PlannedRemovals => ({
+  named: plannedChanges.takenAway(host, type),
+  ...(shown === undefined ? {} : { shown }),
+});

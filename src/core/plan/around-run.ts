@@ -3,11 +3,14 @@
  */
 import { hostOf } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
-import type { Around } from "../../resources/framework/kind.ts";
+import type { PlanContext } from "../../resources/framework/kind.ts";
 import type { Context } from "../context.ts";
 
 /** Call it after the host has answered: only then is the login known. */
-export function aroundRun({ plannedChanges }: Context, session: Session): Pick<Around, "provided" | "login"> {
+export function aroundRun(
+  { plannedChanges }: Context,
+  session: Session,
+): Pick<PlanContext, "provided" | "login"> {
   const provided = (type: string) => plannedChanges.provided(hostOf(session), type);
   const current = session.access.current();
   if (current === undefined) return { provided };

@@ -2,7 +2,7 @@
  * @module What is seen of a host while planning a change.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Besides, Going } from "../../resources/framework/kind.ts";
+import type { PlannedRemovals, SideEffects } from "../../resources/framework/kind.ts";
 import type { Found, RealNames } from "../../resources/framework/reading.ts";
 import type { Decision } from "../../revision/decision.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -20,7 +20,7 @@ export interface PlanOutlook {
   /** The planned object with values that were not known before looking. */
   readonly planned?: Value;
   /** What is done besides. */
-  readonly besides?: Besides;
+  readonly besides?: SideEffects;
   /** The kind's facts about the planned object; absent if it was not read. */
   readonly facts?: unknown;
   /** Whether the host did not answer. */
@@ -36,7 +36,7 @@ export function besidesIn(
   kind: AnyStep,
   found: Found<unknown>,
   object: PlainObject,
-  going: Going,
+  going: PlannedRemovals,
 ): Pick<PlanOutlook, "besides"> {
   const besides = found.state === "present" ? kind.besides?.(found.facts, object, going) : undefined;
   return besides === undefined ? {} : { besides };

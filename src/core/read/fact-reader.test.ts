@@ -2,13 +2,13 @@ import { describe, expect, test } from "vitest";
 import { raw, script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import { AnswerError, type Closer } from "../../resources/framework/reading.ts";
+import { AnswerError, type FollowUpQuery } from "../../resources/framework/reading.ts";
 import { hostResource } from "../../resources/framework/settings.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createFactReader } from "./fact-reader.ts";
 
 /** Facts are the words of the answer, one for each subject. */
-function kindOf(closer?: Closer<string>): StepKind<string> {
+function kindOf(closer?: FollowUpQuery<string>): StepKind<string> {
   return {
     role: "step",
     name: "word",
@@ -88,7 +88,7 @@ describe("createFactReader", () => {
 
   test("looks closer where the facts call for it", async () => {
     const session = scriptedSession([{ stdout: "A B" }, { stdout: "closer" }]);
-    const closer: Closer<string> = {
+    const closer: FollowUpQuery<string> = {
       ask: (facts) => (facts === "B" ? { ask: "command", script: "look" } : undefined),
       parse: ({ stdout }) => stdout.toString(),
     };
@@ -98,7 +98,7 @@ describe("createFactReader", () => {
   });
 
   test("a closer look that takes too long is no fact", async () => {
-    const closer: Closer<string> = {
+    const closer: FollowUpQuery<string> = {
       ask: () => ({ ask: "command", script: "look" }),
       parse: () => "closer",
     };
@@ -108,7 +108,7 @@ describe("createFactReader", () => {
   });
 
   test("a closer look that tells nothing is no fact", async () => {
-    const closer: Closer<string> = {
+    const closer: FollowUpQuery<string> = {
       ask: () => ({ ask: "script", script: script`look` }),
       parse: () => {
         throw new AnswerError("did not tell");

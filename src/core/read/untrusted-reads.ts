@@ -6,7 +6,7 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
-import type { Besides } from "../../resources/framework/kind.ts";
+import type { SideEffects } from "../../resources/framework/kind.ts";
 import type { Found } from "../../resources/framework/reading.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { Failure } from "../context.ts";
@@ -59,7 +59,7 @@ export function withholdContents<F, S extends Plain>(
 }
 
 /** Returns the plan's lines for the side effects of a change. With `-untrusted`, they quote no file on the host. */
-export const visibleSideEffects = (besides: Besides | undefined): readonly string[] =>
+export const visibleSideEffects = (besides: SideEffects | undefined): readonly string[] =>
   (isCheckoutUntrusted() ? besides?.textWithoutContents : undefined) ?? besides?.text ?? [];
 
 const notRun: Found<never> = {

@@ -32,7 +32,7 @@ export interface PrivateData {
   readonly exact?: ReadonlyMap<string, string>;
   /** An update failed after it may have changed the host: the revision is renewed, whatever is found now. */
   readonly unsettled?: boolean;
-  /** The settings of `StepKind.claims` that the configuration has set. */
+  /** The settings of `StepKind.explicitOnly` that the configuration has set. */
   readonly claimed?: readonly string[];
   /** It was imported and not applied since: a difference from the configuration is not an edit. */
   readonly imported?: boolean;

@@ -2,7 +2,14 @@ import { describe, expect, test } from "vitest";
 import { createSessionPool } from "../../host/ssh/session-pool.ts";
 import { kinds } from "../../resources/index.ts";
 import { fromPlain, type Plain } from "../../values/plain.ts";
-import { number, schemaType, string, stringList, stringMap } from "../../values/schema/schema.ts";
+import {
+  type AttributeSchema,
+  number,
+  schemaType,
+  string,
+  stringList,
+  stringMap,
+} from "../../values/schema/schema.ts";
 import { stringType } from "../../values/type.ts";
 import { unknownValue } from "../../values/value.ts";
 import { createProvider } from "../create-provider.ts";
@@ -11,7 +18,7 @@ import { unfitPart } from "./validate-parts.ts";
 const plain = { optional: true, describe: "" } as const;
 const text = string(plain);
 
-const problem = (attribute: ReturnType<typeof string>, value: Plain) =>
+const problem = (attribute: AttributeSchema, value: Plain) =>
   unfitPart(attribute, fromPlain(value, attribute.type), [{ attribute: "x" }])?.detail;
 
 describe("of a setting", () => {

@@ -6,7 +6,7 @@ import { quoted } from "../../diagnostics/quoted.ts";
 import { visibleLine } from "../../diagnostics/visible.ts";
 import { script } from "../../host/shell/script.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import { AnswerError, type Facts, type Found } from "../../resources/framework/reading.ts";
+import { AnswerError, type FactQuery, type Found } from "../../resources/framework/reading.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type OwnAttributes, settingsIn, shellText } from "./answers.ts";
 import { BadAnswer, type Call } from "./client.ts";
@@ -41,7 +41,7 @@ export function readingParts(call: Call, declaration: Declaration) {
   } satisfies Partial<ProgramKind>;
 }
 
-const factsOf = (call: Call, { schema, queried }: Declaration): Facts<string, WireValue> => ({
+const factsOf = (call: Call, { schema, queried }: Declaration): FactQuery<string, WireValue> => ({
   subject: (object) =>
     wireObject(schema, Object.fromEntries(queried.map((name) => [name, object[name] ?? null]))),
   // Not in the shell that other kinds share, where a script that hangs or exits would fail them all.

@@ -2,7 +2,7 @@
  * @module What a kind's functions are given, as parts of requests. All of it is passed on but the login's secrets (X12).
  */
 import { secretSettings } from "../../host/login/index.ts";
-import type { Around } from "../../resources/framework/kind.ts";
+import type { PlanContext } from "../../resources/framework/kind.ts";
 import type { Found } from "../../resources/framework/reading.ts";
 import { kinds } from "../../resources/index.ts";
 import { topName } from "../../revision/comparison.ts";
@@ -77,7 +77,7 @@ function wireChange({ path, before, after, sensitive }: Changing["changes"][numb
 /** Without `going`, which holds only what the kind itself has reported by `takesAway` and `besides`. */
 export function wireAround(
   schema: BlockSchema,
-  { prior, others = false, login, provided }: Partial<Around> = {},
+  { prior, others = false, login, provided }: Partial<PlanContext> = {},
 ) {
   const names = [...kinds.keys()].map((type) => [type, [...(provided?.(type) ?? [])].sort()] as const);
   return {

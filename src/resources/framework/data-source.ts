@@ -6,7 +6,7 @@ import { sshBlock } from "../../host/login/index.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import type { CommandAnswer, Operation } from "./operation.ts";
-import type { Facts } from "./reading.ts";
+import type { FactQuery } from "./reading.ts";
 
 /** `F` are the facts about what is read, `S` its subject. */
 export interface DataSource<F = unknown, S extends Plain = Plain> {
@@ -17,7 +17,7 @@ export interface DataSource<F = unknown, S extends Plain = Plain> {
   readonly schema: ResourceSchema;
   /** Checks that types cannot express. Must accept unknown values. */
   readonly check?: (config: PlainObject) => readonly Diagnostic[];
-  readonly facts: Facts<F, S>;
+  readonly facts: FactQuery<F, S>;
   /** Returns the operations that follow the query: the user's command, or a refusal. */
   readonly run?: (config: PlainObject, facts: F) => readonly Operation[];
   /**

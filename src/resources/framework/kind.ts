@@ -15,12 +15,12 @@ import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { Identifier } from "./name-id.ts";
 import type { CommandAnswer, Operation } from "./operation.ts";
-import type { Around, Besides, DataLoss, Going, RunLogin } from "./plan-context.ts";
-import type { Closer, Facts, Found } from "./reading.ts";
+import type { DataLoss, PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
+import type { FactQuery, FollowUpQuery, Found } from "./reading.ts";
 import type { InSeries } from "./series.ts";
 import type { ShownInPlan } from "./shown.ts";
 
-export type { Around, Besides, Going, Identifier, RunLogin };
+export type { Identifier, PlanContext, PlannedRemovals, RunLogin, SideEffects };
 
 /** A file on the controller that a setting names. */
 export type LocalFile =
@@ -101,8 +101,8 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
   readonly role: "step";
   /** The plug-in program behind it. It is not believed: the host must also show a removal, and that nothing was to be done. */
   readonly program?: string;
-  readonly facts: Facts<F, S>;
-  readonly closer?: Closer<F>;
+  readonly facts: FactQuery<F, S>;
+  readonly closer?: FollowUpQuery<F>;
   /** The object on the host by the facts, with the spelling of the given object where that means the same. */
   readonly observe: (facts: F, object: PlainObject) => PlainObject;
   /** Exact names on the host of what the observed object's settings stand for: see `AttributeOptions.fits`. */
@@ -137,9 +137,9 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
    * What would make an apply fail, checked while planning. Errors only count if nothing that the same run does earlier on
    * the host can change that. The object may hold `Unknown`s.
    */
-  readonly planCheck?: (object: PlainObject, found: Found<F>, around?: Around) => readonly Diagnostic[];
+  readonly planCheck?: (object: PlainObject, found: Found<F>, around?: PlanContext) => readonly Diagnostic[];
   /** Side effects on objects that the step does not name, for the plan to show. */
-  readonly besides?: (facts: F, object: PlainObject, going: Going) => Besides | undefined;
+  readonly besides?: (facts: F, object: PlainObject, going: PlannedRemovals) => SideEffects | undefined;
   /** Set for kinds whose objects contain data, such as a database or a volume. */
   readonly dataLoss?: DataLoss<F>;
   /** For a plan to show: content that changes and that no setting holds. Undefined: there is none, or it cannot be shown. */
@@ -158,7 +158,7 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
    * Computed settings for which it matters whether they were configured. In the prior object of {@link planCheck}, {@link
    * operate} and {@link remove} they are null if their value was only read from the host.
    */
-  readonly claims?: readonly string[];
+  readonly explicitOnly?: readonly string[];
   /** Settings that only permit something: the kind gets their configured value, even if editing it was no change. */
   readonly advice?: readonly string[];
   /** Names of other things that are removed when the object is created: a plan has to show them. */
@@ -190,7 +190,7 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
     found: Found<F>,
     prior?: PlainObject,
     changing?: Changing,
-    going?: Going,
+    going?: PlannedRemovals,
   ) => readonly Operation[];
   /** Explains in whole sentences why the object differs although its operations succeeded, or returns undefined if that is unknown. */
   readonly explainMismatch?: (want: PlainObject, after: Found<F>, show: Show) => string | undefined;
@@ -219,7 +219,7 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
     prior: PlainObject,
     found: Found<F>,
     holderMade?: boolean,
-    going?: Going,
+    going?: PlannedRemovals,
   ) => readonly Operation[];
 }
 
@@ -236,7 +236,7 @@ export interface HostLook {
    *
    * @param going what instances of the kind that it is about take away
    */
-  readonly means: (found: Found<unknown>, going: Going) => readonly Diagnostic[];
+  readonly means: (found: Found<unknown>, going: PlannedRemovals) => readonly Diagnostic[];
 }
 
 /** Builds a {@link HostLook}, checking that `means` fits the type of the facts. */
@@ -249,7 +249,7 @@ export const hostLook = <F, S extends Plain>(
   }: {
     readonly object: PlainObject;
     readonly about: string;
-    readonly means: (found: Found<F>, going: Going) => readonly Diagnostic[];
+    readonly means: (found: Found<F>, going: PlannedRemovals) => readonly Diagnostic[];
   },
 ): HostLook => ({ kind, object, about, means }) as unknown as HostLook;
 

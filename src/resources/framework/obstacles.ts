@@ -7,7 +7,7 @@ import { quoted } from "../../diagnostics/quoted.ts";
 import { isUnsafePath } from "../../host/shell/walk/go.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import type { Around, StepKind } from "./kind.ts";
+import type { PlanContext, StepKind } from "./kind.ts";
 import type { Operation, Refusal } from "./operation.ts";
 import type { Found } from "./reading.ts";
 
@@ -143,7 +143,7 @@ interface Guarded<F> {
   /** The object may hold `Unknown`s. */
   readonly obstacles?: (want: PlainObject, facts: F, prior?: PlainObject) => readonly Diagnostic[];
   /** What a plan reports besides, where there is no obstacle. */
-  readonly planCheck?: (want: PlainObject, facts: F, around?: Around) => readonly Diagnostic[];
+  readonly planCheck?: (want: PlainObject, facts: F, around?: PlanContext) => readonly Diagnostic[];
   /** Called only where there is no obstacle. */
   readonly operate: (
     want: PlainObject,

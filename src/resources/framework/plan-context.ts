@@ -4,7 +4,7 @@
 import type { PlainObject } from "../../values/plain.ts";
 
 /** Side effects of a change, which a plan shows: the packages that an installation removes. */
-export interface Besides {
+export interface SideEffects {
   /** One line of the plan for each effect. */
   readonly text: readonly string[];
   /** Replaces `text` with `-untrusted`. Set it if `text` quotes a file on the host. */
@@ -33,18 +33,18 @@ export interface DataLoss<F> {
 }
 
 /** The other removals that this run plans on the host. */
-export interface Going {
+export interface PlannedRemovals {
   /** Names of the objects that other instances remove: see `StepKind.takesAway`. */
   readonly named: ReadonlySet<string>;
-  /** The {@link Besides.removes} that the plan showed; absent if they were not known then. */
+  /** The {@link SideEffects.removes} that the plan showed; absent if they were not known then. */
   readonly shown?: readonly string[];
 }
 
 /** The context of a plan check: the stored object, and the rest of the run. */
-export interface Around {
-  /** The stored object: see `StepKind.claims`. */
+export interface PlanContext {
+  /** The stored object: see `StepKind.explicitOnly`. */
   readonly prior?: PlainObject;
-  readonly going: Going;
+  readonly going: PlannedRemovals;
   /** Whether other instances change this host too, so that the facts may be out of date at the apply. */
   readonly others: boolean;
   /** Names that the instances planned so far bring to the host, by type of their kind: see `StepKind.provides`. */

@@ -26,9 +26,13 @@ export const foundAs = <F>(found: Found<F>, realNames: RealNames | undefined): F
 /**
  * One query for all objects of a kind on a host, and the parser of its answer. A subject is what is asked about
  * one object: its path, its name; objects with equal subjects share an answer.
+ *
+ * @template F the facts about one object
+ * @template S the subject
+ * @template O the settings that the subject is derived from, usually `Planned<…>`
  */
-export interface Facts<F, S extends Plain = string> {
-  readonly subject: (object: PlainObject) => S;
+export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
+  readonly subject: (settings: O) => S;
   /**
    * One script for all subjects. The number of processes that it starts must not grow with theirs. Empty: nothing to ask.
    *
@@ -58,7 +62,7 @@ export interface Facts<F, S extends Plain = string> {
 }
 
 /** Subjects of the same query, the same object in memory, are asked about in one script. */
-export type Query<F, S extends Plain> = Omit<Facts<F, S>, "subject" | "split">;
+export type Query<F, S extends Plain> = Omit<FactQuery<F, S>, "subject" | "split">;
 
 export interface Lookup<F> {
   readonly query: Query<F, Plain>;
@@ -83,7 +87,7 @@ export const isOfPlan = (look: Look): boolean => look === "plan_check" || look =
  * A further query about one existing object, sent only if the facts call for it: it may cost as much as the
  * object is large, or run what the user wrote.
  */
-export interface Closer<F> {
+export interface FollowUpQuery<F> {
   /** @returns undefined when the facts are enough */
   readonly ask: (facts: F, object: PlainObject, look: Look) => Question | undefined;
   /** @throws AnswerError when the answer is not of the form that `ask` produces */

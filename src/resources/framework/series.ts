@@ -24,18 +24,19 @@ export interface InSeries<F> {
   readonly merge?: (steps: readonly DecidedStep<F>[]) => readonly Operation[];
 }
 
-export interface ReadStep<F = unknown> {
+export interface ReadStep<F = unknown, O = PlainObject> {
   /** Of its kind: `conn3x_file`. */
   readonly type: string;
   /** Its key of `StepKind.exclusive`: for a file the path. */
   readonly key: string;
-  readonly want: PlainObject;
+  readonly want: O;
   readonly found: Found<F>;
 }
 
-export interface DecidedStep<F = unknown> extends ReadStep<F> {
+export interface DecidedStep<F = unknown, O = PlainObject> extends ReadStep<F, O> {
   readonly operations: readonly Operation[];
 }
 
 /** The key as the host has it: a path without symbolic links. */
-export const resolvedKey = ({ key, found }: ReadStep): string => plainPath(found.realNames?.[key] ?? key);
+export const resolvedKey = ({ key, found }: ReadStep<unknown, unknown>): string =>
+  plainPath(found.realNames?.[key] ?? key);

@@ -77,7 +77,7 @@ export const onRemove = oneOf(["delete", "keep"], {
 });
 
 /** `on_remove`, of kinds whose removal can hurt: nothing is removed unless it is asked for. @param what is then done */
-export const onRemoveUnused = (what: string): AttributeSchema =>
+export const onRemoveUnused = (what: string) =>
   oneOf(["delete", "keep"], {
     optional: true,
     hostEffect: false,
@@ -85,7 +85,7 @@ export const onRemoveUnused = (what: string): AttributeSchema =>
   });
 
 /** The setting `state`. @param absent what `absent` does, as the rest of a sentence */
-export const presence = (absent?: string): AttributeSchema =>
+export const presence = (absent?: string) =>
   oneOf(["present", "absent"], {
     standard: "present",
     optional: true,

@@ -7,7 +7,7 @@
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { script } from "../../host/shell/script.ts";
 import { type HostLook, hostLook } from "./kind.ts";
-import type { Facts } from "./reading.ts";
+import type { FactQuery } from "./reading.ts";
 
 /** Values by the name of a property. */
 export type Properties = ReadonlyMap<string, string>;
@@ -43,7 +43,7 @@ interface RunningUnit {
 }
 
 /** One process for all files. What another file of the same name makes of a unit is what it goes on with. */
-const facts: Facts<readonly RunningUnit[]> = {
+const facts: FactQuery<readonly RunningUnit[]> = {
   subject: ({ path }) => String(path),
   ask: (paths) => script`if [ -d /run/systemd/system ]; then
 for f in ${paths}; do

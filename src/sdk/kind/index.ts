@@ -42,8 +42,8 @@ export type {
 } from "../../resources/framework/kind.ts";
 export {
   AnswerError,
-  type Closer,
-  type Facts,
+  type FollowUpQuery,
+  type FactQuery,
   type Found,
   type Look,
 } from "../../resources/framework/reading.ts";

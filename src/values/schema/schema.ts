@@ -82,7 +82,18 @@ export interface AttributeOptions<P extends Plain = Plain> {
   /** Whether two different known values mean the same on the host: `"644"` and `"0644"`. */
   readonly equivalent?: (a: P, b: P) => boolean;
   /** What leaving it out means: writing that out, or leaving it out again, changes nothing on the host. */
-  readonly standard?: Plain;
+  readonly standard?: P;
+  /**
+   * Whether an apply gets the host's value when the setting is externally managed, instead of null or `ignored`. Set it if the
+   * kind always writes the whole object.
+   */
+  readonly inheritsHostValue?: boolean;
+  /** For a computed setting: whether it is null in the prior object unless the configuration has set it. */
+  readonly explicitOnly?: boolean;
+  /** Whether the setting only permits something. The kind then gets the configured value, even if editing it planned no change. */
+  readonly permissionOnly?: boolean;
+  /** Whether the setting names a file on the controller, which Conn3x reads and hashes for the plan. */
+  readonly localFile?: boolean;
   /**
    * Whether another known value means what is on the host, given its exact name there: `"1.*"` where 1.0 is installed, a
    * number for the user who has it. Kinds mark exact names with `exact`.
@@ -163,32 +174,59 @@ export interface ResourceSchema extends BlockSchema {
   readonly upgrade?: (stored: JsonObject, version: number) => JsonObject;
 }
 
-type Settings<P extends Plain> = AttributeOptions<P>;
+/** A declared attribute whose known, non-null values have the type `T`. */
+export interface Attribute<T> extends AttributeSchema {
+  /** Carries `T` for type inference. It does not exist at run time. */
+  readonly "~value": T;
+}
 
-const attribute = <P extends Plain>(type: Type, options: Settings<P>): AttributeSchema =>
-  ({ ...options, type }) as AttributeSchema;
+/** The options that change the type in which a kind sees the attribute. */
+type TypeFlag = "required" | "computed" | "identity" | "observed" | "standard" | "inheritsHostValue";
 
-export const string = (options: Settings<string>): AttributeSchema => attribute(stringType, options);
-export const number = (options: Settings<number>): AttributeSchema => attribute(numberType, options);
-export const bool = (options: Settings<boolean>): AttributeSchema => attribute(boolType, options);
-/** An attribute of any type: `triggers` may hold strings and maps side by side. */
-export const dynamic = (options: Settings<Plain>): AttributeSchema => attribute(dynamicType, options);
-export const stringList = (options: Settings<string[]>): AttributeSchema =>
-  attribute(listOf(stringType), options);
-export const numberList = (options: Settings<number[]>): AttributeSchema =>
-  attribute(listOf(numberType), options);
-export const stringMap = (options: Settings<{ [key: string]: string }>): AttributeSchema =>
-  attribute(mapOf(stringType), options);
+/** An {@link Attribute} that remembers the literal values of the flags in its options `O`. */
+export type DeclaredAttribute<T, O> = Attribute<T> & Pick<O, TypeFlag & keyof O>;
 
-/** An attribute of a composite type: an object of facts. */
-export const ofType = (type: Type, options: Settings<Plain>): AttributeSchema => attribute(type, options);
+/** Rejects unknown options, which TypeScript would accept in an argument whose type it infers. */
+type KnownOptions<O> = { readonly [K in Exclude<keyof O, keyof AttributeOptions>]: never };
 
-/** A string attribute with a fixed set of values. */
-export const oneOf = (words: readonly string[], options: Settings<string>): AttributeSchema =>
-  string({
+/** Returns a function that declares attributes of one type. `P` is the type that `check` and `equivalent` receive. */
+const declaring =
+  <P extends Plain, T = P>(type: Type) =>
+  <const O extends AttributeOptions<P>>(options: O & KnownOptions<O>): NoInfer<DeclaredAttribute<T, O>> =>
+    ({ ...options, type }) as unknown as DeclaredAttribute<T, O>;
+
+/** Declares a string attribute. */
+export const string = declaring<string>(stringType);
+/** Declares a number attribute. */
+export const number = declaring<number>(numberType);
+/** Declares a boolean attribute. */
+export const bool = declaring<boolean>(boolType);
+/** Declares an attribute of any type. For example, `triggers` may hold strings and maps side by side. */
+export const dynamic = declaring<Plain>(dynamicType);
+/** Declares a list of strings. Validation rejects null elements. */
+export const stringList = declaring<readonly string[]>(listOf(stringType));
+/** Declares a list of numbers. Validation rejects null elements. */
+export const numberList = declaring<readonly number[]>(listOf(numberType));
+/** Declares a map of strings. Its values may be null. */
+export const stringMap = declaring<Readonly<Record<string, string>>, Readonly<Record<string, string | null>>>(
+  mapOf(stringType),
+);
+
+/** Declares an attribute of a composite type, such as an object of facts. */
+export const ofType = <const O extends AttributeOptions>(
+  type: Type,
+  options: O & KnownOptions<O>,
+): NoInfer<DeclaredAttribute<Plain, O>> => declaring<Plain>(type)<O>(options);
+
+/** Declares a string attribute with a fixed set of values. Its type is the union of these values. */
+export const oneOf = <const W extends string, const O extends AttributeOptions<NoInfer<W>>>(
+  words: readonly W[],
+  options: O & KnownOptions<O>,
+): NoInfer<DeclaredAttribute<W, O>> =>
+  declaring<W>(stringType)<O>({
     ...options,
     choices: words,
-    check: (value, show) =>
+    check: (value: W, show: Show) =>
       words.includes(value)
         ? undefined
         : `must be one of ${words.map((word) => `"${word}"`).join(", ")}${show(`, not "${value}"`)}`,

@@ -14,7 +14,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { asAbsent, isLeftToOthers, wantsAbsent } from "../../framework/accounts/settings.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { toEachHeld } from "../../framework/directories/one-by-one.ts";
-import type { Besides, StepKind } from "../../framework/kind.ts";
+import type { SideEffects, StepKind } from "../../framework/kind.ts";
 import { asRefusal, cannotRead, obstacle } from "../../framework/obstacles.ts";
 import { type Operation, reportKept } from "../../framework/operation.ts";
 import { changeHeld } from "../../framework/paths/change-held.ts";
@@ -149,7 +149,7 @@ function problemOf(want: PlainObject, { lacks, isDirectory }: AclFacts): Diagnos
 function maskedPermissionsRemoved(
   { masked, isDirectory }: AclFacts,
   object: PlainObject,
-): Besides | undefined {
+): SideEffects | undefined {
   const wanted = wantsAbsent(object) ? "" : (setting(object, "permissions") ?? "");
   const letters = isDirectory ? wanted.toLowerCase() : wanted;
   const text = masked.flatMap(({ entry, permissions }) =>

@@ -8,7 +8,7 @@ import { askDatabase, type Database, parseDatabase } from "../../framework/accou
 import { wantsAbsent } from "../../framework/accounts/settings.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { setting } from "../../framework/paths/settings.ts";
-import { AnswerError, type Closer, type Facts } from "../../framework/reading.ts";
+import { AnswerError, type FactQuery, type FollowUpQuery } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 import { type Entry, entryText, parseEntry, permissionsText } from "./entry.ts";
 
@@ -44,7 +44,7 @@ done
 c3x_programs getfacl
 if c3x_has getfacl && [ $# -gt 0 ]; then c3x_section lists; getfacl -cpn -- "$@" || exit; fi`;
 
-export const aclFacts: Facts<AclFacts, AclSubject> = {
+export const aclFacts: FactQuery<AclFacts, AclSubject> = {
   hidesAnswer: true,
   subject: ({ path, entry }) => [String(path), String(entry)],
   ask(subjects) {
@@ -113,7 +113,7 @@ const firstMismatch = `index($0, entry) == 1 { found = substr($0, length($0) - 2
 $0 == "" { if ((found == "" ? "none" : found) !~ wanted) { print "differs"; exit } found = "" }`;
 
 /** The lists are compared on the host: a tree may have millions. */
-export const aclBelow: Closer<AclFacts> = {
+export const aclBelow: FollowUpQuery<AclFacts> = {
   ask({ lacks, isDirectory, numeric }, object) {
     if (object.recurse !== true || !isDirectory || lacks !== undefined) return undefined;
     const compare = (type: "d" | "f") =>

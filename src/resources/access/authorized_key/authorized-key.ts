@@ -15,7 +15,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { asAbsent, needsNamed, wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { Around, Besides, StepKind } from "../../framework/kind.ts";
+import type { PlanContext, SideEffects, StepKind } from "../../framework/kind.ts";
 import { asRefusal, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { setting } from "../../framework/paths/settings.ts";
@@ -110,7 +110,7 @@ function checkSettings(object: PlainObject): readonly Diagnostic[] {
   return [obstacle("key", "conflicting-key-options", "Conflicting key options", detail)];
 }
 
-function checkPlan(object: PlainObject, found: Found<KeyFiles>, around?: Around): readonly Diagnostic[] {
+function checkPlan(object: PlainObject, found: Found<KeyFiles>, around?: PlanContext): readonly Diagnostic[] {
   if (found.state !== "present" || around === undefined) return [];
   const { facts } = found;
   if (!isDecided(object)) return sharedPathWarning(facts, object);
@@ -198,7 +198,7 @@ function writeKeys(
   ];
 }
 
-function otherKeysRemoved(facts: KeyFiles, object: PlainObject): Besides | undefined {
+function otherKeysRemoved(facts: KeyFiles, object: PlainObject): SideEffects | undefined {
   if (!isDecided(object) || wantsAbsent(object) || object.exclusive !== true) return undefined;
   const own = new Set(keysOf(object).map(({ key }) => key));
   const files = userFiles(facts).map((file) => ({

@@ -5,7 +5,7 @@ import { lines, script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { conventionalHome } from "../../framework/accounts/settings.ts";
 import { mostOfContents } from "../../framework/paths/file-contents.ts";
-import type { Facts, Found } from "../../framework/reading.ts";
+import type { FactQuery, Found } from "../../framework/reading.ts";
 import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
 import {
   askSshFile,
@@ -88,7 +88,7 @@ const otherFilesFunction = script`c3x_other_key_files() {
   [ -z "$c3x_ignored" ] || c3x_section ignored
 }`;
 
-export const keyFileFacts: Facts<KeyFiles> = {
+export const keyFileFacts: FactQuery<KeyFiles> = {
   subject: locate,
   hidesAnswer: true,
   most: (subjects) => mostOfContents(subjects + 1),

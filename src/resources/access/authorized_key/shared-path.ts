@@ -8,12 +8,12 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { wantsAbsent } from "../../framework/accounts/settings.ts";
 import { warningAt } from "../../framework/obstacles.ts";
 import { setting } from "../../framework/paths/settings.ts";
-import { type Closer, isOfPlan } from "../../framework/reading.ts";
+import { type FollowUpQuery, isOfPlan } from "../../framework/reading.ts";
 import { keysIn, keysOf } from "./edit.ts";
 import type { KeyFiles } from "./facts.ts";
 
 /** Checks whether root's `AuthorizedKeysFile` names the step's `path`. It runs only in a plan that adds a key. */
-export const rootKeyFiles: Closer<KeyFiles> = {
+export const rootKeyFiles: FollowUpQuery<KeyFiles> = {
   ask(facts, object, look) {
     const path = setting(object, "path");
     if (!isOfPlan(look) || path === undefined || object.user === "root" || wantsAbsent(object))

@@ -5,7 +5,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
 import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { Around } from "../../framework/kind.ts";
+import type { PlanContext } from "../../framework/kind.ts";
 import { warningAt } from "../../framework/obstacles.ts";
 import { fingerprintOf, type KeyLine } from "../shared/openssh/public-key.ts";
 import { editKeys, keysIn, revokeKeys } from "./edit.ts";
@@ -17,7 +17,7 @@ import { linesIn, userFiles } from "./other-files.ts";
 export function ownKeyWarning(
   object: PlainObject,
   facts: KeyFiles,
-  { login, prior }: Around,
+  { login, prior }: PlanContext,
 ): readonly Diagnostic[] {
   if (login === undefined || login.user !== object.user) return [];
   const grant = ({ before, key }: KeyLine): string => [...before, key].join(" ");
@@ -40,7 +40,7 @@ export function ownKeyWarning(
   ];
 }
 
-export function otherStepsWarning(object: PlainObject, { provided }: Around): readonly Diagnostic[] {
+export function otherStepsWarning(object: PlainObject, { provided }: PlanContext): readonly Diagnostic[] {
   if (object.exclusive !== true || wantsAbsent(object)) return [];
   const own = new Set(keyMembers.declared(object));
   if (

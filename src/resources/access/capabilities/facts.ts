@@ -4,7 +4,7 @@
 
 import { script } from "../../../host/shell/script.ts";
 import { pathId } from "../../framework/paths/settings.ts";
-import type { Facts } from "../../framework/reading.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 import { parseCapabilities } from "./text.ts";
 
@@ -15,7 +15,7 @@ export interface CapabilityFacts {
   readonly sets: ReadonlyMap<string, string>;
 }
 
-export const capabilityFacts: Facts<CapabilityFacts> = {
+export const capabilityFacts: FactQuery<CapabilityFacts> = {
   subject: pathId.of,
   // getcap follows no link. With -v it prints a line for each file, which starts with its name: one with a line end is left out.
   ask: (paths) =>

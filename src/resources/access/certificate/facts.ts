@@ -8,7 +8,7 @@ import { askPaths, type DanglingLink, type PathFacts, takePaths } from "../../fr
 import { setting } from "../../framework/paths/settings.ts";
 import type { Squatter } from "../../framework/paths/squatted.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
-import { AnswerError, type Closer, type Facts, type Found } from "../../framework/reading.ts";
+import { AnswerError, type FactQuery, type FollowUpQuery, type Found } from "../../framework/reading.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import { textOf } from "../../framework/text/text-file.ts";
 
@@ -41,7 +41,7 @@ const keysOf = (subjects: readonly CertificateSubject[]): readonly PathSubject[]
 const firstBlock = (text: string): string =>
   /-----BEGIN (CERTIFICATE(?: REQUEST)?)-----[^-]+-----END \1-----/.exec(text)?.[0].concat("\n") ?? "";
 
-export const certificateFacts: Facts<CertificateFacts, CertificateSubject> = textFacts<
+export const certificateFacts: FactQuery<CertificateFacts, CertificateSubject> = textFacts<
   CertificateFacts,
   CertificateSubject,
   KeyAnswer
@@ -96,7 +96,7 @@ export const printKey = (path: string): Script =>
 export const derOf = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/g, ""), "base64");
 
 /** Asked only if the certificate or the key is not the one of the last apply. */
-export const publicKey: Closer<CertificateFacts> = {
+export const publicKey: FollowUpQuery<CertificateFacts> = {
   ask({ pem, key, hasOpenssl }, object) {
     if (!pem || !hasOpenssl || (pem === object.pem && (key?.sha256 ?? null) === object.key_sha256))
       return undefined;

@@ -5,7 +5,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
 import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { Around } from "../../framework/kind.ts";
+import type { PlanContext } from "../../framework/kind.ts";
 import { obstacle, warningAt } from "../../framework/obstacles.ts";
 import { setting } from "../../framework/paths/settings.ts";
 import { areKnown } from "../../framework/plain-settings.ts";
@@ -59,7 +59,7 @@ export function noFirewall(object: PlainObject): Diagnostic {
 export function checkRulePlan(
   object: PlainObject,
   found: Found<FirewallFacts>,
-  around?: Around,
+  around?: PlanContext,
 ): readonly Diagnostic[] {
   if (!isDecided(object)) return [];
   if (found.state === "unreadable")
@@ -89,7 +89,7 @@ function stillOpen(rule: Rule, facts: FirewallFacts | undefined): readonly Diagn
 function caveats(
   rule: Rule,
   { backend, firewall, droppingTable }: FirewallFacts,
-  around?: Around,
+  around?: PlanContext,
 ): readonly Diagnostic[] {
   const warn = (detail: string) => [
     warningAt("backend", "firewall-rule-ineffective", "The rule may have no effect", detail),
@@ -109,7 +109,7 @@ function caveats(
 function ownPortWarning(
   object: PlainObject,
   facts: FirewallFacts | undefined,
-  { login, prior, going, provided }: Around,
+  { login, prior, going, provided }: PlanContext,
 ): readonly Diagnostic[] {
   if (login === undefined) return [];
   const { serverPort: present = login.port, clientAddress } = facts?.connection ?? {};

@@ -5,7 +5,7 @@
 import { script } from "../../../host/shell/script.ts";
 import { askConnection, parseConnection, type SshConnection } from "../../framework/accounts/connection.ts";
 import { setting } from "../../framework/paths/settings.ts";
-import { type Closer, type Facts, type Found, isOfPlan } from "../../framework/reading.ts";
+import { type FactQuery, type FollowUpQuery, type Found, isOfPlan } from "../../framework/reading.ts";
 import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
 import { askTrial, parseTrial } from "../shared/ask-trial.ts";
 import type { Backend, Firewall } from "./firewall.ts";
@@ -32,7 +32,7 @@ const allowedBy = ([wanted]: FirewallSubject): readonly Backend[] =>
   backends.filter(({ name }) => wanted === null || name === wanted);
 
 /** A host without a firewall has no rule: `absent`. */
-export const firewallFacts: Facts<FirewallFacts, FirewallSubject> = {
+export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject> = {
   subject(object) {
     const zone = setting(object, "zone");
     return zone === undefined ? [setting(object, "backend") ?? null, ""] : ["firewalld", zone];
@@ -66,7 +66,7 @@ function choose(sections: Sections, subject: FirewallSubject): Found<FirewallFac
   return facts === undefined ? { state: "absent" } : { state: "present", facts };
 }
 
-export const firewallCloser: Closer<FirewallFacts> = {
+export const firewallCloser: FollowUpQuery<FirewallFacts> = {
   ask: ({ backend }, _, look) =>
     isOfPlan(look)
       ? { ask: "script", script: askSections(askConnection, ...(backend === "nftables" ? [askChains] : [])) }

@@ -13,7 +13,7 @@ import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import { isPlainObject, type PlainObject } from "../../../values/plain.ts";
 import { trialLock } from "../../framework/accounts/connection.ts";
 import { asAbsent, wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { Besides, StepKind } from "../../framework/kind.ts";
+import type { SideEffects, StepKind } from "../../framework/kind.ts";
 import { asRefusal, cannotRead } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import type { Found } from "../../framework/reading.ts";
@@ -98,7 +98,7 @@ function observeRule({ firewall }: FirewallFacts, object: PlainObject): PlainObj
   return { ...object, ...(other && { action: other.action }), in_sync: isInSync(firewall, other ?? wanted) };
 }
 
-function whatIsOutOfSync({ firewall }: FirewallFacts, object: PlainObject): Besides | undefined {
+function whatIsOutOfSync({ firewall }: FirewallFacts, object: PlainObject): SideEffects | undefined {
   const [isRunning, isStored] = [firewall.running, firewall.stored].map((rules) =>
     hasRule(rules, ruleOf(object)),
   );

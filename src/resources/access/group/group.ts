@@ -21,7 +21,7 @@ import {
   usersWithGroup,
 } from "../../framework/accounts/database.ts";
 import { asAbsent, needsNamed, wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { Around, Besides, StepKind } from "../../framework/kind.ts";
+import type { PlanContext, SideEffects, StepKind } from "../../framework/kind.ts";
 import { importName, nameId } from "../../framework/name-id.ts";
 import { asRefusal, cannotRead, lasting, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
@@ -127,7 +127,7 @@ function stillPrimary(want: PlainObject, { database, group }: GroupFacts): Diagn
 function checkGroupPlan(
   object: PlainObject,
   found: Found<GroupFacts>,
-  around?: Around,
+  around?: PlanContext,
 ): readonly Diagnostic[] {
   if (found.state !== "present") return [];
   const user = around?.login?.user;
@@ -150,7 +150,7 @@ function checkGroupPlan(
   ];
 }
 
-function besidesGroup({ group }: GroupFacts, object: PlainObject): Besides | undefined {
+function besidesGroup({ group }: GroupFacts, object: PlainObject): SideEffects | undefined {
   if (group === undefined || wantsAbsent(object)) return undefined;
   const { leaving } = memberChanges(object, group);
   const text = [

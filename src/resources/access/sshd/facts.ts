@@ -6,7 +6,7 @@ import { script } from "../../../host/shell/script.ts";
 import { askConnection, parseConnection, type SshConnection } from "../../framework/accounts/connection.ts";
 import { askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
 import { areKnown } from "../../framework/plain-settings.ts";
-import { type Closer, type Facts, isOfPlan } from "../../framework/reading.ts";
+import { type FactQuery, type FollowUpQuery, isOfPlan } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 import { askTrial, parseTrial } from "../shared/ask-trial.ts";
 import { askVerdict, parseVerdict } from "../shared/openssh/config-line.ts";
@@ -37,7 +37,7 @@ for unit in ssh sshd; do
   if [ -L /etc/systemd/system/sockets.target.wants/$unit.socket ] && [ ! -e /usr/lib/systemd/system-generators/sshd-socket-generator ]; then c3x_section socket; fi
 done`;
 
-export const sshdFacts: Facts<SshdFacts> = {
+export const sshdFacts: FactQuery<SshdFacts> = {
   hidesAnswer: true,
   subject: () => "sshd",
   ask: (_, acts) => askSections(askTrial(acts), question),
@@ -55,7 +55,7 @@ export const sshdFacts: Facts<SshdFacts> = {
   },
 };
 
-export const sshdCloser: Closer<SshdFacts> = {
+export const sshdCloser: FollowUpQuery<SshdFacts> = {
   ask(_, object, look) {
     if (!isOfPlan(look) || !areKnown(object, ["settings", "match"])) return undefined;
     const verdict = askVerdict(renderConfig(object)?.join("\n") ?? "", script`sshd -T -f /dev/stdin`);

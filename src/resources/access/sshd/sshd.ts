@@ -13,7 +13,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning, trialLock } from "../../framework/accounts/connection.ts";
 import { allGroupsOf } from "../../framework/accounts/database.ts";
-import type { Around, RunLogin, StepKind } from "../../framework/kind.ts";
+import type { PlanContext, RunLogin, StepKind } from "../../framework/kind.ts";
 import { importName, nameId } from "../../framework/name-id.ts";
 import { asRefusal, cannotRead, lasting, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
@@ -107,7 +107,11 @@ function withoutEffect(
   return undefined;
 }
 
-function checkSshdPlan(object: PlainObject, found: Found<SshdFacts>, around?: Around): readonly Diagnostic[] {
+function checkSshdPlan(
+  object: PlainObject,
+  found: Found<SshdFacts>,
+  around?: PlanContext,
+): readonly Diagnostic[] {
   if (found.state !== "present" || found.facts.plan === undefined) return [];
   const { files, plan } = found.facts;
   const after = filesWith(files, object);

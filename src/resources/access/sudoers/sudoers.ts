@@ -14,7 +14,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
 import { allGroupsOf, askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
 import { asAbsent, isLeftToOthers, wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { Around, StepKind } from "../../framework/kind.ts";
+import type { PlanContext, StepKind } from "../../framework/kind.ts";
 import { importName, nameId } from "../../framework/name-id.ts";
 import { asOptional } from "../../framework/needs/need.ts";
 import { lastingObstacle, obstacle, warningAt } from "../../framework/obstacles.ts";
@@ -23,7 +23,7 @@ import { setting } from "../../framework/paths/settings.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
 import { areKnown } from "../../framework/plain-settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
-import { type Closer, type Found, isOfPlan } from "../../framework/reading.ts";
+import { type FollowUpQuery, type Found, isOfPlan } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 import { renderedFile } from "../../framework/text/rendered.ts";
 import { type TextFile, textOf, withheldText } from "../../framework/text/text-file.ts";
@@ -60,7 +60,7 @@ const file = renderedFile({
   }),
 });
 
-const closer: Closer<SudoersFacts> = {
+const closer: FollowUpQuery<SudoersFacts> = {
   ask(_, object, look) {
     if (!isOfPlan(look)) return undefined;
     const question = script`c3x_show_as main /etc/sudoers
@@ -157,7 +157,7 @@ function checkSudoers(object: PlainObject): readonly Diagnostic[] {
 function checkSudoersPlan(
   object: PlainObject,
   found: Found<SudoersFacts>,
-  around?: Around,
+  around?: PlanContext,
 ): readonly Diagnostic[] {
   if (found.state !== "present" || found.facts.host === undefined) return [];
   const { database, hasSudo, isIncluded, objections } = found.facts.host;
@@ -192,7 +192,7 @@ function ownRuleWarning(
   object: PlainObject,
   old: string,
   database: Database,
-  around?: Around,
+  around?: PlanContext,
 ): readonly Diagnostic[] {
   const login = around?.login;
   const text = wantsAbsent(object) ? "" : setting(object, "rendered");

@@ -7,7 +7,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
 import { userWithId } from "../../framework/accounts/database.ts";
 import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { Around, Besides } from "../../framework/kind.ts";
+import type { PlanContext, SideEffects } from "../../framework/kind.ts";
 import { lasting, lastingAsWarnings, obstacle, warningAt } from "../../framework/obstacles.ts";
 import { setting } from "../../framework/paths/settings.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
@@ -50,7 +50,7 @@ export function missingGroup(want: PlainObject, { database }: UserFacts): Diagno
 export function checkUserPlan(
   object: PlainObject,
   found: Found<UserFacts>,
-  around?: Around,
+  around?: PlanContext,
 ): readonly Diagnostic[] {
   if (found.state !== "present") return [];
   const { facts } = found;
@@ -64,7 +64,7 @@ export function checkUserPlan(
   ];
 }
 
-function missingShell(object: PlainObject, facts: UserFacts, around?: Around): readonly Diagnostic[] {
+function missingShell(object: PlainObject, facts: UserFacts, around?: PlanContext): readonly Diagnostic[] {
   const { shell } = changedFields(object, facts);
   if (!facts.lacksShell || shell === undefined || wantsAbsent(object) || around?.others) return [];
   const detail = `The host has no program ${shell}, so nobody can log in as ${object.name}.${didYouMean(shell, facts.shells)}`;
@@ -74,7 +74,7 @@ function missingShell(object: PlainObject, facts: UserFacts, around?: Around): r
 function ownLoginWarnings(
   object: PlainObject,
   facts: UserFacts,
-  { login, prior }: Around,
+  { login, prior }: PlanContext,
 ): readonly Diagnostic[] {
   const { shell } = changedFields(object, facts);
   const { leaving } = changedGroups(object, facts, prior);
@@ -109,7 +109,7 @@ function ownLoginWarnings(
     .map(([attribute, , text]) => lockoutWarning(attribute, `This run logs in as ${object.name}, ${text}.`));
 }
 
-export function besidesUser(facts: UserFacts, object: PlainObject): Besides | undefined {
+export function besidesUser(facts: UserFacts, object: PlainObject): SideEffects | undefined {
   const { user } = facts;
   if (user === undefined) return undefined;
   if (wantsAbsent(object))

@@ -7,7 +7,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { askDatabase, type Database, parseDatabase, type User } from "../../framework/accounts/database.ts";
 import { setting } from "../../framework/paths/settings.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
-import { type Closer, type Facts, isOfPlan } from "../../framework/reading.ts";
+import { type FactQuery, type FollowUpQuery, isOfPlan } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 import { needsNoProcesses } from "./differences.ts";
 
@@ -59,7 +59,7 @@ const shadowFunction = script`c3x_shadow() {
   done </etc/shadow
 }`;
 
-export const userFacts: Facts<UserFacts, UserSubject> = {
+export const userFacts: FactQuery<UserFacts, UserSubject> = {
   hidesAnswer: true,
   subject: (object) => ({
     name: String(object.name),
@@ -123,7 +123,7 @@ function parseShadow(line: string): readonly [string, Shadow] {
 }
 
 /** Like usermod(8), it passes over processes with another root: a container's user 1000 is not the host's. */
-const userProcesses: Closer<UserFacts> = {
+const userProcesses: FollowUpQuery<UserFacts> = {
   ask(facts, object, look) {
     // Before an operation it is not known whether that is the removal.
     const mayBeRemoved = look === "act" && object.on_remove === "delete";
@@ -149,7 +149,7 @@ const askPam = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
 fi`;
 
 /** Queries the user's processes, and before the password is locked also whether sshd uses PAM. */
-export const userDetails: Closer<UserFacts> = {
+export const userDetails: FollowUpQuery<UserFacts> = {
   ask(facts, object, look) {
     const locks = isOfPlan(look) && object.locked === true && facts.shadow?.isLocked === false;
     // A change that needs the processes fails anyway for the run's user, which always has some.

@@ -8,7 +8,7 @@
  */
 
 import type { PlainObject } from "../../../values/plain.ts";
-import type { Besides, StepKind } from "../../framework/kind.ts";
+import type { SideEffects, StepKind } from "../../framework/kind.ts";
 import { nameId } from "../../framework/name-id.ts";
 import { textOf } from "../../framework/text/text-file.ts";
 import { assignments, guardedByEngine, importByName } from "./engine.ts";
@@ -64,7 +64,7 @@ export const containerKind: StepKind<ContainerFacts, ContainerSubject> = {
   ...guardedByEngine({ noun: "container", obstacles, operate, remove: removeContainer }),
 };
 
-function besides(facts: ContainerFacts, want: PlainObject): Besides | undefined {
+function besides(facts: ContainerFacts, want: PlainObject): SideEffects | undefined {
   const outdated = isOutdated(want, facts);
   const pulls =
     (outdated || !facts.container) &&

@@ -3,7 +3,7 @@
  */
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
-import type { Closer } from "../../framework/reading.ts";
+import type { FollowUpQuery } from "../../framework/reading.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import type { TextFile } from "../../framework/text/text-file.ts";
 import { type EngineSubject, engineSubject, type Inspection, inspections, listed } from "./engine.ts";
@@ -112,7 +112,7 @@ export const containerFacts = textFacts<ContainerFacts, ContainerSubject, Inspec
 });
 
 /** Lines about what a container needs: `network NAME` for each, `missing PATH`, `generator`, `root`, and `service` where a unit has its name. */
-export const prerequisites: Closer<ContainerFacts> = {
+export const prerequisites: FollowUpQuery<ContainerFacts> = {
   ask({ engine, quadlet }, { name, networks, volumes }, look) {
     if (look === "refresh" || look === "verify") return undefined;
     const paths = stringsOf(volumes)

@@ -13,7 +13,7 @@ import { observedSettings, unmetSettings } from "../../framework/observed-settin
 import { lastingObstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
-import type { Closer, Facts } from "../../framework/reading.ts";
+import type { FactQuery, FollowUpQuery } from "../../framework/reading.ts";
 import { checkBindSources, volumePaths } from "./bind-sources.ts";
 import {
   assignments,
@@ -120,7 +120,7 @@ function compared({ settings }: RecreatedFacts, want: PlainObject): PlainObject 
   return settings ? { ...settings, options: named("options"), labels: named("labels") } : {};
 }
 
-function factsOf<I>({ noun, settingsOf }: Recreated<I>): Facts<RecreatedFacts, EngineSubject> {
+function factsOf<I>({ noun, settingsOf }: Recreated<I>): FactQuery<RecreatedFacts, EngineSubject> {
   const { ask, parse } = inspections(
     (subjects) => script`c3x_inspect ${noun} ${subjects.map(({ name }) => name)}`,
   );
@@ -137,7 +137,7 @@ function factsOf<I>({ noun, settingsOf }: Recreated<I>): Facts<RecreatedFacts, E
   };
 }
 
-const objectionsOf = <I>({ noun, schema, objections }: Recreated<I>): Closer<RecreatedFacts> => ({
+const objectionsOf = <I>({ noun, schema, objections }: Recreated<I>): FollowUpQuery<RecreatedFacts> => ({
   ask(facts, want, look) {
     if (look === "refresh" || unmetSettings(schema, want, compared(facts, want)).length === 0)
       return undefined;

@@ -11,7 +11,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import type { CommandAnswer, Operation } from "../../framework/operation.ts";
 import { numberOr } from "../../framework/plain-settings.ts";
-import { AnswerError, type Closer, type Found } from "../../framework/reading.ts";
+import { AnswerError, type FollowUpQuery, type Found } from "../../framework/reading.ts";
 import { runsWhenChanged } from "../../framework/run-condition.ts";
 import { rebootRequired } from "../../framework/system/detection.ts";
 import { rebootSchema, standardTimeout } from "./schema.ts";
@@ -67,7 +67,7 @@ const bootIdOf = (answer: CommandAnswer | undefined): string | undefined => {
   return id !== undefined && uuid.test(id) ? id : undefined;
 };
 
-function bootFacts(): Closer<BootFacts> {
+function bootFacts(): FollowUpQuery<BootFacts> {
   return {
     ask: (_, __, look) =>
       look === "act"

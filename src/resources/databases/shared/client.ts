@@ -8,7 +8,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { notKnownYet } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { knownSettings } from "../../framework/plain-settings.ts";
-import { AnswerError, type Facts, type Found } from "../../framework/reading.ts";
+import { AnswerError, type FactQuery, type Found } from "../../framework/reading.ts";
 import { loginNames, type ServerIdentity } from "./settings.ts";
 
 /** Runs SQL on the server that `login` names, prints a line for each row, and stops at the first error. */
@@ -41,7 +41,7 @@ const byServer = (subjects: readonly Subject[]): readonly (readonly PlainObject[
   ).values(),
 ];
 
-export const queryFacts = <C, F>(client: Client, queries: Queries<C, F>): Facts<F, Subject> => ({
+export const queryFacts = <C, F>(client: Client, queries: Queries<C, F>): FactQuery<F, Subject> => ({
   subject: (object) => knownSettings(object, [...queries.settings, ...loginNames]),
   // Hashes of passwords are among the rows.
   hidesAnswer: true,

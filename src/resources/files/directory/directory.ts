@@ -13,7 +13,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { findKeyPathLockout } from "../../framework/accounts/key-path-lockout.ts";
 import { goToHolder } from "../../framework/directories/enter.ts";
 import { removeWithContents } from "../../framework/directories/remove-tree.ts";
-import type { Around, StepKind } from "../../framework/kind.ts";
+import type { PlanContext, StepKind } from "../../framework/kind.ts";
 import { keptAnswer, type Operation, reportKept } from "../../framework/operation.ts";
 import { inTheWay, refusedFor } from "../../framework/paths/in-the-way.ts";
 import {
@@ -151,7 +151,7 @@ function checkDirectory(object: PlainObject): readonly Diagnostic[] {
 function checkDirectoryPlan(
   object: PlainObject,
   found: Found<DirectoryFacts>,
-  around?: Around,
+  around?: PlanContext,
 ): readonly Diagnostic[] {
   if (found.state !== "present") return [];
   const { facts } = found;

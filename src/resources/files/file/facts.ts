@@ -14,7 +14,7 @@ import { observeMetadata } from "../../framework/paths/settings.ts";
 import { follows } from "../../framework/paths/subject.ts";
 import type { FetchedContent, FileFacts } from "../../framework/paths/whole-file.ts";
 import { hashOf, hashWanted } from "../../framework/paths/whole-file.ts";
-import { type Closer, isOfPlan, type Look } from "../../framework/reading.ts";
+import { type FollowUpQuery, isOfPlan, type Look } from "../../framework/reading.ts";
 import { isPrivate, largestCompared } from "../../framework/shown.ts";
 
 /** Bytes; what is larger is not fetched to be shown: only its hash shows that it differs. */
@@ -24,7 +24,7 @@ const largestShown = 1024 * 1024;
  * Content that has drifted, for showing it, and names of owners
  * that may mean the same as those that were found: two lines, a word, and the content.
  */
-export const differingContent: Closer<FileFacts> = {
+export const differingContent: FollowUpQuery<FileFacts> = {
   ask(facts, object, look) {
     if (facts.kind !== "file") return undefined;
     const fetched = (object.source === null ? fetchedOfContent : fetchedOfCopy)(facts, object, look);

@@ -9,7 +9,7 @@ import { askContents, mostOfContents, parseContents } from "../../framework/path
 import { checkSourcesOfFile } from "../../framework/paths/owned-inputs.ts";
 import { setting, simplePath } from "../../framework/paths/settings.ts";
 import { type PathSubject, pathSubject } from "../../framework/paths/subject.ts";
-import { AnswerError, type Closer } from "../../framework/reading.ts";
+import { AnswerError, type FollowUpQuery } from "../../framework/reading.ts";
 import { compileGlob } from "../../framework/regexp.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import { asTextFile, type TextFile } from "../../framework/text/text-file.ts";
@@ -82,7 +82,7 @@ const subjectsOf = ({ paths }: FragmentFacts) => paths.map((path): PathSubject =
 const untrustedStatus = 77;
 
 /** An empty directory is checked too: a user who can delete parts also decides the content. */
-export const otherParts: Closer<FragmentFacts> = {
+export const otherParts: FollowUpQuery<FragmentFacts> = {
   ask(facts, object) {
     const directory = setting(object, "directory");
     if (directory === undefined || facts.problem !== undefined) return undefined;

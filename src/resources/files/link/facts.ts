@@ -12,7 +12,7 @@ import { groupBy } from "../../../values/group-by.ts";
 import { plainPath } from "../../../values/host-path.ts";
 import { isHard } from "../../framework/paths/make-link.ts";
 import { realPath } from "../../framework/paths/path-facts.ts";
-import { AnswerError, type Facts, type Found, foundAs } from "../../framework/reading.ts";
+import { AnswerError, type FactQuery, type Found, foundAs } from "../../framework/reading.ts";
 
 export type LinkFacts =
   | { readonly kind: "link"; readonly target: string }
@@ -91,7 +91,7 @@ function split(path: string): readonly [directory: string, name: string] {
   return [plain.slice(0, slash), plain.slice(slash + 1)];
 }
 
-export const linkFacts: Facts<LinkFacts, LinkSubject> = {
+export const linkFacts: FactQuery<LinkFacts, LinkSubject> = {
   subject: (object) => [String(object.path), isHard(object) ? String(object.target) : ""],
   ask: (links, acts) =>
     tidy(

@@ -9,7 +9,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import type { Besides, StepKind } from "../../framework/kind.ts";
+import type { SideEffects, StepKind } from "../../framework/kind.ts";
 import { type Operation, reportKept } from "../../framework/operation.ts";
 import { inTheWay, refusedFor } from "../../framework/paths/in-the-way.ts";
 import { isHard, makeLink, removeLinkAt } from "../../framework/paths/make-link.ts";
@@ -105,7 +105,7 @@ function checkLinkPlan(object: PlainObject, found: Found<LinkFacts>): readonly D
 }
 
 /** What goes for the link: with `force` a file, and what is in it. */
-function besidesLink(facts: LinkFacts, object: PlainObject): Besides | undefined {
+function besidesLink(facts: LinkFacts, object: PlainObject): SideEffects | undefined {
   if (!isKnown(object) || isAsWanted(facts, object) || replaces(object, facts) === "nothing")
     return undefined;
   return { text: [`removes ${describeEntry(facts)} that is in its place`], removes: [] };

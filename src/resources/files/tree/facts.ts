@@ -17,7 +17,7 @@ import { type ResolvedDirectory, simplePath } from "../../framework/paths/settin
 import { parseSquatter, reportSquatter, type Squatter } from "../../framework/paths/squatted.ts";
 import { follows } from "../../framework/paths/subject.ts";
 import { areKnown } from "../../framework/plain-settings.ts";
-import { AnswerError, type Closer, type Facts, type Found } from "../../framework/reading.ts";
+import { AnswerError, type FactQuery, type FollowUpQuery, type Found } from "../../framework/reading.ts";
 import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
 import { findExtra } from "../directory/purge.ts";
 import { manifestOf, parentsOf } from "./manifest.ts";
@@ -38,7 +38,7 @@ export interface TreeFacts extends ResolvedDirectory {
 
 export type TreeSubject = readonly [path: string, follow: boolean, files: Plain];
 
-export const treeFacts: Facts<TreeFacts, TreeSubject> = {
+export const treeFacts: FactQuery<TreeFacts, TreeSubject> = {
   subject: (object) => [
     simplePath(String(object.path)),
     follows(object),
@@ -129,7 +129,7 @@ function typeAndMode(hex: string): Pick<PathFacts, "kind" | "link" | "mode"> {
   return { kind, link: type === 0o120000, mode: bits & 0o7777 };
 }
 
-export const otherLeaves: Closer<TreeFacts> = {
+export const otherLeaves: FollowUpQuery<TreeFacts> = {
   ask: (_, object) =>
     object.purge === true && areKnown(object, ["managed", "files"])
       ? { ask: "slow", script: findExtra(object) }

@@ -13,7 +13,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { findKeyPathLockout } from "../../framework/accounts/key-path-lockout.ts";
-import type { Around, StepKind } from "../../framework/kind.ts";
+import type { PlanContext, StepKind } from "../../framework/kind.ts";
 import { lastingObstacle } from "../../framework/obstacles.ts";
 import { importPath, namedOwners, pathId, resolvedPathId } from "../../framework/paths/settings.ts";
 import { areKnown } from "../../framework/plain-settings.ts";
@@ -80,7 +80,11 @@ function hasAnyFile({ entries }: TreeFacts, object: PlainObject): boolean {
   return files.length === 0 || files.some(([name]) => entries.has(name));
 }
 
-function checkPlan(object: PlainObject, found: Found<TreeFacts>, around?: Around): readonly Diagnostic[] {
+function checkPlan(
+  object: PlainObject,
+  found: Found<TreeFacts>,
+  around?: PlanContext,
+): readonly Diagnostic[] {
   if (!areKnown(object, ["files", "follow"]) || found.state === "absent") return [];
   const [first] = operateTree(object, found, around?.prior);
   const copied = storedEntries(around?.prior ?? {});
@@ -93,7 +97,11 @@ function checkPlan(object: PlainObject, found: Found<TreeFacts>, around?: Around
 }
 
 /** `owner` and the modes also apply to existing entries, such as `.ssh` in a tree of dotfiles. */
-const findLockouts = (object: PlainObject, { entries }: TreeFacts, around?: Around): readonly Diagnostic[] =>
+const findLockouts = (
+  object: PlainObject,
+  { entries }: TreeFacts,
+  around?: PlanContext,
+): readonly Diagnostic[] =>
   [...manifestOf(object)].flatMap(([name, entry]) => {
     const existing = entries.get(name);
     if (existing === undefined || (entry.type !== "file" && entry.type !== "directory")) return [];

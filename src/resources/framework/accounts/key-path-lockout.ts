@@ -5,7 +5,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { PathFacts } from "../paths/path-facts.ts";
 import { isPrincipal, parseMode, setting, simplePath } from "../paths/settings.ts";
-import type { Around } from "../plan-context.ts";
+import type { PlanContext } from "../plan-context.ts";
 import { lockoutWarning } from "./connection.ts";
 import { conventionalHome } from "./settings.ts";
 
@@ -19,7 +19,7 @@ import { conventionalHome } from "./settings.ts";
 export function findKeyPathLockout(
   want: PlainObject,
   facts: Omit<PathFacts, "size" | "names">,
-  around?: Around,
+  around?: PlanContext,
   bits?: number,
 ): readonly Diagnostic[] {
   if (around?.login === undefined || around.login.key === null) return [];

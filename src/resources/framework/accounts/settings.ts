@@ -44,9 +44,9 @@ export const badAccountId = (id: number): string | undefined =>
     : "must be a whole number from 0 to 4294967294";
 
 /** The users or groups that a setting, a name or a list of names, needs on the host. */
-export const needsNamed = (
-  object: PlainObject,
-  attribute: string,
+export const needsNamed = <O extends PlainObject>(
+  object: O,
+  attribute: keyof O & string,
   what: NamedNeed["what"],
 ): readonly NamedNeed[] =>
   wantsAbsent(object)

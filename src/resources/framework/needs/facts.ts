@@ -6,7 +6,7 @@ import { nearest } from "../../../diagnostics/nearest.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { oneUp } from "../../../host/shell/upwards.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import { AnswerError, type Facts, type Found } from "../reading.ts";
+import { AnswerError, type FactQuery, type Found } from "../reading.ts";
 
 export type NeedFacts =
   /** `nearest`: of a missing one, the host's name with the nearest spelling; of a number, its name. */
@@ -19,7 +19,7 @@ const name = (subject: PlainObject): string => String(subject.name);
 const kinds = ["user", "group", "space"] as const;
 
 /** A subject is `{ what, name }`: the name of a user or group, or a path. */
-export const needFacts: Facts<NeedFacts, PlainObject> = {
+export const needFacts: FactQuery<NeedFacts, PlainObject> = {
   subject: (object) => object,
   ask: askNeeds,
   parse: parseNeeds,

@@ -6,7 +6,7 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../di
 import { nearest } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { at } from "../../../values/path.ts";
-import type { Around, NamedNeed, Need } from "../kind.ts";
+import type { NamedNeed, Need, PlanContext } from "../kind.ts";
 import type { Found } from "../reading.ts";
 import type { NeedFacts } from "./facts.ts";
 
@@ -24,7 +24,7 @@ export function unmet<F>(
   found: Found<NeedFacts>,
   object: Found<F>,
   othersChange: boolean,
-  provided?: Around["provided"],
+  provided?: PlanContext["provided"],
 ): readonly Diagnostic[] {
   if (found.state !== "present") return [];
   const attribute = { attribute: at(need.attribute) };

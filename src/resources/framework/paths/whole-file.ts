@@ -8,9 +8,9 @@ import { sweepBeside } from "../../../host/shell/temporary-files.ts";
 import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
 import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
-import type { Around } from "../kind.ts";
+import type { PlanContext } from "../kind.ts";
 import { type Operation, reportKept } from "../operation.ts";
-import type { Facts, Found } from "../reading.ts";
+import type { FactQuery, Found } from "../reading.ts";
 import { sharing } from "../split-query.ts";
 import { inTheWay } from "./in-the-way.ts";
 import { askPaths, type DanglingLink, type PathFacts, parsePaths, pathsQuery } from "./path-facts.ts";
@@ -34,7 +34,7 @@ export interface FetchedContent {
 /** Metadata and hash, and the bytes where they were looked at. */
 export type FileFacts = (PathFacts & FetchedContent) | DanglingLink;
 
-export const fileFacts: Facts<FileFacts, PathSubject> = {
+export const fileFacts: FactQuery<FileFacts, PathSubject> = {
   subject: pathSubject,
   split: sharing(pathsQuery),
   ask: (subjects, acts) =>
@@ -56,7 +56,7 @@ export function describeNonFile(path: string, want: PlainObject, facts: FileFact
 export function checkFilePlan(
   object: PlainObject,
   found: Found<FileFacts>,
-  around?: Around,
+  around?: PlanContext,
 ): readonly Diagnostic[] {
   if (found.state !== "present" || object.follow instanceof Unknown) return [];
   const problem = describeNonFile(String(object.path), object, found.facts);

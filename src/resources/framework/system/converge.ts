@@ -5,7 +5,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { ResourceSchema } from "../../../values/schema/schema.ts";
-import type { Around, StepKind } from "../kind.ts";
+import type { PlanContext, StepKind } from "../kind.ts";
 import { guarded } from "../obstacles.ts";
 import type { Operation, ScriptOperation } from "../operation.ts";
 import { hasUnknown } from "../plain-settings.ts";
@@ -18,7 +18,7 @@ export interface Convergence<F> {
   /** Why the wanted state cannot be reached, or must not be. */
   readonly obstacle?: (want: PlainObject, facts: F, prior?: PlainObject) => Diagnostic | undefined;
   /** Warnings of a plan. */
-  readonly warnings?: (want: PlainObject, facts: F, around?: Around) => readonly Diagnostic[];
+  readonly warnings?: (want: PlainObject, facts: F, around?: PlanContext) => readonly Diagnostic[];
   /** Lines of a plan about effects that the settings do not show. Each follows the word "also". */
   readonly effects?: (want: PlainObject, facts: F) => readonly string[];
   readonly operate: (want: PlainObject, facts: F, prior?: PlainObject) => readonly Operation[];

@@ -4,13 +4,13 @@
 
 import { type Script, tidy } from "../../../host/shell/script.ts";
 import type { Plain, PlainObject } from "../../../values/plain.ts";
-import type { Facts } from "../reading.ts";
+import type { FactQuery } from "../reading.ts";
 import { askSections, parseSections, type Sections } from "../sections.ts";
 import { textFacts } from "../text/read.ts";
 import type { TextFile } from "../text/text-file.ts";
 
-export interface SystemQuery<F, S extends Plain> {
-  readonly subject: (object: PlainObject) => S;
+export interface SystemQuery<F, S extends Plain, O = PlainObject> {
+  readonly subject: (settings: O) => S;
   /** Paths of the files that the kind writes. Links of root are followed. */
   readonly files: (subject: S) => readonly string[];
   /** Prints sections about all subjects: see {@link askSections}. */
@@ -21,8 +21,10 @@ export interface SystemQuery<F, S extends Plain> {
   readonly facts: (files: readonly TextFile[], sections: Sections, subject: S) => F;
 }
 
-export const systemFacts = <F, S extends Plain>(query: SystemQuery<F, S>): Facts<F, S> =>
-  textFacts<F, S, Sections>({
+export const systemFacts = <F, S extends Plain, O = PlainObject>(
+  query: SystemQuery<F, S, O>,
+): FactQuery<F, S, O> =>
+  textFacts<F, S, Sections, O>({
     subject: query.subject,
     files: (subject) => query.files(subject).map((path) => [path, true]),
     also: {

@@ -17,7 +17,7 @@ import { sweepBeside } from "../../../host/shell/temporary-files.ts";
 import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { askContents, mostOfContents, parseContents } from "../paths/file-contents.ts";
 import { type PathSubject, pathOf } from "../paths/subject.ts";
-import { type Facts, type Found, foundAs, type Query, type SplitQuery } from "../reading.ts";
+import { type FactQuery, type Found, foundAs, type Query, type SplitQuery } from "../reading.ts";
 import { askSections, takeRecords } from "../sections.ts";
 import { lookup, sharing } from "../split-query.ts";
 import { asTextFile, type TextFile } from "./text-file.ts";
@@ -28,9 +28,9 @@ import { asTextFile, type TextFile } from "./text-file.ts";
  * @param subject the file's path, and whether a symbolic link there is followed; only links that nobody but root and the
  *   acting user can change ever are, so `true` suits files of the system
  */
-export const textFileFacts = (
-  subject: (object: PlainObject) => PathSubject,
-): Facts<TextFile, PathSubject> => ({ ...filesQuery, subject, split: sharing(filesQuery) });
+export const textFileFacts = <O = PlainObject>(
+  subject: (settings: O) => PathSubject,
+): FactQuery<TextFile, PathSubject, O> => ({ ...filesQuery, subject, split: sharing(filesQuery) });
 
 const askFiles = (files: readonly PathSubject[], acts?: boolean): Script =>
   acts ? lines([sweepBeside(files.map(pathOf)), askContents(files)]) : askContents(files);
@@ -46,8 +46,8 @@ const filesQuery: Query<TextFile, PathSubject> = {
 };
 
 /** `F` are the facts about one object, `S` its subject, `A` its answer to the further question. */
-export interface TextQuery<F, S extends Plain, A> {
-  readonly subject: (object: PlainObject) => S;
+export interface TextQuery<F, S extends Plain, A, O = PlainObject> {
+  readonly subject: (settings: O) => S;
   /** The files of one object, none or several; one that many objects name is read once. */
   readonly files: (subject: S) => readonly PathSubject[];
   /** A further question in the same round trip, such as live values. It must stand by itself, and gets its own output only. */
@@ -67,7 +67,9 @@ export interface TextQuery<F, S extends Plain, A> {
 }
 
 /** Facts of a kind that reads several files for an object, or asks more than what is in them. */
-export function textFacts<F, S extends Plain, A = undefined>(query: TextQuery<F, S, A>): Facts<F, S> {
+export function textFacts<F, S extends Plain, A = undefined, O = PlainObject>(
+  query: TextQuery<F, S, A, O>,
+): FactQuery<F, S, O> {
   const filesOf = (subjects: readonly S[]) => [
     ...new Map(subjects.flatMap(query.files).map((file) => [String(file), file])).values(),
   ];
@@ -95,7 +97,7 @@ export function textFacts<F, S extends Plain, A = undefined>(query: TextQuery<F,
   };
 }
 
-function splitOf<F, S extends Plain, A>(query: TextQuery<F, S, A>): (subject: S) => SplitQuery<F> {
+function splitOf<F, S extends Plain, A>(query: TextQuery<F, S, A, never>): (subject: S) => SplitQuery<F> {
   const { also } = query;
   const furtherQuery: Query<A | undefined, S> = {
     hidesAnswer: true,
@@ -122,7 +124,7 @@ function splitOf<F, S extends Plain, A>(query: TextQuery<F, S, A>): (subject: S)
 }
 
 function combined<F, S extends Plain, A>(
-  query: TextQuery<F, S, A>,
+  query: TextQuery<F, S, A, never>,
   subject: S,
   found: readonly Found<TextFile>[],
   also: A,

@@ -8,7 +8,7 @@ import { askPaths, type DanglingLink, type PathFacts, parsePaths } from "../../f
 import { setting } from "../../framework/paths/settings.ts";
 import { findSquatted, type Squatter } from "../../framework/paths/squatted.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
-import { AnswerError, type Closer, type Facts, isOfPlan } from "../../framework/reading.ts";
+import { AnswerError, type FactQuery, type FollowUpQuery, isOfPlan } from "../../framework/reading.ts";
 import { invocation, writtenInvocation } from "./invocation.ts";
 
 /** What the guards that are set say. */
@@ -33,7 +33,7 @@ export function isDone({ created, unless }: GuardFacts): boolean | undefined {
 export const isPossible = ({ onlyIf }: GuardFacts): boolean => onlyIf === undefined || onlyIf === 0;
 
 /** What `creates` names, of all commands at once. */
-export const guardFacts: Facts<GuardFacts, string | null> = {
+export const guardFacts: FactQuery<GuardFacts, string | null> = {
   subject: ({ creates }) => (typeof creates === "string" ? creates : null),
   ask(subjects) {
     const paths = pathsOf(subjects);
@@ -78,7 +78,7 @@ const pathsOf = (subjects: readonly (string | null)[]): readonly string[] =>
   subjects.filter((path) => path !== null);
 
 /** `unless` and `only_if`, which run what the user wrote. */
-export const guardCommands: Closer<GuardFacts> = {
+export const guardCommands: FollowUpQuery<GuardFacts> = {
   ask({ created }, object, look) {
     if (isOfPlan(look) || look === "in_place" || created === true) return undefined;
     const guards = (["unless", "only_if"] as const).flatMap((name) => {

@@ -16,7 +16,7 @@ import { stringsOf } from "../../framework/plain-settings.ts";
 import { badPath, child, graft, parsePath } from "./json-path.ts";
 
 /** The settings `compare` and `ignore`. @param standard the default of `compare` */
-export const comparisonSettings = (standard: string) => ({
+export const comparisonSettings = (standard: "text" | "json" | "json_subset") => ({
   compare: oneOf(["text", "json", "json_subset"], {
     optional: true,
     standard,

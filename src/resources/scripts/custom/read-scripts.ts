@@ -6,7 +6,7 @@ import { raw, type Script, script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { notKnownYet } from "../../framework/obstacles.ts";
 import { knownSettings } from "../../framework/plain-settings.ts";
-import { AnswerError, type Facts, type Found } from "../../framework/reading.ts";
+import { AnswerError, type FactQuery, type Found } from "../../framework/reading.ts";
 import { askRecords, parseRecords } from "../../framework/sections.ts";
 import { masker } from "../command/secrets.ts";
 
@@ -36,7 +36,7 @@ const defineRead = script`c3x_read() {
 /** Another user gets a pipe of its own: a process of theirs that kept ours could write into the answers of later objects. */
 const isolation = ({ user }: PlainObject): Script => raw(typeof user === "string" ? " | cat" : "");
 
-export const readByScripts = <F>(reader: Reader<F>): Facts<F, PlainObject | null> => ({
+export const readByScripts = <F>(reader: Reader<F>): FactQuery<F, PlainObject | null> => ({
   subject: (object) => knownSettings(object, [...reader.settings, "timeout"]),
   ownChannel: (subjects) => ({
     timeout: Math.max(...subjects.map((subject) => Number(subject?.timeout ?? readTimeout))),

@@ -8,31 +8,31 @@
  * - A `%` cuts the command short without a word.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { raw, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { needsNamed } from "../../framework/accounts/settings.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { differingSettings } from "../../framework/observed-settings.ts";
+import { differingFrom, driftedValues } from "../../framework/compare-settings.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { obstacle, warningAt } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
-import { systemFile, withEntry } from "../../framework/system/config-files.ts";
-import { converging } from "../../framework/system/converge.ts";
-import { observeViews } from "../../framework/system/observe.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
+import type {
+  ApplyRequest,
+  DeleteRequest,
+  Problems,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
+import { systemFile, wholeFile, withEntry } from "../../framework/system/config-files.ts";
 import { putContent, removeText } from "../../framework/text/write.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
 import { requireUser } from "../shared/users.ts";
-import { type CronFacts, type CronSubject, cronFacts, cronFile, crontabFunction } from "./facts.ts";
+import { type CronFacts, cronFacts, cronFile, crontabFunction } from "./facts.ts";
 import { formatCronFile, formatCrontabLine, isLineOf } from "./job.ts";
-import { cronSchema } from "./schema.ts";
+import { type CronSettings, cronSettings } from "./schema.ts";
 
-export const cronKind: StepKind<CronFacts, CronSubject> = {
-  role: "step",
+export const cronKind = defineStep({
   name: "cron",
-  type: "conn3x_cron",
+  description: "A cron job: the file `/etc/cron.d/NAME`, or with `crontab` one line in a user's crontab.",
   example: `step "cleanup" {
   cron {
     name        = "cleanup"
@@ -41,26 +41,39 @@ export const cronKind: StepKind<CronFacts, CronSubject> = {
     environment = { MAILTO = "ops@example.com" }
   }
 }`,
-  id: {
-    from: ["name", "crontab"],
-    of: ({ name, crontab }) => (crontab ? `${String(name)}:${String(crontab)}` : String(name)),
+  settings: cronSettings,
+  validate: validateJob,
+  occupies: {
+    id: {
+      from: ["name", "crontab"],
+      format: ({ settings: { name, crontab } }) => (crontab ? `${name}:${crontab}` : name),
+    },
+    paths: [{ pattern: "/etc/cron.d/{name}", unless: "crontab", occupies: wholeFile }],
+    lock: ({ settings: { name, crontab } }) => (crontab ? `crontab ${crontab}` : cronFile(name)),
   },
-  importForm: "NAME or NAME:CRONTAB",
-  imported(identity) {
-    const [name = "", crontab] = identity.slice(1).split(":");
-    return { name, ...(crontab && { crontab }) };
+  read: {
+    query: cronFacts,
+    exists: ({ facts }) => facts.job !== undefined,
+    values: ({ settings, facts }) => driftedValues(cronSettings, settings, facts.job ?? {}),
+    onFailure: reportReadFailure("cron job"),
   },
-  check,
-  facts: cronFacts,
-  isOurs: ({ job }) => job !== undefined,
-  observe: ({ job = {} }, object) => observeViews(cronSchema, object, job),
-  needs: (object) => ["user", "crontab"].flatMap((attribute) => needsNamed(object, attribute, "user")),
-  asFound: ["schedule", "command", "user", "environment", "enabled"],
-  exclusive: ({ name, crontab }) => (crontab ? `crontab ${String(crontab)}` : cronFile(String(name))),
-  ...converging({ noun: "cron job", schema: cronSchema, obstacle: findObstacle, operate, remove }),
-};
+  preconditions: ({ known, facts }) => known && checkCronIsInstalled(known, facts),
+  plan: {
+    needs: ({ planned, isSet }) =>
+      (["user", "crontab"] as const).filter(isSet).flatMap((setting) => needsNamed(planned, setting, "user")),
+  },
+  apply: writeJob,
+  delete: removeJob,
+  import: {
+    format: "NAME or NAME:CRONTAB",
+    parse({ id }) {
+      const [name = "", crontab] = id.slice(1).split(":");
+      return { name, crontab: crontab || undefined };
+    },
+  },
+});
 
-function check({ command, crontab, environment }: PlainObject): readonly Diagnostic[] {
+function validateJob({ config: { command, crontab, environment } }: ValidateRequest<CronSettings>): Problems {
   if (typeof crontab === "string" && entriesOf(environment).length > 0) {
     const detail =
       "In a crontab they would apply to other jobs too. Write NAME=value before the command, or use user instead of crontab.";
@@ -74,31 +87,43 @@ function check({ command, crontab, environment }: PlainObject): readonly Diagnos
   return [warningAt("command", "percent-sign-in-cron-command", "Percent sign in a cron command", detail)];
 }
 
-function findObstacle(
-  { crontab }: PlainObject,
+function checkCronIsInstalled(
+  { crontab }: Desired<CronSettings>,
   { hasCron, hasDirectory }: CronFacts,
-): Diagnostic | undefined {
-  if (!hasCron) return missingProgram("name", "crontab", "cron or cronie");
-  if (hasDirectory || crontab !== null) return undefined;
-  return obstacle(
-    "name",
-    "cron-directory-not-found",
-    "Host has no /etc/cron.d",
-    'Its cron reads only the crontabs of users. Set crontab = "root".',
-  );
+): Problems {
+  if (!hasCron) return [missingProgram("name", "crontab", "cron or cronie")];
+  if (hasDirectory || crontab !== null) return [];
+  const detail = 'Its cron reads only the crontabs of users. Set crontab = "root".';
+  return [obstacle("name", "cron-directory-not-found", "Host has no /etc/cron.d", detail)];
 }
 
-function operate(want: PlainObject, { table, job }: CronFacts): readonly Operation[] {
-  if (job !== undefined && differingSettings(cronSchema, want, job).length === 0) return [];
-  if (want.crontab !== null) return [installCrontab(want, table, formatCrontabLine(want))];
-  // A new file also where only its mode is wrong: cron reads files again when their directory changes.
-  const file = { ...systemFile(cronFile(String(want.name))), mode: "0644", owner: "0" };
-  return [...requireUser(setting(want, "user")), putContent(Buffer.from(formatCronFile(want)), file)];
+function writeJob({
+  desired,
+  facts: { table, job },
+  isSet,
+}: ApplyRequest<CronSettings, CronFacts>): readonly Operation[] {
+  const { name, crontab, enabled, command } = desired;
+  if (job !== undefined && differingFrom(cronSettings, desired, job).length === 0) return [];
+  if (crontab !== null) {
+    const content = withEntry(table, isLineOf(name), formatCrontabLine(desired));
+    return [installCrontab(crontab, content, enabled && literalHash.test(command))];
+  }
+  // The file is replaced even if only its mode is wrong, because cron reads files again when their directory changes.
+  const file = { ...systemFile(cronFile(name)), mode: "0644", owner: "0" };
+  return [
+    ...requireUser(isSet("user") ? desired.user : undefined),
+    putContent(Buffer.from(formatCronFile(desired)), file),
+  ];
 }
 
-function remove(prior: PlainObject, { table, job }: CronFacts): readonly Operation[] {
-  if (prior.crontab === null) return removeText(table, { path: cronFile(String(prior.name)), follow: false });
-  return job === undefined ? [] : [installCrontab(prior, table, undefined)];
+function removeJob({
+  prior: { name, crontab },
+  facts: { table, job },
+}: DeleteRequest<CronSettings, CronFacts>): readonly Operation[] {
+  if (crontab === null) return removeText(table, { path: cronFile(name), follow: false });
+  return job === undefined
+    ? []
+    : [installCrontab(crontab, withEntry(table, isLineOf(name), undefined), false)];
 }
 
 /** Matches a `#` that does not start a comment for the shell. */
@@ -110,22 +135,21 @@ const refuseBusyBox = script`case $(crontab --help 2>&1 </dev/null) in *BusyBox*
   exit 1
 esac`;
 
-/** The table travels as input, which no log shows, with an end mark: a lost connection reads as the end of the input. */
-function installCrontab(
-  { name, crontab, command, enabled }: PlainObject,
-  table: TextFile,
-  line: string | undefined,
-): Operation {
-  const content = withEntry(table, isLineOf(String(name)), line);
+/**
+ * The table is sent as standard input, which no log shows. It has an end mark, because a lost connection looks like the end of
+ * the input.
+ *
+ * @param mayBeCut whether the new job contains a `#` at which BusyBox's cron would end it
+ */
+function installCrontab(user: string, content: Buffer, mayBeCut: boolean): Operation {
   const newline = content.length === 0 || content.at(-1) === 0x0a ? "" : "\n";
   const end = "(end of the crontab)";
-  const mayBeCut = line !== undefined && enabled !== false && literalHash.test(String(command));
   const { text } = script`${crontabFunction}
 LC_ALL=C
 table=$(cat)
 ${mayBeCut ? refuseBusyBox : raw("")}
 case $table in
-  *${end}) table=\${table%${end}}; printf %s "$table" | c3x_crontab ${String(crontab)} - ;;
+  *${end}) table=\${table%${end}}; printf %s "$table" | c3x_crontab ${user} - ;;
   *) echo 'the crontab did not arrive completely' >&2; exit 1 ;;
 esac`;
   return {
@@ -133,8 +157,8 @@ esac`;
     script: text,
     written: text,
     stdin: Buffer.concat([content, Buffer.from(newline + end)]),
-    purpose: `install the crontab of ${String(crontab)}`,
-    work: `crontab ${String(crontab)}`,
+    purpose: `install the crontab of ${user}`,
+    work: `crontab ${user}`,
     accept: [0],
     shown: (output) => output,
   };

@@ -4,18 +4,18 @@
  */
 
 import { script } from "../../../host/shell/script.ts";
-import type { View } from "../../framework/observed-settings.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { AnswerError } from "../../framework/reading.ts";
 import type { Sections } from "../../framework/sections.ts";
 import { systemFacts } from "../../framework/system/facts.ts";
 import { type TextFile, textOf } from "../../framework/text/text-file.ts";
-import { parseCronFile, parseCrontab, withoutHeader } from "./job.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
+import { type FoundJob, parseCronFile, parseCrontab, withoutHeader } from "./job.ts";
+import type { CronSettings } from "./schema.ts";
 
 export interface CronFacts {
   /** The job's file, or the whole crontab. */
   readonly table: TextFile;
-  readonly job: View | undefined;
+  readonly job: FoundJob | undefined;
   readonly hasCron: boolean;
   readonly hasDirectory: boolean;
 }
@@ -30,8 +30,8 @@ export const crontabFunction = script`c3x_crontab() {
   if ! [ -O / ] && [ "$1" = "$(id -un)" ]; then crontab "$2"; else crontab -u "$1" "$2"; fi
 }`;
 
-export const cronFacts = systemFacts<CronFacts, CronSubject>({
-  subject: (object) => [String(object.name), setting(object, "crontab") ?? ""],
+export const cronFacts = systemFacts<CronFacts, CronSubject, Planned<CronSettings>>({
+  subject: ({ name, crontab }) => [name, definite(crontab) ?? ""],
   files: ([name, crontab]) => (crontab === "" ? [cronFile(name)] : []),
   ask: (subjects) => script`${crontabFunction}
 c3x_programs crontab
@@ -63,7 +63,7 @@ function crontabOf(sections: Sections, user: string): TextFile {
   return { content: Buffer.from(text, "latin1") };
 }
 
-function jobInFile(table: TextFile): View | undefined {
+function jobInFile(table: TextFile): FoundJob | undefined {
   if (table.file === undefined) return undefined;
   const text = textOf(table);
   const isIgnored = table.file.uid !== 0 || (table.file.mode & 0o022) !== 0 || !text.endsWith("\n");

@@ -1,11 +1,19 @@
-/**
- * @module A job as text: a file of `/etc/cron.d`, or a line of a user's crontab. See crontab(5).
- */
-
-import type { PlainObject } from "../../../values/plain.ts";
-import type { View } from "../../framework/observed-settings.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
 import { wordsOf } from "../../framework/tool-output.ts";
+
+/** A job as it is written to the host. */
+interface Job {
+  readonly name: string;
+  readonly enabled: boolean;
+  readonly schedule: string;
+  readonly command: string;
+  readonly user: string;
+  readonly environment: Readonly<Record<string, string | null>>;
+}
+
+/** A job as it was read from the host. A crontab has neither a user nor variables for a single job. */
+export type FoundJob = Pick<Job, "enabled" | "schedule" | "command"> &
+  Partial<Pick<Job, "user" | "environment">>;
 
 export const normalSchedule = (schedule: string): string => wordsOf(schedule).join(" ");
 
@@ -18,8 +26,8 @@ function parseLine(line: string) {
     : { enabled: hash === undefined, schedule: normalSchedule(schedule), rest: rest.trim() };
 }
 
-const formatLine = ({ enabled, schedule, command }: PlainObject, prefix: string): string =>
-  `${enabled === false ? "# " : ""}${normalSchedule(String(schedule))} ${prefix} ${String(command).trim()}`;
+const formatLine = ({ enabled, schedule, command }: Job, prefix: string): string =>
+  `${enabled ? "" : "# "}${normalSchedule(schedule)} ${prefix} ${command.trim()}`;
 
 /**
  * The job's name is part of its command, as the argument of `:`, which does nothing. A comment above it would be separated from
@@ -34,10 +42,10 @@ export const withoutHeader = (crontab: string): string =>
 export const isLineOf = (name: string) => (line: string) =>
   parseLine(line)?.rest.startsWith(marker(name)) === true;
 
-export const formatCrontabLine = (job: PlainObject): string => formatLine(job, marker(String(job.name)));
+export const formatCrontabLine = (job: Job): string => formatLine(job, marker(job.name));
 
 /** Undefined if the crontab has no job of that name. Copies of it show as further lines of the command. */
-export function parseCrontab(text: string, name: string): View | undefined {
+export function parseCrontab(text: string, name: string): FoundJob | undefined {
   const [first, ...copies] = text.split("\n").filter(isLineOf(name));
   if (first === undefined) return undefined;
   const { enabled, schedule, rest } = parseLine(first)!;
@@ -56,16 +64,16 @@ function quoteValue(value: string): string {
   return value.includes('"') ? `'${value}'` : `"${value}"`;
 }
 
-export const formatCronFile = (job: PlainObject): string =>
+export const formatCronFile = (job: Job): string =>
   [
     "# Managed by Conn3x.",
     ...entriesOf(job.environment).map(([name, value]) => `${name}=${quoteValue(value)}`),
-    formatLine(job, String(job.user ?? "root")),
+    formatLine(job, job.user),
     "",
   ].join("\n");
 
 /** Whatever else cron would act on shows as further lines of the command, so that it is drift and a plan shows its removal. */
-export function parseCronFile(text: string): View {
+export function parseCronFile(text: string): FoundJob {
   const lines = text.split("\n");
   const jobs = lines.map(parseLine);
   const active = jobs.findIndex((job) => job?.enabled);

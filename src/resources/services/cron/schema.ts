@@ -1,10 +1,9 @@
 /**
  * @module Settings of `conn3x_cron`.
  */
-import { bool, type ResourceSchema, string, stringMap } from "../../../values/schema/schema.ts";
+import { bool, string, stringMap } from "../../../values/schema/schema.ts";
 import { allOf, type Check, matching, singleLine } from "../../framework/checks.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
-import { wholeFile } from "../../framework/system/config-files.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { accountName, environmentVariables } from "../../framework/system/settings.ts";
 import { canQuote, normalSchedule } from "./job.ts";
 import { checkSchedule } from "./schedule.ts";
@@ -33,68 +32,70 @@ const checkLengths: Check<Readonly<Record<string, string>>> = (variables) =>
     ? `must have at most ${longestVariable} bytes in a variable's name and value, because Debian's cron truncates longer ones. Set that variable in a script`
     : undefined;
 
-export const cronSchema: ResourceSchema = {
-  ...hostResource(
-    "A cron job: the file `/etc/cron.d/NAME`, or with `crontab` one line in a user's crontab.",
-    {
-      name: string({
-        required: true,
-        identity: true,
-        describe: "Name of the job: letters, digits, `_` and `-`.",
-        check: matching(
-          /^\w[\w-]{0,79}$/,
-          'up to 80 letters, digits, "_" and "-" (cron ignores files with other names)',
-        ),
-      }),
-      schedule: string({
-        required: true,
-        observed: true,
-        describe:
-          "Minute, hour, day, month and weekday, such as `30 2 * * mon-fri`; or `@daily`, `@reboot` and the like.",
-        check: checkSchedule,
-        equivalent: (a, b) => normalSchedule(a) === normalSchedule(b),
-      }),
-      command: string({
-        required: true,
-        observed: true,
-        describe:
-          "The command as in a crontab, where `%` begins its input and `\\%` is a percent sign. BusyBox's cron ends a command at any `#`, so a `#` within a word is an error there.",
-        check: checkCommand,
-        equivalent: (a, b) => a.trim() === b.trim(),
-      }),
-      user: string({
-        optional: true,
-        observed: true,
-        standard: "root",
-        oneOf: "account",
-        describe: "The user that a job in `/etc/cron.d` runs as. Default `root`.",
-        check: accountName,
-      }),
-      crontab: string({
-        optional: true,
-        identity: true,
-        oneOf: "account",
-        describe:
-          "The user whose crontab holds the job; its other lines stay as they are. One's own needs no `become`, and BusyBox's cron reads nothing else.",
-        check: accountName,
-      }),
-      environment: stringMap({
-        optional: true,
-        observed: true,
-        standard: {},
-        describe:
-          "Variables such as `PATH` and `MAILTO`, which every user of the host can read. Not with `crontab`.",
-        check: allOf(environmentVariables, checkQuoting, checkLengths),
-      }),
-      enabled: bool({
-        optional: true,
-        observed: true,
-        standard: true,
-        describe:
-          "False comments the job out. Default true. A file that cron ignores, for its owner, its mode or a missing final newline, reads as false.",
-      }),
-      on_remove: onRemove,
-    },
-  ),
-  paths: [{ pattern: "/etc/cron.d/{name}", unless: "crontab", occupies: wholeFile }],
+export type CronSettings = typeof cronSettings;
+
+/** A job is always written as a whole, so every externally managed setting inherits the host's value. */
+export const cronSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Name of the job: letters, digits, `_` and `-`.",
+    check: matching(
+      /^\w[\w-]{0,79}$/,
+      'up to 80 letters, digits, "_" and "-" (cron ignores files with other names)',
+    ),
+  }),
+  schedule: string({
+    required: true,
+    observed: true,
+    inheritsHostValue: true,
+    describe:
+      "Minute, hour, day, month and weekday, such as `30 2 * * mon-fri`; or `@daily`, `@reboot` and the like.",
+    check: checkSchedule,
+    equivalent: (a, b) => normalSchedule(a) === normalSchedule(b),
+  }),
+  command: string({
+    required: true,
+    observed: true,
+    inheritsHostValue: true,
+    describe:
+      "The command as in a crontab, where `%` begins its input and `\\%` is a percent sign. BusyBox's cron ends a command at any `#`, so a `#` within a word is an error there.",
+    check: checkCommand,
+    equivalent: (a, b) => a.trim() === b.trim(),
+  }),
+  user: string({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    standard: "root",
+    oneOf: "account",
+    describe: "The user that a job in `/etc/cron.d` runs as. Default `root`.",
+    check: accountName,
+  }),
+  crontab: string({
+    optional: true,
+    identity: true,
+    oneOf: "account",
+    describe:
+      "The user whose crontab holds the job; its other lines stay as they are. One's own needs no `become`, and BusyBox's cron reads nothing else.",
+    check: accountName,
+  }),
+  environment: stringMap({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    standard: {},
+    describe:
+      "Variables such as `PATH` and `MAILTO`, which every user of the host can read. Not with `crontab`.",
+    check: allOf(environmentVariables, checkQuoting, checkLengths),
+  }),
+  enabled: bool({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    standard: true,
+    describe:
+      "False comments the job out. Default true. A file that cron ignores, for its owner, its mode or a missing final newline, reads as false.",
+  }),
+  on_remove: onRemove,
 };

@@ -1,12 +1,12 @@
 /**
  * @module Which units are to be enabled instead of one that cannot be.
  */
-import { type Closer, isOfPlan } from "../../framework/reading.ts";
+import { type FollowUpQuery, isOfPlan } from "../../framework/reading.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
 
 /** Asked only for what would fail, to say what would not. */
-export const unitsToEnable: Closer<ServiceFacts> = {
+export const unitsToEnable: FollowUpQuery<ServiceFacts> = {
   ask({ init, enabled, canEnable, fileState }, want, look) {
     if (!isOfPlan(look) && look !== "act") return undefined;
     if (want.enabled !== true || enabled || canEnable || fileState !== "indirect") return undefined;

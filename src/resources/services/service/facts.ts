@@ -3,12 +3,12 @@
  */
 import { lines, script, tidy } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import { AnswerError, type Facts, foundAs, type RealNames } from "../../framework/reading.ts";
+import { AnswerError, type FactQuery, foundAs, type RealNames } from "../../framework/reading.ts";
 import { runningService } from "../../framework/systemd-units.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems, withInitSystem } from "./init-systems.ts";
 
-export const serviceFacts: Facts<ServiceFacts> = {
+export const serviceFacts: FactQuery<ServiceFacts> = {
   subject: (object) => String(object.name),
   ask: (units) =>
     tidy(

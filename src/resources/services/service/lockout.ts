@@ -4,7 +4,7 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
-import type { Around } from "../../framework/plan-context.ts";
+import type { PlanContext } from "../../framework/plan-context.ts";
 import type { ServiceFacts } from "./init-system.ts";
 
 const sshServer = /^(?:sshd?|dropbear)(?:\.service|\.socket)?$/;
@@ -13,7 +13,7 @@ const sshServer = /^(?:sshd?|dropbear)(?:\.service|\.socket)?$/;
 export function findSshLockout(
   want: PlainObject,
   facts: ServiceFacts,
-  around?: Around,
+  around?: PlanContext,
 ): readonly Diagnostic[] {
   if (around?.login === undefined || !sshServer.test(facts.id ?? String(want.name))) return [];
   const changes = {

@@ -3,7 +3,7 @@
  */
 import { script, tidy } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import type { Facts } from "../../framework/reading.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import type { TextFile } from "../../framework/text/text-file.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
@@ -28,7 +28,7 @@ export const loadableName = (unit: string): string => unit.replace(/@(?=\.\w+$)/
 
 const namesOf = (subjects: readonly UnitSubject[]) => subjects.map(([unit]) => loadableName(unit));
 
-export const unitFacts = (subject: (object: PlainObject) => UnitSubject): Facts<UnitFacts, UnitSubject> =>
+export const unitFacts = (subject: (object: PlainObject) => UnitSubject): FactQuery<UnitFacts, UnitSubject> =>
   textFacts<UnitFacts, UnitSubject, ServiceFacts | undefined>({
     subject,
     files: ([, ...names]) => names.map((name) => [`${unitDirectory}/${name}`, true]),

@@ -10,7 +10,7 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import type { Around, StepKind } from "../../framework/kind.ts";
+import type { PlanContext, StepKind } from "../../framework/kind.ts";
 import { obstacle, warningAt } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { setting } from "../../framework/paths/settings.ts";
@@ -131,7 +131,7 @@ function findObstacle(want: PlainObject, facts: UnitFacts): Diagnostic | undefin
 function warnings(
   { name, drop_in }: PlainObject,
   { unit }: UnitFacts,
-  around?: Around,
+  around?: PlanContext,
 ): readonly Diagnostic[] {
   if (drop_in === null || unit?.similar === undefined) return [];
   // No typing error if the run installs a package of that name.

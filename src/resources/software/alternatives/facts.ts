@@ -5,7 +5,7 @@
 
 import { script } from "../../../host/shell/script.ts";
 import { setting } from "../../framework/paths/settings.ts";
-import type { Facts } from "../../framework/reading.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { askRecords, parseRecords } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 import { type Group, parseGroup } from "./group.ts";
@@ -35,7 +35,7 @@ c3x_group() {
 }
 set --`;
 
-export const alternativesFacts: Facts<AlternativesFacts, AlternativesSubject> = {
+export const alternativesFacts: FactQuery<AlternativesFacts, AlternativesSubject> = {
   subject: (object) => [String(object.name), setting(object, "path") ?? ""],
   ask: (subjects) =>
     askRecords(

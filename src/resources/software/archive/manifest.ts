@@ -14,7 +14,7 @@ import { groupBy } from "../../../values/group-by.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { toEach } from "../../framework/directories/one-by-one.ts";
 import { setting, simplePath } from "../../framework/paths/settings.ts";
-import type { Facts } from "../../framework/reading.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { askRecords, parseRecords } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 import { reportLocation, unsafeLocation } from "../shared/unsafe-location.ts";
@@ -66,7 +66,7 @@ c3x_archive() {
 }
 set --`;
 
-export const archiveFacts: Facts<ArchiveFacts, ArchiveSubject> = {
+export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject> = {
   subject: (object) => [
     createHash("sha256").update(archiveId(object)).digest("hex").slice(0, 24),
     String(object.path),

@@ -6,7 +6,7 @@
 import { script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { setting } from "../../framework/paths/settings.ts";
-import { type Closer, type Facts, isOfPlan } from "../../framework/reading.ts";
+import { type FactQuery, type FollowUpQuery, isOfPlan } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 
 export interface DebconfFacts {
@@ -41,7 +41,7 @@ const selectQuestions = String.raw`BEGIN { count = split(ENVIRON["names"], names
 on && /^Flags:/
 on && /^Value:/ { print secret ? "Value: " : $0 }`;
 
-export const debconfFacts: Facts<DebconfFacts> = {
+export const debconfFacts: FactQuery<DebconfFacts> = {
   subject: ({ question }) => String(question),
   hidesAnswer: true,
   ask: (names) =>
@@ -72,7 +72,7 @@ fi`,
 export const packageOf = (object: PlainObject): string =>
   setting(object, "package") ?? String(object.question).split("/", 1)[0]!;
 
-export const packageTemplates: Closer<DebconfFacts> = {
+export const packageTemplates: FollowUpQuery<DebconfFacts> = {
   ask: ({ hasDebconf }, object, look) =>
     hasDebconf && isOfPlan(look)
       ? {

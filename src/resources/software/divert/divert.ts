@@ -17,7 +17,7 @@ import type { Operation } from "../../framework/operation.ts";
 import { importPath, pathId, setting, simplePath } from "../../framework/paths/settings.ts";
 import { requireTrustedParents } from "../../framework/paths/trusted-tree.ts";
 import { failures } from "../../framework/programs.ts";
-import type { Facts } from "../../framework/reading.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 import { divertSchema } from "./schema.ts";
 
@@ -32,7 +32,7 @@ interface DivertFacts {
 const local = ":";
 
 /** dpkg's database has three lines for each diversion: path, target, holder. */
-const divertFacts: Facts<DivertFacts> = {
+const divertFacts: FactQuery<DivertFacts> = {
   subject: ({ path }) => simplePath(String(path)),
   ask: () =>
     askSections(

@@ -3,7 +3,7 @@
  */
 
 import { script } from "../../../host/shell/script.ts";
-import type { Facts } from "../../framework/reading.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 
@@ -37,7 +37,7 @@ const question = script`if c3x_has flatpak; then
   for f in /etc/flatpak/remotes.d/*.flatpakrepo; do [ ! -f "$f" ] || { f=\${f##*/}; c3x_section remote "\${f%.*}"; }; done
 fi`;
 
-export const flatpakFacts: Facts<FlatpakFacts> = {
+export const flatpakFacts: FactQuery<FlatpakFacts> = {
   subject: ({ name }) => String(name),
   ask: () => askSections(question),
   parse(stdout, names) {

@@ -11,7 +11,13 @@ import { enter } from "../../framework/directories/enter.ts";
 import { checkOwnedPath } from "../../framework/paths/owned-inputs.ts";
 import { type ResolvedDirectory, setting } from "../../framework/paths/settings.ts";
 import { parseSquatter, reportSquatter, type Squatter } from "../../framework/paths/squatted.ts";
-import { AnswerError, type Closer, type Facts, type Found, isOfPlan } from "../../framework/reading.ts";
+import {
+  AnswerError,
+  type FactQuery,
+  type FollowUpQuery,
+  type Found,
+  isOfPlan,
+} from "../../framework/reading.ts";
 import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 import { asOwner, reportOwner } from "../shared/as-owner.ts";
@@ -104,7 +110,7 @@ c3x_checkout() (
   else c3x_section status "$(c3x_as_user "$c3x_status" 2>&1 | $c3x_limit head -c 4000000)"; fi
 )`;
 
-export const gitFacts: Facts<GitFacts, GitSubject> = {
+export const gitFacts: FactQuery<GitFacts, GitSubject> = {
   subject: (object) => [plainPath(String(object.path)), setting(object, "owner") ?? ""],
   ask: (subjects) =>
     askRecords(
@@ -155,7 +161,7 @@ function parseCheckout(printed: readonly string[]): Checkout | undefined {
 const listTimeout = 60;
 
 /** A refresh asks for the followed branch. A plan asks for all names, to check `ref`; an earlier step may yet have to grant access. */
-export const remoteReferences: Closer<GitFacts> = {
+export const remoteReferences: FollowUpQuery<GitFacts> = {
   ask({ hasGit, checkout }, object, look) {
     const { url, ref, branch } = object;
     if (!hasGit || typeof url !== "string") return undefined;

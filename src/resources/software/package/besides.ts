@@ -4,7 +4,7 @@
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import type { Besides, Going } from "../../framework/kind.ts";
+import type { PlannedRemovals, SideEffects } from "../../framework/kind.ts";
 import { namesOf } from "./names.ts";
 import type { Effect, Simulation } from "./transaction.ts";
 
@@ -17,7 +17,10 @@ const effectsOf = (simulation: Simulation | undefined): readonly Effect[] =>
  * @param allowed names and patterns of what may go
  * @returns undefined where it is not known
  */
-export function besides(simulation: Simulation | undefined, allowed: readonly string[]): Besides | undefined {
+export function besides(
+  simulation: Simulation | undefined,
+  allowed: readonly string[],
+): SideEffects | undefined {
   if (simulation === undefined || "impossible" in simulation) return undefined;
   const { effects } = simulation;
   const text = (["remove", "clean", "change", "install"] as const).flatMap((word) =>
@@ -55,7 +58,7 @@ const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? val
  * Where the plan showed what goes, nothing else may go, whatever else would be allowed to. What other instances take away, it
  * showed as well.
  */
-export const mayGo = (object: PlainObject, { named, shown }: Going): readonly string[] =>
+export const mayGo = (object: PlainObject, { named, shown }: PlannedRemovals): readonly string[] =>
   shown === undefined ? removable(object, named) : [...new Set([...shown, ...named])];
 
 export const matches = (patterns: readonly string[], name: string): boolean =>
@@ -67,7 +70,7 @@ export const matches = (patterns: readonly string[], name: string): boolean =>
 export function checkBesides(
   object: PlainObject,
   simulation: Simulation | undefined,
-  { named }: Going,
+  { named }: PlannedRemovals,
   others: boolean,
 ): readonly Diagnostic[] {
   const allowed = removable(object, named);

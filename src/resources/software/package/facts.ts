@@ -6,8 +6,8 @@ import { lines, type Script, script, tidy } from "../../../host/shell/script.ts"
 import { Unknown } from "../../../values/value.ts";
 import {
   AnswerError,
-  type Closer,
-  type Facts,
+  type FactQuery,
+  type FollowUpQuery,
   type Found,
   foundAs,
   isOfPlan,
@@ -26,7 +26,7 @@ export interface PackageFacts extends Inventory {
   readonly simulation?: Simulation;
 }
 
-export const packageFacts: Facts<PackageFacts, readonly string[]> = {
+export const packageFacts: FactQuery<PackageFacts, readonly string[]> = {
   subject: namesOf,
   ask: (subjects) =>
     tidy(withManager(new Map(managers.map((manager) => [manager.name, manager.ask(all(subjects))])))),
@@ -84,7 +84,7 @@ const isAllOf = (look: Look, { asksReasons }: PackageManager): boolean =>
   isOfPlan(look) || (look === "act" && asksReasons === true);
 
 /** A plan that changes nothing asks for none of it. */
-export const missingPackages: Closer<PackageFacts> = {
+export const missingPackages: FollowUpQuery<PackageFacts> = {
   ask(facts, object, look) {
     const { manager, packages } = facts;
     const missing = [...packages].filter(([, one]) => one.state !== "installed").map(([name]) => name);

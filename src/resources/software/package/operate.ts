@@ -3,7 +3,7 @@
  */
 import type { Script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import type { Going } from "../../framework/kind.ts";
+import type { PlannedRemovals } from "../../framework/kind.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { numberOr } from "../../framework/plain-settings.ts";
 import type { Found } from "../../framework/reading.ts";
@@ -20,14 +20,14 @@ const standard = { age: 3600, lockTimeout: 300 };
 /** Seconds for one operation. A maintainer script that waits for somebody must not hang a run for ever. */
 const longest = 3600;
 
-const nothingNamed: Going = { named: new Set() };
+const nothingNamed: PlannedRemovals = { named: new Set() };
 
 /** @param prior with `hold` only where the configuration had set it */
 export function operatePackages(
   want: PlainObject,
   found: Found<PackageFacts>,
   prior?: PlainObject,
-  going: Going = nothingNamed,
+  going: PlannedRemovals = nothingNamed,
 ): readonly Operation[] {
   if (found.state !== "present") {
     const why = found.state === "absent" ? "cannot be seen" : found.why;
@@ -69,7 +69,7 @@ function changing(
   want: PlainObject,
   { manager }: PackageFacts,
   change: Change,
-  going: Going,
+  going: PlannedRemovals,
   patience: Patience,
 ): Operation {
   const names = change.packages.map(({ name }) => name).join(", ");
@@ -122,7 +122,7 @@ export function removePackages(
   prior: PlainObject,
   found: Found<PackageFacts>,
   _holderMade?: boolean,
-  going?: Going,
+  going?: PlannedRemovals,
 ): readonly Operation[] {
   if (isRemoval(prior)) return [];
   return operatePackages(withoutPackages(prior), found, prior, going);

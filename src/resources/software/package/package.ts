@@ -12,7 +12,7 @@ import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
-import type { Around, StepKind } from "../../framework/kind.ts";
+import type { PlanContext, StepKind } from "../../framework/kind.ts";
 import { importName } from "../../framework/name-id.ts";
 import type { Found } from "../../framework/reading.ts";
 import { besides, checkBesides, removable } from "./besides.ts";
@@ -53,7 +53,7 @@ export const packageKind: StepKind<PackageFacts, readonly string[]> = {
   exclusive: () => "packages",
   series: packagesInSeries,
   asFound: ["names", "state"],
-  claims: ["hold"],
+  explicitOnly: ["hold"],
   advice: ["removed_later"],
   gone: withoutPackages,
   takesAway: (object) => (isRemoval(object) ? namesOf(object) : []),
@@ -123,7 +123,7 @@ function checkPackage(config: PlainObject): readonly Diagnostic[] {
   return [];
 }
 
-const alone: Around = { going: { named: new Set() }, others: false };
+const alone: PlanContext = { going: { named: new Set() }, others: false };
 
 const interruptedWarning = warningDiagnostic(
   "unfinished-package-installation",
@@ -135,7 +135,7 @@ const interruptedWarning = warningDiagnostic(
 function checkPackagePlan(
   object: PlainObject,
   found: Found<PackageFacts>,
-  { prior, going, others }: Around = alone,
+  { prior, going, others }: PlanContext = alone,
 ): readonly Diagnostic[] {
   if (found.state !== "present") return [];
   const { facts } = found;

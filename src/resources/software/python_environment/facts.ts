@@ -5,7 +5,7 @@
 
 import { script } from "../../../host/shell/script.ts";
 import { type ResolvedDirectory, setting } from "../../framework/paths/settings.ts";
-import type { Facts, Found } from "../../framework/reading.ts";
+import type { FactQuery, Found } from "../../framework/reading.ts";
 import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
 import { reportOwner } from "../shared/as-owner.ts";
 import { reportLocation, unsafeLocation } from "../shared/unsafe-location.ts";
@@ -58,7 +58,7 @@ c3x_environment() {
   for f in "$1"/lib/*/site-packages/*.dist-info "$1"/lib/*/site-packages/*.egg-info; do c3x_section project "\${f##*/}"; done
 }`;
 
-export const environmentFacts: Facts<EnvironmentFacts, EnvironmentSubject> = {
+export const environmentFacts: FactQuery<EnvironmentFacts, EnvironmentSubject> = {
   subject: (object) => [
     String(object.path),
     setting(object, "python") ?? "python3",

@@ -4,7 +4,7 @@
 import { script } from "../../../host/shell/script.ts";
 import { setting } from "../../framework/paths/settings.ts";
 import { hashOf } from "../../framework/paths/whole-file.ts";
-import type { Facts } from "../../framework/reading.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { detectPackageManager } from "../../framework/system/detection.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import type { PackageManager } from "../package/manager.ts";
@@ -25,7 +25,7 @@ export type RepositorySubject = { readonly name: string; readonly key_name: stri
 const candidates = (subject: RepositorySubject): readonly string[] =>
   [...formats.values()].flatMap((format) => [format.path(subject), format.keyPath(subject)]);
 
-export const repositoryFacts: Facts<RepositoryFacts, RepositorySubject> = textFacts<
+export const repositoryFacts: FactQuery<RepositoryFacts, RepositorySubject> = textFacts<
   RepositoryFacts,
   RepositorySubject,
   string

@@ -3,7 +3,7 @@
  */
 
 import { script } from "../../../host/shell/script.ts";
-import { AnswerError, type Facts } from "../../framework/reading.ts";
+import { AnswerError, type FactQuery } from "../../framework/reading.ts";
 import { askRecords, parseRecords } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 
@@ -35,7 +35,7 @@ const options = (name: string) => script`case $list in *${`\n${name} `}*)
   c3x_section options "$options"
 esac`;
 
-export const snapFacts: Facts<SnapFacts, SnapSubject> = {
+export const snapFacts: FactQuery<SnapFacts, SnapSubject> = {
   subject: (object) => [String(object.name), object.options !== null],
   hidesAnswer: true,
   ask: (subjects) =>

@@ -3,7 +3,7 @@
  */
 
 import { lines, type Script, script } from "../../../host/shell/script.ts";
-import type { Facts } from "../../framework/reading.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
 import { type FstabEntry, fstabPath, parseFstab } from "../../framework/system/fstab.ts";
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
@@ -27,7 +27,7 @@ export type FilesystemSubject = readonly [device: string, measured: string];
 /** File systems leave a remainder unused that is too small for another block group. Bytes. */
 const remainder = 64 * mebibyte;
 
-export const filesystemFacts: Facts<FilesystemFacts, FilesystemSubject> = {
+export const filesystemFacts: FactQuery<FilesystemFacts, FilesystemSubject> = {
   subject: ({ device, type, grow }) => [
     String(device),
     grow === true && typeof type === "string" ? type : "",

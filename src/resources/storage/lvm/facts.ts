@@ -4,7 +4,7 @@
 
 import { script } from "../../../host/shell/script.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
-import type { Facts } from "../../framework/reading.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
@@ -42,7 +42,7 @@ export interface LvmFacts {
 const report = ["--noheadings", "--nosuffix", "--units", "b", "--separator", "|", "-o"];
 
 /** The subject is the list of devices: all groups are read anyway. */
-export const lvmFacts: Facts<LvmFacts, readonly string[]> = {
+export const lvmFacts: FactQuery<LvmFacts, readonly string[]> = {
   subject: ({ devices }) => stringsOf(devices),
   ask: (subjects) =>
     askSections(script`${probeFunction}

@@ -3,7 +3,7 @@
  */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import type { Plain } from "../../../values/plain.ts";
-import type { Closer } from "../../framework/reading.ts";
+import type { FollowUpQuery } from "../../framework/reading.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 import type { Device } from "./block-devices.ts";
 
@@ -30,7 +30,7 @@ const findDeviceWithTag = (tag: string): Script =>
   script`found=$(blkid -c /dev/null -o device -t ${tag}) && { [ -n "$found" ] && echo "$found" || findfs ${tag} 2>/dev/null; } || :`;
 
 /** Returns a follow-up query that searches all devices for the object's `uuid`. It is sent only if the configured one lacks it. */
-export const searchForUuid = <F extends DeviceFacts>(): Closer<F> => ({
+export const searchForUuid = <F extends DeviceFacts>(): FollowUpQuery<F> => ({
   ask: ({ device }, { uuid }) =>
     lacksUuid(device, uuid) ? { ask: "slow", script: findDeviceWithTag(`UUID=${uuid}`) } : undefined,
   parse: ({ stdout }, facts) => ({ ...facts, movedTo: rowsOf(stdout.toString("utf8"))[0] }),

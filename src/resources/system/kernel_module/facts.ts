@@ -4,7 +4,7 @@
 
 import { script } from "../../../host/shell/script.ts";
 import type { View } from "../../framework/observed-settings.ts";
-import type { Closer } from "../../framework/reading.ts";
+import type { FollowUpQuery } from "../../framework/reading.ts";
 import type { Sections } from "../../framework/sections.ts";
 import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
 import { type FstabEntry, fstabPath, isRequiredAtBoot, parseFstab } from "../../framework/system/fstab.ts";
@@ -69,7 +69,7 @@ if [ -n "$unseen" ]; then ${enterIndexes} && c3x_show modules.builtin; fi`,
   }),
 });
 
-export const installedModules: Closer<ModuleFacts> = {
+export const installedModules: FollowUpQuery<ModuleFacts> = {
   ask({ loaded, builtIn }, { state, live }, look) {
     const loads = (state ?? "loaded") === "loaded" && live !== false && !loaded && !builtIn;
     if (!loads || look === "refresh" || look === "verify") return undefined;

@@ -10,7 +10,8 @@ import type { Sections } from "../../framework/sections.ts";
 import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
 import type { TextFile } from "../../framework/text/text-file.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
-import { fileOf } from "./schema.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
+import { configPath, type SysctlSettings } from "./schema.ts";
 import { dottedName, normalValue, parseAssignments, procPath } from "./syntax.ts";
 
 export interface SysctlFacts {
@@ -34,8 +35,8 @@ export type SysctlSubject = readonly [name: string, file: string];
 /** By rising precedence among files of one name. */
 const directories = ["/usr/lib/sysctl.d", "/usr/local/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d"];
 
-export const sysctlFacts = systemFacts<SysctlFacts, SysctlSubject>({
-  subject: (object) => [dottedName(String(object.name)), fileOf(object)],
+export const sysctlFacts = systemFacts<SysctlFacts, SysctlSubject, Planned<SysctlSettings>>({
+  subject: (settings) => [dottedName(settings.name), configPath(settings)],
   files: ([, file]) => [file],
   // Not the shell's `read`: it reads single bytes, and a numeric parameter ends after the first read.
   ask: (subjects) => script`for d in ${directories}; do c3x_show "$d"/*.conf; done

@@ -2,73 +2,68 @@
  * @module Settings of `conn3x_sysctl`.
  */
 
-import type { PlainObject } from "../../../values/plain.ts";
-import { bool, type ResourceSchema, string } from "../../../values/schema/schema.ts";
+import { bool, string } from "../../../values/schema/schema.ts";
 import { matching } from "../../framework/checks.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
-import { sharedFile } from "../../framework/system/config-files.ts";
+import { onRemove } from "../../framework/settings.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { dottedName, normalValue } from "./syntax.ts";
 
 const defaultFile = "zz-conn3x.conf";
 
-export const fileOf = (object: PlainObject): string =>
-  `/etc/sysctl.d/${setting(object, "file") ?? defaultFile}`;
+/** Returns the path of the file that holds the parameter. The default file stands in for one that is not known yet. */
+export const configPath = ({ file }: Pick<Planned<SysctlSettings>, "file">): string =>
+  `/etc/sysctl.d/${definite(file) ?? defaultFile}`;
 
 const parameterName = matching(
   /^\w+(?:[./][\w@+-]+)+$/,
   'the name of a kernel parameter such as "vm.swappiness"',
 );
 
-export const sysctlSchema: ResourceSchema = {
-  ...hostResource(
-    "A kernel parameter, in the running kernel and in `/etc/sysctl.d` for the next boot. Removing it removes the line; the kernel keeps the value until it boots.",
-    {
-      name: string({
-        required: true,
-        identity: true,
-        describe: "Name of the parameter: `vm.swappiness`, or with slashes `net/ipv4/conf/eth0.2/rp_filter`.",
-        check: parameterName,
-        equivalent: (a, b) => dottedName(a) === dottedName(b),
-      }),
-      value: string({
-        required: true,
-        observed: true,
-        describe: "Its value. Any run of white space counts as one separator.",
-        check: (value, show) =>
-          /^(?:true|false)$/.test(value)
-            ? "must be 1 or 0: the kernel knows no booleans"
-            : // BusyBox's sysctl joins a line that ends with a backslash to the next one.
-              matching(/^.*(?<!\\\s*)$/, "one line that does not end with a backslash")(value, show),
-        equivalent: (a, b) => normalValue(a) === normalValue(b),
-      }),
-      file: string({
-        optional: true,
-        identity: true,
-        standard: defaultFile,
-        describe: `Name of the file in \`/etc/sysctl.d\` that holds the line. Default \`${defaultFile}\`, which is read after numbered files.`,
-        check: matching(/^\w[\w.+-]*\.conf$/, 'a file name that ends with ".conf", without a directory'),
-      }),
-      live: bool({
-        optional: true,
-        standard: true,
-        describe:
-          "False only writes the file, for images and for parameters that must wait for a boot. Default true.",
-      }),
-      ignore_missing: bool({
-        optional: true,
-        standard: false,
-        describe:
-          "Whether a parameter that this kernel does not have is only written to the file. Default false: that is an error.",
-      }),
-      effective: string({
-        computed: true,
-        reveals: ["value"],
-        describe:
-          "What the kernel made of `value` when it was set. It differs where the kernel rounds, which is no drift.",
-      }),
-      on_remove: onRemove,
-    },
-  ),
-  paths: [{ pattern: "/etc/sysctl.d/{file}", occupies: sharedFile }],
+export type SysctlSettings = typeof sysctlSettings;
+
+export const sysctlSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Name of the parameter: `vm.swappiness`, or with slashes `net/ipv4/conf/eth0.2/rp_filter`.",
+    check: parameterName,
+    equivalent: (a, b) => dottedName(a) === dottedName(b),
+  }),
+  value: string({
+    required: true,
+    observed: true,
+    describe: "Its value. Any run of white space counts as one separator.",
+    check: (value, show) =>
+      /^(?:true|false)$/.test(value)
+        ? "must be 1 or 0: the kernel knows no booleans"
+        : // BusyBox's sysctl joins a line that ends with a backslash to the next one.
+          matching(/^.*(?<!\\\s*)$/, "one line that does not end with a backslash")(value, show),
+    equivalent: (a, b) => normalValue(a) === normalValue(b),
+  }),
+  file: string({
+    optional: true,
+    identity: true,
+    standard: defaultFile,
+    describe: `Name of the file in \`/etc/sysctl.d\` that holds the line. Default \`${defaultFile}\`, which is read after numbered files.`,
+    check: matching(/^\w[\w.+-]*\.conf$/, 'a file name that ends with ".conf", without a directory'),
+  }),
+  live: bool({
+    optional: true,
+    standard: true,
+    describe:
+      "False only writes the file, for images and for parameters that must wait for a boot. Default true.",
+  }),
+  ignore_missing: bool({
+    optional: true,
+    standard: false,
+    describe:
+      "Whether a parameter that this kernel does not have is only written to the file. Default false: that is an error.",
+  }),
+  effective: string({
+    computed: true,
+    reveals: ["value"],
+    describe:
+      "What the kernel made of `value` when it was set. It differs where the kernel rounds, which is no drift.",
+  }),
+  on_remove: onRemove,
 };

@@ -8,29 +8,35 @@
  * - Somebody else's bad line fails the step, because the whole file is loaded (dev-sec/ansible-collection-hardening#18).
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type Script, script } from "../../../host/shell/script.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { Effect, StepKind } from "../../framework/kind.ts";
+import { driftedValues } from "../../framework/compare-settings.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { lastingIfMisspelled, obstacle, warningAt } from "../../framework/obstacles.ts";
-import type { CommandAnswer, Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
+import type { Operation } from "../../framework/operation.ts";
 import type { Found } from "../../framework/reading.ts";
-import type { DecidedStep, ReadStep } from "../../framework/series.ts";
-import { systemFile, withEntry } from "../../framework/system/config-files.ts";
-import { converging, quickScript } from "../../framework/system/converge.ts";
-import { observeViews } from "../../framework/system/observe.ts";
+import type {
+  ApplyRequest,
+  ApplyResult,
+  BatchPredictRequest,
+  DeleteRequest,
+  ModifyRequest,
+  Problems,
+  ReadRequest,
+  ResultRequest,
+} from "../../framework/step-definition.ts";
+import { sharedFile, systemFile, withEntry } from "../../framework/system/config-files.ts";
+import { quickScript } from "../../framework/system/converge.ts";
 import { fileAfter } from "../../framework/text/series.ts";
 import { writeRemainder, writeText } from "../../framework/text/write.ts";
-import { type SysctlFacts, type SysctlSubject, sysctlFacts } from "./facts.ts";
-import { fileOf, sysctlSchema } from "./schema.ts";
+import { type Desired, ignored, type Settings, type SomeValues } from "../../framework/typed-settings.ts";
+import { type SysctlFacts, sysctlFacts } from "./facts.ts";
+import { configPath, type SysctlSettings, sysctlSettings } from "./schema.ts";
 import { dottedName, normalValue, parseAssignment, procPath } from "./syntax.ts";
 
-export const sysctlKind: StepKind<SysctlFacts, SysctlSubject> = {
-  role: "step",
+export const sysctlKind = defineStep({
   name: "sysctl",
-  type: "conn3x_sysctl",
+  description:
+    "A kernel parameter, in the running kernel and in `/etc/sysctl.d` for the next boot. Removing it removes the line; the kernel keeps the value until it boots.",
   example: `step "network" {
   for_each = {
     "net.core.somaxconn"           = "8192"
@@ -41,107 +47,121 @@ export const sysctlKind: StepKind<SysctlFacts, SysctlSubject> = {
     value = each.value
   }
 }`,
-  id: { from: ["name"], of: ({ name }) => dottedName(String(name)) },
-  importForm: "NAME or NAME:FILE",
-  imported(identity) {
-    const [name = "", file] = identity.slice(1).split(":");
-    return { name, ...(file && { file }) };
+  settings: sysctlSettings,
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => dottedName(settings.name) },
+    paths: [{ pattern: "/etc/sysctl.d/{file}", occupies: sharedFile }],
+    lock: ({ settings }) => configPath(settings),
   },
-  shown: {
+  read: {
+    query: sysctlFacts,
+    exists: ({ facts }) => facts.stored !== undefined,
+    values: readValues,
+    onFailure: reportReadFailure("kernel parameter"),
+  },
+  preconditions: ({ known, facts }) => known && checkParameterExists(known, facts),
+  plan: {
+    modify: planEffectiveValue,
+    check: ({ known, facts }) => known && warnOfOverride(known, facts),
+    sideEffects: ({ known, facts }) => known && { text: describeLiveChange(known, facts) },
+  },
+  apply: setParameter,
+  delete: removeLine,
+  import: {
+    format: "NAME or NAME:FILE",
+    parse({ id }) {
+      const [name = "", file] = id.slice(1).split(":");
+      return { name, file: file || undefined };
+    },
+  },
+  display: {
     hidden: ["effective"],
     removal: () => "is removed from its file, and keeps its value until the next boot",
   },
-  plan,
-  facts: sysctlFacts,
-  isOurs: ({ stored }) => stored !== undefined,
-  observe,
-  exclusive: fileOf,
-  series: { family: () => "sysctl", predict },
-  outcome,
-  ...converging({
-    noun: "kernel parameter",
-    schema: sysctlSchema,
-    obstacle: findObstacle,
-    warnings,
-    effects,
-    operate,
-    remove,
-  }),
-};
+  execution: {
+    batch: { group: () => "sysctl", predict: predictFacts },
+    result: recordEffectiveValue,
+  },
+});
 
-function plan(diff: ResourceDiff): void {
+function planEffectiveValue({ diff }: ModifyRequest<SysctlSettings>): void {
   const isEdited = !diff.isTheirs("value") && diff.get("value") !== diff.lastApplied("value");
   if (isEdited || diff.hasChange("value") || diff.meansOther("live")) diff.setNewComputed("effective");
 }
 
-function observe({ stored, live }: SysctlFacts, object: PlainObject): PlainObject {
-  const { value, effective } = object;
-  // An import: the file says what is meant.
-  if (value === null && effective === null)
-    return { ...object, value: stored ?? null, effective: stored ?? null };
-  // `effective` is null during an apply, whose operation reports what the kernel made of the value.
-  const counts = object.live !== false && effective !== null && live !== effective;
-  return observeViews(sysctlSchema, object, { value: counts ? live : undefined }, { value: stored });
+function readValues({
+  settings,
+  facts: { stored, live },
+}: ReadRequest<SysctlSettings, SysctlFacts>): SomeValues<SysctlSettings> {
+  const { value, effective } = settings;
+  // An import takes the value from the file.
+  if (value === null && effective === null) return { value: stored, effective: stored };
+  // `effective` is null during an apply, whose operation reports the value that the kernel accepted.
+  const hasLiveDrift = settings.live && effective !== null && live !== effective;
+  return driftedValues(
+    sysctlSettings,
+    settings,
+    { value: hasLiveDrift ? live : undefined },
+    { value: stored },
+  );
 }
 
-function predict(
-  step: ReadStep<SysctlFacts>,
-  earlier: readonly DecidedStep[],
-): Found<SysctlFacts> | undefined {
+function predictFacts({
+  step,
+  earlier,
+  earlierOfKind,
+}: BatchPredictRequest<SysctlSettings, SysctlFacts>): Found<SysctlFacts> | undefined {
   const { want, found } = step;
-  const isRepeated = earlier.some((one) => sysctlKind.id.of(one.want) === sysctlKind.id.of(want));
+  const isRepeated = earlierOfKind.some((other) => dottedName(other.want.name) === dottedName(want.name));
   if (found.state !== "present" || isRepeated) return undefined;
   const writing = earlier.filter(({ operations }) => operations.at(-1)!.do === "put");
   const file = fileAfter(found.facts.file, step, writing);
   return file && { ...found, facts: { ...found.facts, file, isStale: earlier.length > 0 } };
 }
 
-function findObstacle(
-  { name, live, ignore_missing }: PlainObject,
+function checkParameterExists(
+  { name, live, ignore_missing }: Desired<SysctlSettings>,
   { exists, similar }: SysctlFacts,
-): Diagnostic | undefined {
-  if (exists || live === false || ignore_missing === true) return undefined;
+): Problems {
+  if (exists || !live || ignore_missing) return undefined;
   const advice =
     similar === undefined
       ? "Load its module in an earlier step, or set ignore_missing = true."
       : `Did you mean "${similar}"?`;
-  return lastingIfMisspelled(
-    similar !== undefined,
-    obstacle(
-      "name",
-      "unknown-kernel-parameter",
-      "No such kernel parameter",
-      `The host's kernel has no ${String(name)}. ${advice}`,
-    ),
-  );
+  const detail = `The host's kernel has no ${name}. ${advice}`;
+  const error = obstacle("name", "unknown-kernel-parameter", "No such kernel parameter", detail);
+  return [lastingIfMisspelled(similar !== undefined, error)];
 }
 
-function warnings({ name, value }: PlainObject, { override }: SysctlFacts): readonly Diagnostic[] {
-  if (override === undefined || normalValue(override.value) === normalValue(String(value))) return [];
-  const detail = `${override.path} sets ${String(name)} to another value, and \`sysctl --system\` reads it later. Remove the line there.`;
+function warnOfOverride({ name, value }: Settings<SysctlSettings>, { override }: SysctlFacts): Problems {
+  if (override === undefined || normalValue(override.value) === normalValue(value)) return [];
+  const detail = `${override.path} sets ${name} to another value, and \`sysctl --system\` reads it later. Remove the line there.`;
   return [warningAt("value", "kernel-parameter-overridden", "Another file overrides the parameter", detail)];
 }
 
-/** A new line may only record what the kernel has anyway. */
-function effects({ value, live }: PlainObject, facts: SysctlFacts): readonly string[] {
-  if (facts.stored !== undefined || live === false || facts.live === undefined) return [];
-  return facts.live === normalValue(String(value)) ? [] : ["changes the value of the running kernel"];
+/** A new line often only records the value that the kernel has already, so the plan points out when it does not. */
+function describeLiveChange(
+  { value, live }: Settings<SysctlSettings>,
+  facts: SysctlFacts,
+): readonly string[] {
+  if (facts.stored !== undefined || !live || facts.live === undefined) return [];
+  return facts.live === normalValue(value) ? [] : ["changes the value of the running kernel"];
 }
 
-/** The kernel comes first: what it rejects never reaches the file. */
-function operate(want: PlainObject, facts: SysctlFacts): readonly Operation[] {
-  const value = setting(want, "value")?.trim();
-  if (value === undefined) return [];
-  const name = dottedName(String(want.name));
+/** Sets the live value first, so that a value which the kernel rejects never reaches the file. */
+function setParameter({ desired, facts }: ApplyRequest<SysctlSettings, SysctlFacts>): readonly Operation[] {
+  if (desired.value === ignored) return [];
+  const value = desired.value.trim();
+  const name = dottedName(desired.name);
   const isStored = facts.stored !== undefined && normalValue(facts.stored) === normalValue(value);
   const isLive =
-    facts.live === undefined ? isStored : [normalValue(value), want.effective].includes(facts.live);
+    facts.live === undefined ? isStored : [normalValue(value), desired.effective].includes(facts.live);
   const content = withEntry(facts.file, assigns(name), `${name} = ${value}`);
   const restore = facts.isStale && facts.live !== undefined ? [setLive(name, value, facts.live)] : [];
   const live = isLive ? restore : [setLive(name, value)];
   return [
-    ...(want.live === false || !facts.exists ? [] : live),
-    ...(isStored ? [] : writeText(facts.file, content, systemFile(fileOf(want)))),
+    ...(!desired.live || !facts.exists ? [] : live),
+    ...(isStored ? [] : writeText(facts.file, content, systemFile(configPath(desired)))),
   ];
 }
 
@@ -171,13 +191,22 @@ printf '%s\n' "$*"
     },
   );
 
-function outcome({ value }: PlainObject, answers: readonly CommandAnswer[], prior?: PlainObject): Effect {
-  const printed = answers[0]?.stdout.toString("utf8");
-  return { attributes: { effective: normalValue(printed || String(value ?? prior?.value)) }, changed: true };
+function recordEffectiveValue({
+  settings,
+  prior,
+  responses,
+}: ResultRequest<SysctlSettings>): ApplyResult<SysctlSettings> {
+  const printed = responses[0]?.stdout.toString("utf8");
+  const effective = normalValue(printed || String(settings.value ?? prior?.value));
+  return { attributes: { effective }, changed: true };
 }
 
-function remove(prior: PlainObject, { file }: SysctlFacts): readonly Operation[] {
-  const rest = withEntry(file, assigns(dottedName(String(prior.name))), undefined);
-  // An empty file of another name may be there to mask a vendor's.
-  return writeRemainder(file, rest, systemFile(fileOf(prior)), prior.file === null);
+function removeLine({
+  prior,
+  facts: { file },
+  isSet,
+}: DeleteRequest<SysctlSettings, SysctlFacts>): readonly Operation[] {
+  const rest = withEntry(file, assigns(dottedName(prior.name)), undefined);
+  // Only the default file is deleted when it is empty. An empty file of another name may exist to mask a vendor's file.
+  return writeRemainder(file, rest, systemFile(configPath(prior)), !isSet("file"));
 }

@@ -3,10 +3,11 @@
  */
 
 import { script } from "../../../host/shell/script.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import type { Facts } from "../../framework/reading.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
+import { definite } from "../../framework/typed-settings.ts";
 
 export const zoneDirectory = "/usr/share/zoneinfo";
 
@@ -20,10 +21,11 @@ export interface TimezoneFacts {
   readonly choices: readonly string[] | undefined;
 }
 
-export const timezoneFacts: Facts<TimezoneFacts> = {
-  subject: (object) => setting(object, "name") ?? "",
-  ask: (names) =>
-    askSections(script`zones=${zoneDirectory}
+export const timezoneFacts: FactQuery<TimezoneFacts, string, { readonly name: MaybeUnknown<string | null> }> =
+  {
+    subject: ({ name }) => definite(name) ?? "",
+    ask: (names) =>
+      askSections(script`zones=${zoneDirectory}
 for name in ${names}; do
   c3x_section "zone $name"
   if [ /etc/localtime -ef "$zones/$name" ]; then printf %s "$name"
@@ -43,15 +45,15 @@ for name in ${names}; do
     if [ -f "$zone" ]; then printf '%s\n' "\${zone#"$zones"/}"; fi
   done
 done`),
-  parse(stdout, names) {
-    const sections = parseSections(stdout);
-    return names.map((name) => ({
-      state: "present",
-      facts: {
-        zone: (sections.get(`zone ${name}`) ?? "").trim().replace(/^.*\/zoneinfo\//, ""),
-        recorded: sections.get(`recorded ${name}`),
-        choices: sections.has(`choices ${name}`) ? rowsOf(sections.get(`choices ${name}`)) : undefined,
-      },
-    }));
-  },
-};
+    parse(stdout, names) {
+      const sections = parseSections(stdout);
+      return names.map((name) => ({
+        state: "present",
+        facts: {
+          zone: (sections.get(`zone ${name}`) ?? "").trim().replace(/^.*\/zoneinfo\//, ""),
+          recorded: sections.get(`recorded ${name}`),
+          choices: sections.has(`choices ${name}`) ? rowsOf(sections.get(`choices ${name}`)) : undefined,
+        },
+      }));
+    },
+  };

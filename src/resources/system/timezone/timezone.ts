@@ -10,72 +10,70 @@
  */
 
 import { posix } from "node:path";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { nearest } from "../../../diagnostics/nearest.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { string } from "../../../values/schema/schema.ts";
 import { matching } from "../../framework/checks.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { driftedValues } from "../../framework/compare-settings.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { lastingIfMisspelled, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { makeLink } from "../../framework/paths/make-link.ts";
-import { hostResource } from "../../framework/settings.ts";
+import type { Problems } from "../../framework/step-definition.ts";
 import { systemFile } from "../../framework/system/config-files.ts";
-import { converging } from "../../framework/system/converge.ts";
-import { observeViews } from "../../framework/system/observe.ts";
 import { putContent } from "../../framework/text/write.ts";
+import { definite, ignored } from "../../framework/typed-settings.ts";
 import { type TimezoneFacts, timezoneFacts, zoneDirectory } from "./facts.ts";
 
-const schema = hostResource(
-  "The host's time zone. Running programs such as cron keep the old one until a handler restarts them. Removing the step leaves the zone.",
-  {
-    name: string({
-      required: true,
-      observed: true,
-      describe: "A name of the tz database: `Europe/Berlin`, `UTC`.",
-      check: matching(
-        /^[A-Z][\w+-]*(?:\/[\w+-]+)*$/,
-        'the name of a zone such as "UTC" or "America/New_York"',
-      ),
-    }),
-  },
-);
+const timezoneSettings = {
+  name: string({
+    required: true,
+    observed: true,
+    describe: "A name of the tz database: `Europe/Berlin`, `UTC`.",
+    check: matching(/^[A-Z][\w+-]*(?:\/[\w+-]+)*$/, 'the name of a zone such as "UTC" or "America/New_York"'),
+  }),
+};
 
-export const timezoneKind: StepKind<TimezoneFacts> = {
-  role: "step",
+export const timezoneKind = defineStep({
   name: "timezone",
-  type: "conn3x_timezone",
+  description:
+    "The host's time zone. Running programs such as cron keep the old one until a handler restarts them. Removing the step leaves the zone.",
   example: `step "zone" {
   timezone {
     name = "Europe/Berlin"
   }
 }`,
-  id: { from: [], of: () => "timezone" },
-  title: () => "",
-  imported: () => ({}),
-  facts: timezoneFacts,
-  observe: ({ zone, recorded }, object) => observeViews(schema, object, { name: zone }, { name: recorded }),
-  exclusive: () => "/etc/localtime",
-  ...converging({ noun: "time zone", schema, obstacle: findObstacle, operate }),
-};
+  settings: timezoneSettings,
+  occupies: { id: { from: [], format: () => "timezone" }, lock: () => "/etc/localtime" },
+  read: {
+    query: timezoneFacts,
+    values: ({ settings, facts }) =>
+      driftedValues(timezoneSettings, settings, { name: facts.zone }, { name: facts.recorded }),
+    onFailure: reportReadFailure("time zone"),
+  },
+  preconditions: ({ known, facts }) => checkZoneExists(definite(known?.name), facts),
+  apply: ({ desired, facts }) => (desired.name === ignored ? [] : setZone(desired.name, facts)),
+  import: { parse: () => ({}) },
+  display: { title: () => "" },
+});
 
-function findObstacle({ name }: PlainObject, { zone, choices }: TimezoneFacts): Diagnostic | undefined {
+function checkZoneExists(name: string | undefined, { zone, choices }: TimezoneFacts): Problems {
   // A host without any zones is on UTC.
-  if (typeof name !== "string" || choices === undefined || (name === "UTC" && zone === name))
-    return undefined;
+  if (name === undefined || choices === undefined || (name === "UTC" && zone === name)) return undefined;
   const sameCity = choices.find((one) => posix.basename(one) === posix.basename(name));
   const near = nearest(name, choices) ?? sameCity;
   const listing =
     choices.length === 0 ? "Install tzdata in an earlier step." : "`timedatectl list-timezones` lists them.";
   const advice = near === undefined ? listing : `Did you mean "${near}"?`;
-  return lastingIfMisspelled(
-    near !== undefined,
-    obstacle("name", "unknown-time-zone", "No such time zone", `The host has no zone ${name}. ${advice}`),
+  const error = obstacle(
+    "name",
+    "unknown-time-zone",
+    "No such time zone",
+    `The host has no zone ${name}. ${advice}`,
   );
+  return [lastingIfMisspelled(near !== undefined, error)];
 }
 
-function operate({ name }: PlainObject, { zone, recorded }: TimezoneFacts): readonly Operation[] {
-  if (typeof name !== "string") return [];
+function setZone(name: string, { zone, recorded }: TimezoneFacts): readonly Operation[] {
   const link = { path: "/etc/localtime", target: `${zoneDirectory}/${name}`, kind: "symbolic" };
   return [
     ...(zone === name ? [] : [makeLink(link, "file")]),

@@ -15,7 +15,7 @@ import type { Operation } from "../../../framework/operation.ts";
 import { printablePath } from "../../../framework/paths/checks.ts";
 import { mostOfContents } from "../../../framework/paths/file-contents.ts";
 import { setting } from "../../../framework/paths/settings.ts";
-import type { Facts, Found } from "../../../framework/reading.ts";
+import type { FactQuery, Found } from "../../../framework/reading.ts";
 import { askRecords, parseRecords, type Sections } from "../../../framework/sections.ts";
 import { insertLine, joinLines, newLine, splitLines, type TextLine } from "../../../framework/text/lines.ts";
 import { parseTextFile, textFunction } from "../../../framework/text/read-located.ts";
@@ -106,7 +106,7 @@ export function askSshFile(location: string): Script {
 export const parseSshFile = (record: Sections, location: string): Found<SshFile> =>
   inHome(location) ? parseInHome(record) : parseFile(record, plainPath(location));
 
-export const sshFileFacts = (locate: Locate): Facts<SshFile> => ({
+export const sshFileFacts = (locate: Locate): FactQuery<SshFile> => ({
   subject: locate,
   hidesAnswer: true,
   most: mostOfContents,

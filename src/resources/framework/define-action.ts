@@ -1,0 +1,69 @@
+/**
+ * @module Defines the kinds that handlers run.
+ */
+import type { PlainObject } from "../../values/plain.ts";
+import { commonMembers, definedMembers, idMember, RequestBuilder } from "./definition-members.ts";
+import type { ActionKind, HostLook, Renewal, Start } from "./kind.ts";
+import type { Operation } from "./operation.ts";
+import { hostResource } from "./settings.ts";
+import type {
+  CommonDefinition,
+  DisplayHooks,
+  IdHooks,
+  ModifyRequest,
+  ValidateRequest,
+} from "./step-definition.ts";
+import type { SettingDeclarations, Settings } from "./typed-settings.ts";
+
+/** The input of {@link ActionDefinition.run}. */
+export interface RunRequest<S> {
+  readonly settings: Settings<S>;
+  /** Set if this run has started the service that the action restarts, and has changed nothing on the host since. */
+  readonly started: Start | undefined;
+}
+
+/** A kind that runs operations when its triggers change, and has nothing to read on the host (C9, C10). */
+export interface ActionDefinition<S> extends CommonDefinition<S> {
+  readonly id: Pick<IdHooks<NoInfer<S>, never>, "from" | "format">;
+  readonly plan: {
+    /** Decides when the action runs again. `runAgainOnTriggers` implements the usual rule. */
+    readonly modify: (request: ModifyRequest<NoInfer<S>>) => void;
+    /** Returns a check of the host for a planned run, or undefined if there is nothing to check yet. */
+    readonly check?: (request: ValidateRequest<NoInfer<S>>) => HostLook | undefined;
+  };
+  /** Returns the operations of the action. */
+  readonly run: (request: RunRequest<NoInfer<S>>) => readonly Operation[];
+  /**
+   * Splits {@link run} into the change and the operations that only watch its result, or returns undefined if it cannot be split.
+   * The next handler does not wait for the second part.
+   */
+  readonly runInParts?: (
+    request: RunRequest<NoInfer<S>>,
+  ) => Readonly<Record<"run" | "watch", readonly Operation[]>> | undefined;
+  /** Set if the action only restarts or reloads something, so that a redundant run can be skipped. */
+  readonly restarts?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => Renewal;
+  readonly display?: DisplayHooks<NoInfer<S>>;
+}
+
+/**
+ * Defines a kind for handlers. Its resource type is `conn3x_NAME_action`.
+ *
+ * @throws TypeError if the id does not include every required identity setting
+ */
+export function defineAction<S extends SettingDeclarations>(definition: ActionDefinition<S>): ActionKind {
+  const { name, description, settings, id, plan, run, runInParts, restarts } = definition;
+  const requests = new RequestBuilder<S>(settings);
+  const typed = (object: PlainObject): Settings<S> => requests.settings.typed(object);
+  const { check } = plan;
+  return definedMembers<ActionKind>({
+    role: "action",
+    type: `conn3x_${name}_action`,
+    schema: hostResource(description, settings),
+    ...commonMembers(definition, requests),
+    id: idMember(name, settings, id, requests),
+    planCheck: check && ((object) => check(requests.config(object))),
+    run: (object, started) => run({ settings: typed(object), started }),
+    runInParts: runInParts && ((object, started) => runInParts({ settings: typed(object), started })),
+    renewal: restarts && ((object) => restarts({ settings: typed(object) })),
+  });
+}

@@ -1,0 +1,220 @@
+import { describe, expect, expectTypeOf, test } from "vitest";
+import { raw } from "../../host/shell/script.ts";
+import { bool, number, oneOf, string, stringList } from "../../values/schema/schema.ts";
+import { Unknown } from "../../values/value.ts";
+import { defineStep } from "./define-step.ts";
+import { notKnownYet, obstacle, warningAt } from "./obstacles.ts";
+import type { Operation } from "./operation.ts";
+import type { FactQuery } from "./reading.ts";
+import type { StepDefinition } from "./step-definition.ts";
+import { present, testObject } from "./testing/test-object.ts";
+import {
+  type Config,
+  type Desired,
+  type Ignored,
+  ignored,
+  type Planned,
+  type Stored,
+} from "./typed-settings.ts";
+
+const settings = {
+  name: string({ required: true, identity: true, describe: "" }),
+  value: string({ required: true, observed: true, describe: "" }),
+  live: bool({ optional: true, standard: true, describe: "" }),
+  state: oneOf(["on", "off"], { optional: true, observed: true, standard: "on", describe: "" }),
+  owner: string({ optional: true, observed: true, describe: "" }),
+  tags: stringList({ required: true, observed: true, inheritsHostValue: true, describe: "" }),
+  size: number({ computed: true, describe: "" }),
+};
+type S = typeof settings;
+type Facts = { readonly state: "on" | "off" };
+
+const query: FactQuery<Facts, string, Planned<S>> = {
+  subject: ({ name }) => name,
+  ask: () => raw(""),
+  parse: () => [],
+};
+const operation: Operation = { do: "script", script: raw(":"), purpose: "test", own: false };
+const base: StepDefinition<S, Facts, string, never> = {
+  name: "test_switch",
+  description: "",
+  settings,
+  occupies: { id: { from: ["name"], format: (request) => request.settings.name } },
+  read: { query, values: ({ facts }) => ({ state: facts.state }) },
+  apply: () => [operation],
+};
+const object = testObject(defineStep(base), { name: "a", value: "1", tags: [] });
+const on = present({ state: "on" });
+
+// `npm run check` runs these assertions through tsc. An unused `@ts-expect-error` is an error too.
+describe("the inferred types", () => {
+  test("follow the flags and the phase", () => {
+    expectTypeOf<Desired<S>>().toEqualTypeOf<{
+      readonly name: string;
+      readonly value: string | Ignored;
+      readonly live: boolean;
+      readonly state: "on" | "off" | Ignored;
+      readonly owner: string | null;
+      readonly tags: readonly string[];
+      readonly size: number | null;
+    }>();
+    expectTypeOf<Stored<S>["value"]>().toEqualTypeOf<string | null>();
+    expectTypeOf<Config<S>["name"]>().toEqualTypeOf<string | Unknown>();
+    expectTypeOf<Planned<S>["name"]>().toEqualTypeOf<string>();
+    expectTypeOf<Planned<S>["live"]>().toEqualTypeOf<boolean | Unknown>();
+    expectTypeOf<Planned<S>["tags"]>().toEqualTypeOf<readonly (string | Unknown)[] | Unknown | null>();
+  });
+
+  test("reject misspelt and mistyped settings in every group of hooks", () => {
+    defineStep({
+      name: "test_switch",
+      description: "",
+      settings,
+      // @ts-expect-error The setting is called `value`.
+      validate: ({ config }) => (config.vlaue ? [] : []),
+      // @ts-expect-error The setting is called `name`.
+      occupies: { id: { from: ["name", "nmae"], format: () => "" } },
+      // @ts-expect-error `state` is not a boolean.
+      read: { query, values: () => ({ state: true }) },
+      plan: {
+        modify({ diff }) {
+          // @ts-expect-error The setting is called `live`.
+          diff.hasChange("lvie");
+          // @ts-expect-error `size` is a number.
+          diff.setNew("size", "1");
+        },
+        // @ts-expect-error The value may be unknown during a plan.
+        check: ({ planned }) => (planned.value?.trim() ? [] : []),
+      },
+      apply({ desired, facts, isSet }) {
+        // @ts-expect-error The setting is called `live`.
+        desired.lvie;
+        // @ts-expect-error The value may be externally managed.
+        desired.value.trim();
+        // @ts-expect-error "of" is not one of the choices.
+        desired.state === "of";
+        // @ts-expect-error The facts have no such member.
+        facts.status;
+        // @ts-expect-error The setting is called `owner`.
+        isSet("onwer");
+        return [];
+      },
+      // @ts-expect-error The setting is called `name`.
+      import: { parse: () => ({ nmae: "a" }) },
+      // @ts-expect-error The attribute is called `size`.
+      display: { hidden: ["sise"] },
+    });
+  });
+
+  test("reject a misspelt setting beside correct ones in a result", () => {
+    defineStep({
+      name: "test_switch",
+      description: "",
+      settings,
+      occupies: base.occupies,
+      // @ts-expect-error The setting is called `owner`.
+      read: { query, values: () => ({ value: "1", onwer: "root" }) },
+      apply: () => [],
+    });
+  });
+
+  test("reject misspelt options and mistyped defaults", () => {
+    // @ts-expect-error The option is called `required`.
+    string({ requried: true, describe: "" });
+    // @ts-expect-error The default of a boolean must be a boolean.
+    bool({ optional: true, standard: "true", describe: "" });
+    // @ts-expect-error The default must be one of the choices.
+    oneOf(["on", "off"], { optional: true, standard: "auto", describe: "" });
+  });
+});
+
+describe("settings", () => {
+  function desiredFor(...[want, found, prior]: Parameters<ReturnType<typeof defineStep>["operate"]>) {
+    let seen: Desired<S> | undefined;
+    const apply: typeof base.apply = ({ desired }) => {
+      seen = desired;
+      return [];
+    };
+    defineStep({ ...base, apply }).operate(want, found, prior);
+    return seen;
+  }
+
+  test("have their defaults when a hook receives them", () => {
+    expect(desiredFor(object, on)).toMatchObject({ live: true, state: "on", owner: null });
+    expect(desiredFor({ ...object, live: false }, on)).toMatchObject({ live: false });
+  });
+
+  test("are marked as ignored in an update, unless null already means that they are not managed", () => {
+    const want = { ...object, value: null, drift: { mode: null, ignore: ["value", "state", "owner"] } };
+    expect(desiredFor(want, on, object)).toMatchObject({ value: ignored, state: ignored, owner: null });
+  });
+
+  test("are not ignored while the object is created", () => {
+    expect(desiredFor({ ...object, drift: { mode: null, ignore: ["state"] } }, on)).toMatchObject({
+      state: "on",
+    });
+  });
+
+  test("stay unset in the state while the host has the default", () => {
+    const kind = defineStep(base);
+    expect(kind.observe({ state: "on" }, object)).toEqual(object);
+    expect(kind.observe({ state: "off" }, object)).toEqual({ ...object, state: "off" });
+  });
+
+  test("are not `known` while a configured value is unknown", () => {
+    const seen: unknown[] = [];
+    const kind = defineStep({ ...base, plan: { check: ({ known }) => void seen.push(known?.size) } });
+    kind.planCheck!({ ...object, size: new Unknown() }, on);
+    kind.planCheck!({ ...object, size: 1, tags: [new Unknown()] }, on);
+    expect(seen).toEqual([null, undefined]);
+  });
+
+  test("must be part of the id if they are a required identity", () => {
+    expect(() => defineStep({ ...base, occupies: { id: { from: [], format: () => "" } } })).toThrow('"name"');
+  });
+});
+
+describe("an unmet precondition", () => {
+  const kind = defineStep({
+    ...base,
+    preconditions: () => [obstacle("name", "test-error", "Error", "Detail.")],
+    plan: { check: () => [warningAt("name", "test-warning", "Warning", "Detail.")] },
+  });
+
+  test("is an error in the plan, beside the warnings", () => {
+    expect(kind.planCheck!(object, on).map(({ code }) => code)).toEqual(["test-error", "test-warning"]);
+  });
+
+  test("stops the apply before any operation", () => {
+    expect(kind.operate(object, on)).toMatchObject([{ do: "refuse", code: "test-error" }]);
+  });
+});
+
+describe("a failed read", () => {
+  const kind = defineStep({ ...base, preconditions: () => [], delete: () => [operation] });
+  const unreadable = { state: "unreadable", why: "is locked" } as const;
+
+  test("fails the plan, the apply and the deletion with its cause", () => {
+    const detail = "The test switch is locked.";
+    expect(kind.planCheck!(object, unreadable)).toMatchObject([{ severity: "error", detail }]);
+    expect(kind.operate(object, unreadable)).toMatchObject([{ do: "refuse", detail }]);
+    expect(kind.remove(object, unreadable)).toMatchObject([{ do: "refuse", detail }]);
+  });
+
+  test("is not reported by a plan if the subject is not known yet", () => {
+    expect(kind.planCheck!(object, notKnownYet)).toEqual([]);
+  });
+
+  test("includes an absent object, unless the kind has facts for that case", () => {
+    expect(kind.operate(object, { state: "absent" })).toMatchObject([{ do: "refuse" }]);
+    const accepting = defineStep({
+      name: "test_switch",
+      description: "",
+      settings,
+      occupies: base.occupies,
+      read: { query, absent: null, values: () => ({}) },
+      apply: ({ facts }) => (facts === null ? [operation] : []),
+    });
+    expect(accepting.operate(object, { state: "absent" })).toEqual([operation]);
+  });
+});

@@ -1,0 +1,320 @@
+/**
+ * @module Builds the untyped kind that the core calls from a typed definition.
+ */
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Plain, PlainObject } from "../../values/plain.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
+import {
+  commonMembers,
+  definedMembers,
+  idMember,
+  RequestBuilder,
+  withoutUndefined,
+} from "./definition-members.ts";
+import type { StepKind } from "./kind.ts";
+import { asRefusal, cannotRead, notKnownYet } from "./obstacles.ts";
+import type { Refusal } from "./operation.ts";
+import type { PlanContext } from "./plan-context.ts";
+import type { Found } from "./reading.ts";
+import type { DecidedStep, InSeries, ReadStep } from "./series.ts";
+import { hostResource } from "./settings.ts";
+import type { BatchHooks, ReadFailureRequest, StepDefinition } from "./step-definition.ts";
+import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } from "./typed-settings.ts";
+
+/**
+ * Defines a step kind. The types of the settings and of the facts are inferred, and every hook is checked against them.
+ *
+ * @returns the kind, for the list in `src/resources/index.ts` or for a plug-in's export `kinds`
+ * @throws TypeError if the id does not include every required identity setting
+ * @example
+ * export const motd = defineStep({
+ *   name: "motd",
+ *   description: "The message of the day.",
+ *   settings: { text: string({ required: true, observed: true, describe: "The message." }) },
+ *   occupies: { id: { from: [], format: () => "motd" } },
+ *   read: { query: textFileFacts(() => ["/etc/motd", true]), values: ({ facts }) => ({ text: textOf(facts) }) },
+ *   apply: ({ desired, facts }) => (desired.text === ignored ? [] : writeText(facts, desired.text, systemFile("/etc/motd"))),
+ * });
+ */
+export function defineStep<
+  S extends SettingDeclarations,
+  F,
+  Q extends Plain,
+  A = never,
+  N extends string = never,
+>(definition: StepDefinition<S, F, Q, A, N>): StepKind<unknown, Plain> {
+  const requests = new RequestBuilder<S>(definition.settings);
+  const type = `conn3x_${definition.name}`;
+  const kind = definedMembers<StepKind<F, Q>>({
+    role: "step",
+    type,
+    schema: buildSchema(definition),
+    ...commonMembers(definition, requests),
+    ...occupancyMembers(definition, requests),
+    ...readMembers(definition, requests),
+    ...planMembers(definition, requests),
+    ...changeMembers(definition, requests),
+    ...removalMembers(definition, requests),
+    ...executionMembers(definition, requests, type),
+    asFound: requests.settings.flagged("inheritsHostValue"),
+    explicitOnly: requests.settings.flagged("explicitOnly"),
+    advice: requests.settings.flagged("permissionOnly"),
+  });
+  // Only the kind knows the type of its facts. The core passes them from one hook to the next.
+  return kind as unknown as StepKind<unknown, Plain>;
+}
+
+/**
+ * Returns a `read.onFailure` hook that reports the cause as an error.
+ *
+ * @param noun the name of the object in the message: `cron job`
+ */
+export const reportReadFailure =
+  (noun: string) =>
+  ({ failure, phase }: Pick<ReadFailureRequest<unknown>, "failure" | "phase">): readonly Refusal[] =>
+    phase === "plan" && failure === notKnownYet ? [] : [cannotRead(`The ${noun}`, failure)];
+
+type Members<F, Q extends Plain> = { readonly [K in keyof StepKind<F, Q>]?: StepKind<F, Q>[K] | undefined };
+
+function buildSchema<S extends SettingDeclarations, F, Q extends Plain, A>({
+  description,
+  settings,
+  occupies: { paths },
+  read: { upgrade },
+}: StepDefinition<S, F, Q, A>): ResourceSchema {
+  return {
+    ...hostResource(description, settings),
+    ...(paths && { paths }),
+    ...(upgrade && {
+      version: upgrade.version,
+      upgrade: (stored, version) => upgrade.convert({ stored, version }),
+    }),
+  };
+}
+
+const factsIfPresent = <F>(found: Found<F>): F | undefined =>
+  found.state === "present" ? found.facts : undefined;
+
+function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
+  { name, settings, occupies }: StepDefinition<S, F, Q, A>,
+  requests: RequestBuilder<S>,
+): Members<F, Q> {
+  const { id, lock, members, provides, removes, displaces, createsContainer } = occupies;
+  const withDeclared = members?.withDeclared;
+  return {
+    id: idMember(name, settings, id, requests),
+    exclusive: lock && ((object) => lock(requests.object(object))),
+    provides: provides && ((object) => provides(requests.object(object))),
+    takesAway: removes && ((object) => removes(requests.object(object))),
+    removes: displaces && ((object, facts) => displaces({ ...requests.object(object), facts })),
+    makesHolder: createsContainer && ((found) => createsContainer({ facts: factsIfPresent(found) })),
+    members: members && {
+      declared: (object) => members.declared(requests.object(object)),
+      existing: (facts, object) => members.existing({ ...requests.object(object), facts }),
+      filter: (object, keeps) =>
+        requests.settings.merge(object, members.filter({ prior: requests.stored(object), keeps })),
+      ...(withDeclared && {
+        withDeclared: (facts, isDeclared, stored) =>
+          withDeclared({ facts, isDeclared, prior: requests.stored(stored) }),
+      }),
+    },
+  };
+}
+
+function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
+  { read, import: importHooks }: StepDefinition<S, F, Q, A>,
+  requests: RequestBuilder<S>,
+): Members<F, Q> {
+  const { query, followUp, exists, isPresent, values, exactNames, fingerprint, isUnconfirmed } = read;
+  const readRequest = (facts: F, object: PlainObject) => ({
+    settings: requests.stored(object),
+    isSet: requests.isSet(object),
+    isImport: object.id === null,
+    facts,
+  });
+  return {
+    facts: { ...query, subject: (object) => query.subject(requests.settings.typed(object)) },
+    closer: followUp && {
+      ask: (facts, object, purpose) => followUp.ask({ ...requests.object(object), facts, purpose }),
+      parse: (response, facts) => followUp.parse({ response, facts }),
+    },
+    isOurs:
+      exists &&
+      ((facts, object, wasCreated) =>
+        exists({ ...requests.object(object), facts, wasCreated, isImport: object.id === null })),
+    isThere: isPresent && ((facts) => isPresent({ facts })),
+    observe: (facts, object) => requests.settings.merge(object, values(readRequest(facts, object))),
+    exact:
+      exactNames &&
+      ((facts, observed) => exactNames(readRequest(facts, observed)) as Record<string, string | null>),
+    fingerprint: fingerprint && ((facts, setting) => fingerprint({ facts, setting })),
+    isOnTrial: isUnconfirmed && ((facts) => isUnconfirmed({ facts })),
+    imported: importHooks && ((id) => withoutUndefined(importHooks.parse({ id }))),
+    importForm: importHooks?.format,
+  };
+}
+
+function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
+  { plan = {} }: StepDefinition<S, F, Q, A>,
+  requests: RequestBuilder<S>,
+): Members<F, Q> {
+  const { localTree, needs, sideEffects, contents, predict } = plan;
+  return {
+    localTree: localTree && ((config) => localTree(requests.config(config))),
+    needs: needs && ((object, localFiles) => needs({ ...requests.plan(object), localFiles })),
+    besides:
+      sideEffects &&
+      ((facts, object, removals) => {
+        const effects = sideEffects({ ...requests.plan(object), facts, removals });
+        const isEmpty = effects === undefined || (effects.text.length === 0 && effects.removes === undefined);
+        return isEmpty ? undefined : { removes: [], ...effects };
+      }),
+    contents:
+      contents && ((facts, object, localFiles) => contents({ ...requests.plan(object), facts, localFiles })),
+    predict:
+      predict &&
+      ((found, object) =>
+        withoutUndefined(predict({ ...requests.plan(object), facts: factsIfPresent(found) }))),
+  };
+}
+
+/** Returns the members that must not continue after a failed read or an unmet precondition. */
+function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
+  definition: StepDefinition<S, F, Q, A>,
+  requests: RequestBuilder<S>,
+): Members<F, Q> {
+  const { name, read, preconditions, plan } = definition;
+  const onFailure = read.onFailure ?? reportReadFailure(name.replaceAll("_", " "));
+
+  /** Calls `proceed` with the facts, or reports that there are none. */
+  function withFacts<T>(
+    found: Found<F>,
+    request: {
+      object: PlainObject;
+      phase: ReadFailureRequest<S>["phase"];
+      context?: PlanContext | undefined;
+    },
+    report: (problem: Diagnostic | Refusal) => T,
+    proceed: (facts: F | A) => readonly T[],
+  ): readonly T[] {
+    if (found.state === "present") return proceed(found.facts);
+    if (found.state === "absent" && read.absent !== undefined) return proceed(read.absent);
+    const { object, phase, context } = request;
+    return onFailure({ ...requests.object(object), failure: found, phase, context }).map(report);
+  }
+
+  const planCheck: StepKind<F, Q>["planCheck"] = (object, found, context) =>
+    withFacts(found, { object, phase: "plan", context }, asDiagnostic, (facts) => {
+      const prior = context?.prior && requests.stored(context.prior);
+      const request = { ...requests.plan(object), facts, realNames: found.realNames, prior };
+      const unmet = preconditions?.({ ...request, known: request.known as Desired<S> | undefined }) ?? [];
+      return [
+        ...unmet,
+        ...(plan?.check?.({ ...request, context, meetsPreconditions: unmet.length === 0 }) ?? []),
+      ];
+    });
+
+  return {
+    // Without a check, a plan does not have to read the host for an update.
+    planCheck: (preconditions ?? plan?.check ?? read.onFailure) && planCheck,
+    operate: (object, found, stored, changing, removals) =>
+      withFacts(found, { object, phase: "apply" }, asRefusal, (facts) => {
+        const desired = requests.settings.desired(object, stored !== undefined && found.state === "present");
+        const prior = stored && requests.stored(stored);
+        const request = { facts, realNames: found.realNames, prior, isSet: requests.isSet(object) };
+        const unmet = preconditions?.({
+          ...request,
+          planned: requests.settings.typed(object),
+          known: desired,
+        });
+        if (unmet?.length) return unmet.map(asRefusal);
+        const isIgnored = (setting: string) => ignoredSettings(object).includes(setting);
+        return definition.apply({ ...request, desired, isIgnored, changing, removals });
+      }),
+    remove: (object, found, createdContainer = false, removals = undefined) =>
+      withFacts(found, { object, phase: "delete" }, asRefusal, (facts) => {
+        const request = { facts, realNames: found.realNames, prior: requests.stored(object) };
+        return (
+          definition.delete?.({ ...request, isSet: requests.isSet(object), createdContainer, removals }) ?? []
+        );
+      }),
+  };
+}
+
+const asDiagnostic = (problem: Diagnostic | Refusal): Diagnostic =>
+  "severity" in problem ? problem : errorDiagnostic(problem.code, problem.summary, problem.detail);
+
+function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
+  { removal = {} }: StepDefinition<S, F, Q, A>,
+  requests: RequestBuilder<S>,
+): Members<F, Q> {
+  const { keepsByDefault, asSettings, checkLeftovers, dataLoss } = removal;
+  const { onDelete, onApply } = dataLoss ?? {};
+  return {
+    keepsUnlessAsked: keepsByDefault,
+    gone:
+      asSettings &&
+      ((prior) => requests.settings.merge(prior, asSettings({ prior: requests.stored(prior) }))),
+    leftover: checkLeftovers && ((prior) => checkLeftovers({ prior: requests.stored(prior) })),
+    dataLoss: dataLoss && {
+      location: dataLoss.location,
+      ...(onDelete && { onRemoval: (prior) => onDelete({ prior: requests.stored(prior) }) }),
+      ...(onApply && { onApply: (object, facts) => onApply({ ...requests.config(object), facts }) }),
+    },
+  };
+}
+
+function executionMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
+  { read, execution = {} }: StepDefinition<S, F, Q, A>,
+  requests: RequestBuilder<S>,
+  type: string,
+): Members<F, Q> {
+  const { batch, result, started, explainMismatch } = execution;
+  const applied = (object: PlainObject, prior: PlainObject | undefined) => ({
+    settings: requests.stored(object),
+    prior: prior && requests.stored(prior),
+  });
+  return {
+    series: batch && batchMember(batch, requests, type),
+    outcome:
+      result &&
+      ((object, responses, prior) => {
+        const { attributes, changed } = result({ ...applied(object, prior), responses });
+        return { attributes: withoutUndefined(attributes), changed };
+      }),
+    starts:
+      started &&
+      ((object, found, after, prior) => {
+        const before = found.state === "absent" ? read.absent : factsIfPresent(found);
+        return before === undefined ? undefined : started({ ...applied(object, prior), before, after });
+      }),
+    explainMismatch:
+      explainMismatch &&
+      ((object, after, show) => explainMismatch({ settings: requests.stored(object), after, show })),
+  };
+}
+
+function batchMember<S extends SettingDeclarations, F>(
+  { group, predict, merge }: BatchHooks<S, F>,
+  requests: RequestBuilder<S>,
+  type: string,
+): InSeries<F> {
+  const typed = <T extends ReadStep<F>>(step: T): Omit<T, "want"> & { want: Stored<S> } => ({
+    ...step,
+    want: requests.stored(step.want),
+  });
+  const isOfKind = (step: DecidedStep): step is DecidedStep<F> => step.type === type;
+  return {
+    family: (object) => group(requests.config(object)),
+    predict: (step, earlier) =>
+      predict({
+        step: typed(step),
+        earlier,
+        // A batch can have hundreds of steps, and most kinds never read this list.
+        get earlierOfKind() {
+          return earlier.filter(isOfKind).map(typed);
+        },
+      }),
+    ...(merge && { merge: (steps) => merge({ steps: steps.map(typed) }) }),
+  };
+}

@@ -1,0 +1,137 @@
+/**
+ * @module The parts that `defineStep`, `defineAction` and `defineDataSource` share: the requests that their hooks receive, and
+ * the members that every kind has.
+ */
+import type { ResourceDiff } from "../../revision/resource-diff.ts";
+import type { PlainObject } from "../../values/plain.ts";
+import type { Kind } from "./kind.ts";
+import type { Identifier } from "./name-id.ts";
+import type { ShownInPlan } from "./shown.ts";
+import type {
+  CommonDefinition,
+  DisplayHooks,
+  IdHooks,
+  ObjectRequest,
+  PlanHooks,
+  PlanRequest,
+  SettingsDiff,
+  ValidateRequest,
+} from "./step-definition.ts";
+import {
+  type Displayed,
+  type SettingDeclarations,
+  SettingsConverter,
+  type SomeValues,
+  type Stored,
+} from "./typed-settings.ts";
+
+/** Builds typed requests from the objects of the core. */
+export class RequestBuilder<S extends SettingDeclarations> {
+  readonly settings: SettingsConverter<S>;
+
+  constructor(declarations: S) {
+    this.settings = new SettingsConverter(declarations);
+  }
+
+  isSet(object: PlainObject): (name: string) => boolean {
+    return (name) => (object[name] ?? null) !== null;
+  }
+
+  stored(object: PlainObject): Stored<S> {
+    return this.settings.typed(object);
+  }
+
+  config(object: PlainObject): ValidateRequest<S> {
+    return { config: this.settings.typed(object), isSet: this.isSet(object) };
+  }
+
+  object(object: PlainObject): ObjectRequest<S> {
+    return { settings: this.settings.typed(object), isSet: this.isSet(object) };
+  }
+
+  plan(object: PlainObject): PlanRequest<S> {
+    return {
+      planned: this.settings.typed(object),
+      known: this.settings.known(object),
+      isSet: this.isSet(object),
+    };
+  }
+}
+
+/** Removes the members that are undefined. The core tests whether a kind has a hook before it prepares the hook's input. */
+export const definedMembers = <T>(members: { readonly [K in keyof T]?: T[K] | undefined }): T =>
+  Object.fromEntries(Object.entries(members).filter(([, member]) => member !== undefined)) as T;
+
+/** Returns the values from a hook as an object of the core. */
+export const withoutUndefined = <S>(values: SomeValues<S>): PlainObject =>
+  definedMembers<PlainObject>(values as PlainObject);
+
+type CommonMembers = Pick<Kind, "name" | "example" | "check" | "localFiles" | "plan" | "title" | "shown">;
+
+/** Returns the members that steps and actions share. */
+export function commonMembers<S extends SettingDeclarations>(
+  definition: CommonDefinition<S> & {
+    readonly plan?: Pick<PlanHooks<S, never, never>, "modify">;
+    readonly display?: DisplayHooks<S>;
+  },
+  requests: RequestBuilder<S>,
+): CommonMembers {
+  const { name, example, validate, plan: { modify } = {}, display: { title, ...display } = {} } = definition;
+  // The diff checks every name against the schema at run time, and its type parameter only adds the same check to `tsc`.
+  const typed = (diff: ResourceDiff) => diff as unknown as SettingsDiff<S>;
+  return definedMembers<CommonMembers>({
+    name,
+    example,
+    check: validate && ((config) => validate(requests.config(config)) ?? []),
+    localFiles: requests.settings.flagged("localFile"),
+    plan: modify && ((diff, localFiles, localTree) => modify({ diff: typed(diff), localFiles, localTree })),
+    title: title && ((object) => title({ settings: requests.settings.typed(object) })),
+    shown: Object.keys(display).length === 0 ? undefined : displayMember(display, requests),
+  });
+}
+
+function displayMember<S extends SettingDeclarations>(
+  { details, hidden, names, json, condition, drift, removal }: DisplayHooks<S>,
+  requests: RequestBuilder<S>,
+): ShownInPlan {
+  const displayed = (object: PlainObject): Displayed<S> =>
+    Object.keys(object).length === 0 ? {} : requests.settings.typed(object);
+  return definedMembers<ShownInPlan>({
+    hidden,
+    names: names as ShownInPlan["names"],
+    json,
+    details: details && ((before, after) => details({ before: displayed(before), after: displayed(after) })),
+    condition: condition && ((object) => condition({ settings: displayed(object) })),
+    drift: drift && ((object) => drift({ settings: displayed(object) })),
+    removal: removal && ((object) => removal({ settings: displayed(object) })),
+  });
+}
+
+/**
+ * Returns the identifier of a kind.
+ *
+ * @throws TypeError if the id lacks a required identity setting, which the type `Planned` promises to be known
+ */
+export function idMember<S extends SettingDeclarations, F>(
+  kindName: string,
+  settings: S,
+  { from, format, canonical, equivalent, alias, presumed }: IdHooks<S, F>,
+  requests: RequestBuilder<S>,
+): Identifier {
+  for (const [name, { required, identity }] of Object.entries(settings)) {
+    if (required && identity && !from.includes(name))
+      throw new TypeError(`The id of the kind "${kindName}" must include its identity setting "${name}".`);
+  }
+  const identified = (object: PlainObject) => ({
+    settings: requests.stored(object),
+    isSet: requests.isSet(object),
+  });
+  return definedMembers<Identifier>({
+    from,
+    of: (object) => format(identified(object)),
+    canonical: canonical && ((object, facts) => canonical({ ...identified(object), facts: facts as F })),
+    equivalent: equivalent && ((object) => equivalent(requests.object(object))),
+    alias: alias && ((facts, object) => alias({ ...requests.object(object), facts: facts as F })),
+    presumed: presumed && ((object) => presumed(identified(object))),
+  });
+}

@@ -1,0 +1,171 @@
+/**
+ * @module The types in which a kind sees its settings. They are inferred from the declarations, so a misspelt or mistyped
+ * setting does not compile.
+ *
+ * | Type | Used | May be unknown | May be {@link ignored} |
+ * |---|---|---|---|
+ * | {@link Config} | during validation | every setting | no |
+ * | {@link Planned} | during a plan | every setting except the required identity | no |
+ * | {@link Desired} | during an apply | no | yes |
+ * | {@link Stored} | for the object in the state | no | no |
+ *
+ * In each of them, an unset setting has its default. Null means that the step does not manage the setting, or that a computed
+ * attribute has no value yet.
+ */
+import { isDeepStrictEqual } from "node:util";
+import { isPlainObject, type MaybeUnknown, type Plain, type PlainObject } from "../../values/plain.ts";
+import type { Attribute, AttributeSchema } from "../../values/schema/schema.ts";
+import { Unknown } from "../../values/value.ts";
+import { hasUnknown, stringsOf } from "./plain-settings.ts";
+
+/** The declarations of a kind's settings and computed attributes, by name. */
+export type SettingDeclarations = { readonly [name: string]: Attribute<Plain> };
+
+/**
+ * The value of an externally managed setting that cannot be null otherwise, because it is required or has a default. A setting is
+ * externally managed if `drift.ignore` names it, or if it has drifted under `drift.mode = "warn"`. An apply must leave the host's
+ * value as it is. The symbol is registered because each plug-in has its own copy of this module.
+ */
+export const ignored: unique symbol = Symbol.for("conn3x.ignored");
+
+/** The type of {@link ignored}. */
+export type Ignored = typeof ignored;
+
+type ValueType<A> = A extends Attribute<infer T> ? T : never;
+
+type RequiredIdentity = { readonly required: true; readonly identity: true };
+
+type HasDefault<A> = A extends { readonly computed: true }
+  ? false
+  : A extends { readonly standard: NonNullable<unknown> }
+    ? true
+    : false;
+
+type NullUnlessDefault<A> = HasDefault<A> extends true ? never : null;
+
+type ConfiguredValue<A> =
+  | ValueType<A>
+  | (A extends { readonly required: true } ? never : NullUnlessDefault<A>);
+
+type StoredValue<A> = ValueType<A> | (A extends RequiredIdentity ? never : NullUnlessDefault<A>);
+
+type IgnoredValue<A> = A extends { readonly identity: true } | { readonly inheritsHostValue: true }
+  ? never
+  : A extends { readonly observed: true }
+    ? null extends ConfiguredValue<A>
+      ? never
+      : Ignored
+    : never;
+
+/** The configuration of a step during validation, when any value may still be unknown. */
+export type Config<S> = { readonly [K in keyof S]: MaybeUnknown<ConfiguredValue<S[K]>> };
+
+/** The settings of a step whose configuration is wholly known. */
+export type Settings<S> = { readonly [K in keyof S]: ConfiguredValue<S[K]> };
+
+/** The settings that an apply has to establish on the host. */
+export type Desired<S> = { readonly [K in keyof S]: ConfiguredValue<S[K]> | IgnoredValue<S[K]> };
+
+/** An object from the state. A required setting outside the identity is null after an import, and if the host has no value. */
+export type Stored<S> = { readonly [K in keyof S]: StoredValue<S[K]> };
+
+/** An object whose identity is known. It comes from a plan, in which other values may be unknown, or from the state. */
+export type Planned<S> = {
+  readonly [K in keyof S]: S[K] extends RequiredIdentity ? ValueType<S[K]> : MaybeUnknown<StoredValue<S[K]>>;
+};
+
+/** An object as a plan displays it. A placeholder string replaces each sensitive or unknown value. */
+export type Displayed<S> = { readonly [K in keyof S]?: ValueType<S[K]> | string | null };
+
+/** Values for some of the settings. A missing or undefined one stays as it is. */
+export type SomeValues<S> = { readonly [K in keyof S]?: ValueType<S[K]> | null | undefined };
+
+/** The name of a setting. */
+export type SettingName<S> = keyof S & string;
+
+type WhollyKnown<T> = T extends Unknown | Ignored | null | undefined
+  ? never
+  : T extends readonly (infer E)[]
+    ? readonly Exclude<E, Unknown>[]
+    : T extends object
+      ? { readonly [K in keyof T]: Exclude<T[K], Unknown> }
+      : T;
+
+/** Returns the value of a setting, or undefined if it is null, ignored, or unknown in any part. */
+export function definite<T extends Plain | Ignored | undefined>(value: T): WhollyKnown<T> | undefined {
+  if (value === ignored || value === null || hasUnknown(value as Plain)) return undefined;
+  return value as WhollyKnown<T> | undefined;
+}
+
+/** Converts the untyped objects of the core into the objects that a kind receives, and back. */
+export class SettingsConverter<S> {
+  readonly #attributes: Readonly<Record<string, AttributeSchema>>;
+  readonly #defaults: ReadonlyMap<string, Plain>;
+
+  constructor(attributes: Readonly<Record<string, AttributeSchema>>) {
+    this.#attributes = attributes;
+    this.#defaults = new Map(
+      Object.entries(attributes).flatMap(([name, { standard, computed }]) =>
+        standard === undefined || computed ? [] : [[name, standard]],
+      ),
+    );
+  }
+
+  /** Returns the names of the settings that have a flag, or undefined if there are none. */
+  flagged(flag: keyof AttributeSchema): readonly string[] | undefined {
+    const names = Object.keys(this.#attributes).filter((name) => this.#attributes[name]![flag] === true);
+    return names.length === 0 ? undefined : names;
+  }
+
+  /** Applies the defaults. The caller chooses the type for its phase: the core has validated the object against the schema. */
+  typed<T extends Config<S> | Settings<S> | Stored<S> | Planned<S> | Displayed<S>>(object: PlainObject): T {
+    return this.#withDefaults(object) as T;
+  }
+
+  /** Returns the settings of a planned object, or undefined while a configured one is unknown. Unknown computed values become null. */
+  known(object: PlainObject): Settings<S> | undefined {
+    if (object.when instanceof Unknown) return undefined;
+    const unknown = Object.keys(this.#attributes).filter((name) => hasUnknown(object[name]));
+    if (unknown.some((name) => this.#attributes[name]!.computed !== true)) return undefined;
+    return this.typed({ ...object, ...Object.fromEntries(unknown.map((name) => [name, null])) });
+  }
+
+  /** @param isUpdate whether the object exists, because no setting is externally managed before that */
+  desired(object: PlainObject, isUpdate: boolean): Desired<S> {
+    const names = isUpdate ? ignoredSettings(object).filter((name) => this.#isMarkedWhenIgnored(name)) : [];
+    const marks = Object.fromEntries(names.map((name) => [name, ignored]));
+    return { ...this.#withDefaults(object), ...marks } as Desired<S>;
+  }
+
+  /** Returns the object with values from a kind. An unset setting stays null if the value is its default. */
+  merge(object: PlainObject, values: SomeValues<S>): PlainObject {
+    const merged: Record<string, Plain> = { ...object };
+    for (const [name, value] of Object.entries(values as Record<string, Plain | undefined>)) {
+      const isDefault = object[name] === null && isSameValue(value, this.#defaults.get(name));
+      if (value !== undefined && !isDefault) merged[name] = value;
+    }
+    return merged;
+  }
+
+  #withDefaults(object: PlainObject): PlainObject {
+    let filled: Record<string, Plain> | undefined;
+    for (const [name, value] of this.#defaults) {
+      if (object[name] !== null && object[name] !== undefined) continue;
+      filled ??= { ...object };
+      filled[name] = value;
+    }
+    return filled ?? object;
+  }
+
+  #isMarkedWhenIgnored(name: string): boolean {
+    const { required, observed, identity, inheritsHostValue } = this.#attributes[name] ?? {};
+    return observed === true && !identity && !inheritsHostValue && (required || this.#defaults.has(name));
+  }
+}
+
+/** Returns the settings that the core has set to null because they are externally managed. */
+export const ignoredSettings = (object: PlainObject): readonly string[] =>
+  isPlainObject(object.drift) ? stringsOf(object.drift.ignore).filter((name) => object[name] === null) : [];
+
+const isSameValue = (a: Plain | undefined, b: Plain | undefined): boolean =>
+  a === b || (typeof a === "object" && !(a instanceof Unknown) && isDeepStrictEqual(a, b));
