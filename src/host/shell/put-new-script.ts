@@ -85,7 +85,7 @@ trap - EXIT`;
 
 const isPrivate = ({ mode = newFileMode }: Named): boolean => (mode & 0o004) === 0;
 
-/** Creates empty temporary files, and gives up if a default ACL lets other users open them: see `private-file.ts`. */
+/** Creates empty temporary files, and gives up if a default ACL lets other users open them: see `private-file.sh`. */
 const createPrivate = (files: readonly Named[]): Script =>
   files.length === 0
     ? raw("")

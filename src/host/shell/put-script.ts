@@ -1,8 +1,10 @@
 /**
  * @module The script that puts a file in place on the host: temporary file beside the target, verified, then renamed.
  */
+
 import { createHash, randomBytes } from "node:crypto";
 import { capabilities } from "./capabilities.ts";
+import inspectOldFile from "./inspect-old-file.sh";
 import {
   copyAclToBackup,
   copyAttributes,
@@ -10,9 +12,10 @@ import {
   preserveFunctions,
   verifyModeAndOwner,
 } from "./preserve-attributes.ts";
-import { privateFile } from "./private-file.ts";
+import privateFileLibrary from "./private-file.sh";
 import type { PutRequest } from "./put-request.ts";
 import { renameOver } from "./rename-over.ts";
+import renameTemporary from "./rename-temporary.sh";
 import { sentOnce } from "./repeated-passages.ts";
 import type { Script } from "./script.ts";
 import { lines, raw, script } from "./script.ts";
@@ -34,7 +37,7 @@ export const newFileMode = 0o644;
 /** What must arrive: the bytes, or their SHA-256. */
 type Expected = Buffer | { readonly sha256: string };
 
-const writeFunctions = sentOnce(lines([preserveFunctions, renameOver, privateFile]));
+const writeFunctions = sentOnce(lines([preserveFunctions, renameOver, raw(privateFileLibrary)]));
 
 /** The definitions that {@link putCommands} needs. */
 export const putFunctions = lines([walk, held, sweepFunction, writeFunctions]);
@@ -86,7 +89,7 @@ trap 'exit 1' HUP INT TERM PIPE
 ${goTo(path, follow, parents)}
 ${requireNoSquattedParent(request.directoryOwner ?? owner)}
 name=./$c3x_name
-${lookAtOld}
+${raw(inspectOldFile)}
 ${inPlace ? refuseInPlace : raw("")}
 umask 077
 ${sweep([path])}
@@ -108,7 +111,7 @@ fi`
 ${validate === undefined ? raw("") : script`[ -n "$c3x_shared" ] || { ${validateHere(validate)}; }`}
 dd if=/dev/null of="$held" conv=notrunc,fsync 2>/dev/null || sync
 ${backup ? keepOld(inPlace) : raw("")}
-${inPlace ? overwriteOr(request, renameTemporary) : renameTemporary}
+${inPlace ? overwriteOr(request, raw(renameTemporary)) : raw(renameTemporary)}
 `;
 }
 
@@ -116,18 +119,6 @@ export const octal = (mode: number): string => mode.toString(8).padStart(4, "0")
 
 export const hashOf = (content: Expected): string =>
   Buffer.isBuffer(content) ? createHash("sha256").update(content).digest("hex") : content.sha256;
-
-/** What is there, without following a link: one is replaced. Set-id bits that somebody else put there are not kept. */
-const lookAtOld = raw(`if [ -e "$name" ] && [ ! -L "$name" ]; then
-  [ ! -d "$name" ] || refuse 'it is a directory'
-  [ -f "$name" ] || refuse 'it is not a regular file'
-  old=$(c3x_exec_stat "$c3x_f_mode %u $c3x_f_links %g $c3x_f_perms" "$name") || exit 1
-  set -- $old
-  c3x_is_safe_to touch "$1" "$2" "$3" "$4" || c3x_refuse "$c3x_reason"
-  old_mode=$5 old_owner=$2:$4 like_owner=$2:$4
-  [ -z "$c3x_shared" ] || case $old_mode in ????) old_mode=\${old_mode#?} ;; esac
-  like_mode=$old_mode
-fi`);
 
 const refuseInPlace = raw(
   `[ -z "$c3x_shared" ] || [ -z "$old" ] || refuse 'others can write to its directory, where it cannot be written over safely: without unsafe_write it is replaced'`,
@@ -241,20 +232,6 @@ const keepLabel = sentOnce(script`if ${hasSelinux}; then
     *) refuse "it cannot be given its SELinux label: $messages" ;;
   esac
 fi`);
-
-/**
- * A link to a directory would swallow the file: GNU and BSD have options against that. Where there are none, the path is
- * missing for a moment, and others must not be able to make such a link in it. Whoever can, may also have turned the
- * temporary name to something else.
- */
-const renameTemporary = raw(`if [ -n "$c3x_shared" ]; then
-  c3x_rename "$temp" "$name" || exit 1
-  [ "$name" -ef "$held" ] || refuse 'it was changed while it was written'
-elif [ -L "$name" ]; then c3x_rename "$temp" "$name" 2>/dev/null ||
-  { rm -f -- "$name" && mv -f -- "$temp" "$name"; }
-else mv -f -- "$temp" "$name"
-fi || exit 1
-trap - EXIT`);
 
 /** A directory of somebody else that hands its group on does not decide who may read a new file. */
 const ownGroup = raw(`elif [ -g . ] && ! c3x_is_trusted "$c3x_owner"; then

@@ -5,10 +5,12 @@
  * After a killed shell or a power failure files are left behind. They are removed when the same path is read
  * again to be changed, or when something is written in the same directory.
  */
+
 import { createHash, randomBytes } from "node:crypto";
 import { plainPath } from "../../values/host-path.ts";
 import { sentOnce } from "./repeated-passages.ts";
 import { lines, raw, type Script, script } from "./script.ts";
+import sweepLibrary from "./temporary-files.sh";
 import { walk } from "./walk/go.ts";
 
 /** The part of the name that all temporary files for one path share. */
@@ -25,47 +27,8 @@ export const temporaryName = (path: string, run = digits()): Script =>
 
 const digits = (): string => randomBytes(4).toString("hex");
 
-/**
- * `c3x_sweep FAMILIES` removes temporary files in the working directory that belong to the acting user (for root: to anybody)
- * and whose writer is gone. One that is not of the families must also have been untouched for a minute: its writer may be
- * on another machine with the same directory.
- *
- * A directory is what a recursion holds objects in, by second names of theirs: it goes where it is the acting user's alone and
- * has nothing but second names of what is beside it, or what the user has removed there whom that belongs to. Whoever gives
- * another directory such a name loses nothing by it.
- */
-export const sweepFunction = sentOnce(
-  raw(`c3x_sweep() {
-  for t in ./.conn3x-????????????-????????-????????-*; do
-    n=\${t##*/.conn3x-} p=\${t##*-}
-    case $n in *[!0-9a-f-]*) continue ;; esac
-    case $p in '' | *[!0-9]*) continue ;; esac
-    if ! [ -L "$t" ]; then
-      [ -f "$t" ] || [ -d "$t" ] || continue
-      [ -O "$t" ] || [ "$c3x_euid" = 0 ] || continue
-    fi
-    if kill -0 "$p" 2>/dev/null || [ -d "/proc/$p" ]; then continue; fi
-    case " $1 " in
-      *" \${n%%-*} "*) ;;
-      *) [ -n "$(find "$t" -prune -mmin +1 2>/dev/null)" ] || continue ;;
-    esac
-    if [ -d "$t" ] && ! [ -L "$t" ]; then (c3x_sweep_links "$t" "$PWD/\${t#./}") 2>/dev/null && rmdir -- "$t"
-    else rm -f -- "$t"; fi 2>/dev/null
-  done
-}
-c3x_sweep_links() {
-  cd -P -- "$1" && [ "$PWD" = "$2" ] || return
-  set -- $(c3x_stat "$c3x_f_uid_mode" .)
-  [ "$1" = "$c3x_euid" ] && [ $((0x$2 & 0xfff)) -eq $((0x1c0)) ] || return
-  for t in ./* ./.[!.]* ./..?*; do
-    [ -e "$t" ] || [ -L "$t" ] || continue
-    if [ -d "$t" ] && ! [ -L "$t" ]; then return 1; fi
-    set -- $(c3x_stat %d:%i:%u "$t" "../\${t#./}")
-    [ "$1" = "\${2-}" ] || [ "\${1##*:}" = "$c3x_writer_uid" ] || return
-    rm -f -- "$t"
-  done
-}`),
-);
+/** Defines `c3x_sweep FAMILIES`, which removes abandoned temporary files from the working directory. */
+export const sweepFunction = sentOnce(raw(sweepLibrary));
 
 /**
  * Removes what earlier writes left behind in the working directory. After {@link walk} and {@link sweepFunction}.

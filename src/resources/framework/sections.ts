@@ -15,6 +15,7 @@ import { randomBytes } from "node:crypto";
 import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { failures } from "./programs.ts";
 import { AnswerError } from "./reading.ts";
+import sectionsLibrary from "./sections.sh";
 
 /** One record. A name may occur several times. Texts are decoded as UTF-8. */
 export interface Sections {
@@ -36,15 +37,6 @@ export interface Sections {
 const newBoundary = (): string => `@${randomBytes(12).toString("hex")}:`;
 const boundaryLength = 26;
 
-const functions = script`${failures}
-c3x_show_as() {
-  [ -f "$2" ] && [ -r "$2" ] || return 0
-  c3x_section "$1"
-  while IFS= read -r c3x_line || [ -n "$c3x_line" ]; do printf '%s\n' "$c3x_line"; done <"$2"
-}
-c3x_show() { for c3x_shown do c3x_show_as "$c3x_shown" "$c3x_shown"; done; }
-c3x_programs() { for c3x_program do ! c3x_has "$c3x_program" || c3x_section "program $c3x_program"; done; }`;
-
 /**
  * A query with a record for each body. A body can call those of {@link failures} and these functions; none starts a process:
  *
@@ -60,7 +52,8 @@ export function askRecords(bodies: readonly Script[], definitions: Script = raw(
   return lines([
     script`printf %s ${boundary}
 c3x_section() { printf %s%s%s%s ${boundary} "$1" ${boundary} "\${2-}"; }`,
-    functions,
+    failures,
+    raw(sectionsLibrary),
     definitions,
     ...bodies.flatMap((body) => [body, raw("c3x_section ''")]),
   ]);

@@ -17,7 +17,7 @@ import { mkdtempSync, rm, rmSync, writeFile } from "../../../platform/files/writ
 import type { CommandSettings, Commands } from "./commands.ts";
 import { createCommands } from "./commands.ts";
 import { generateKeyPair } from "./key-pair.ts";
-import { systemctlScript } from "./systemctl.ts";
+import systemctlScript from "./systemctl.sh";
 
 export interface DemoHostOptions {
   /** How many channels one connection may have, as sshd's `MaxSessions`; 10. */
@@ -142,7 +142,7 @@ function removeAll(): void {
 async function furnish(root: string, units: readonly string[]): Promise<void> {
   const unitDirectory = join(root, "etc/systemd/system");
   for (const directory of [join(root, "bin"), unitDirectory]) makeDirectory(directory);
-  await writeFile(join(root, "bin/systemctl"), systemctlScript, { mode: 0o755 });
+  await writeFile(join(root, "bin/systemctl"), `#!/bin/sh\n${systemctlScript}\n`, { mode: 0o755 });
   await Promise.all(
     units.map((unit) =>
       writeFile(join(unitDirectory, unit), `[Unit]\nDescription=${unit} of the demo host\n`),

@@ -1,17 +1,12 @@
 /**
  * @module Detects an object that another user may have created in advance in a directory such as `/tmp`.
  */
-import { raw, type Script, script } from "../script.ts";
 
-/**
- * Defines `c3x_is_squatted PARENT OBJECT`, after `walk`. It succeeds if the parent is sticky and world-writable (0x202), and the
- * object belongs neither to root, nor to the effective user, nor to the parent's owner. Other parents cost no process.
- */
-export const squattedTest: Script = raw(`c3x_is_squatted() {
-  [ -k "$1" ] || return 1
-  set -- $(c3x_stat "$c3x_f_uid_mode" "$1" "$2")
-  [ $# -ne 4 ] || { [ $((0x$2 & 0x202)) -eq $((0x202)) ] && [ "$3" != "$1" ] && ! c3x_is_trusted "$3"; }
-}`);
+import { raw, type Script, script } from "../script.ts";
+import squattedTestLibrary from "./squatted-test.sh";
+
+/** Defines `c3x_is_squatted PARENT OBJECT`. It must follow `walk`. */
+export const squattedTest: Script = raw(squattedTestLibrary);
 
 /**
  * Returns the explanation that follows the name of a squatted object in a message.

@@ -2,9 +2,11 @@
  * @module How the system's `ssh` gets passwords and passphrases: it asks a program (ssh(1), SSH_ASKPASS), which answers from
  * its environment. So they are in no argument and in no file.
  */
+
 import { writeFile } from "../../../platform/files/write.ts";
 import { quote } from "../../shell/script.ts";
 import type { Login } from "../login/login.ts";
+import askpassScript from "./askpass.sh";
 
 type Secrets = Pick<Login, "password" | "passphrase">;
 
@@ -12,25 +14,7 @@ type Secrets = Pick<Login, "password" | "passphrase">;
 export const canAnswer = ({ password, passphrase }: Secrets): boolean =>
   password !== undefined || passphrase !== undefined;
 
-/**
- * A password is given once: the same wrong one again would count twice where accounts are locked, and it is no answer to a
- * second question. A passphrase goes to no host, but whoever asks for it for ever must be stopped: the words are those of
- * `ssh` itself and `ssh-add`, at the beginning. What a host asks begins with "(user@host) " since OpenSSH 8.5.
- */
-const askpass = `#!/bin/sh
-n=\${CONN3X_HOP:-0}
-case $1 in
-"Enter passphrase for "* | "Bad passphrase, try again"*) eval "v=\\$CONN3X_PASSPHRASE_$n"; k="p1 p2 p3 p4" ;;
-*) [ -z "$CONN3X_IN_PROXY" ] || exit 1; eval "v=\\$CONN3X_PASSWORD_$n"; k=w ;;
-esac
-[ -n "$v" ] || exit 1
-for i in $k; do
-  mkdir "$0.$i.$n" 2>/dev/null || continue
-  printf '%s\\n' "$v"
-  exit
-done
-exit 1
-`;
+const askpass = `#!/bin/sh\n${askpassScript}\n`;
 
 /** @param path in a private directory, beside which marks are made */
 export const writeAskpass = (path: string): Promise<void> => writeFile(path, askpass, { mode: 0o700 });

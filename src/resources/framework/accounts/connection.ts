@@ -3,24 +3,19 @@
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type Script, script } from "../../../host/shell/script.ts";
+import { raw, type Script } from "../../../host/shell/script.ts";
 import { trialDirectory } from "../../../host/shell/trial.ts";
 import { warningAt } from "../obstacles.ts";
 import type { Sections } from "../sections.ts";
+import connectionQuery from "./connection.sh";
 
 export interface SshConnection {
   readonly clientAddress: string;
   readonly serverPort: number;
 }
 
-/** A part of `askSections`. sudo and su clear `SSH_CONNECTION`, but still have it in their own environment. */
-export const askConnection: Script = script`connection=$SSH_CONNECTION pid=$PPID
-for level in 1 2 3; do
-  [ -z "$connection" ] && [ -r "/proc/$pid/environ" ] || break
-  connection=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^SSH_CONNECTION=//p')
-  read -r x x x pid x <"/proc/$pid/stat"
-done
-c3x_section connection "$connection"`;
+/** A part of `askSections` that prints the section for {@link parseConnection}. */
+export const askConnection: Script = raw(connectionQuery);
 
 /** Undefined where the host does not show it. */
 export function parseConnection(sections: Sections): SshConnection | undefined {

@@ -2,10 +2,11 @@
  * @module The users and groups of a host: passwd(5) and group(5), and a directory service for the names that these lack.
  */
 
-import { lines, type Script, script } from "../../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { AnswerError } from "../reading.ts";
 import type { Sections } from "../sections.ts";
+import databaseLibrary from "./database.sh";
 
 export interface User {
   readonly name: string;
@@ -34,25 +35,10 @@ export interface Database {
   readonly hasShadowUtils: boolean;
 }
 
-/** `c3x_print_database FILE NAME…` starts getent(1) only for the names that the file lacks. */
-const databaseFunction = script`c3x_print_database() {
-  c3x_file=$1
-  shift
-  c3x_section "$c3x_file"
-  c3x_missing=" $* "
-  while IFS= read -r c3x_line || [ -n "$c3x_line" ]; do
-    printf '%s\n' "$c3x_line"
-    c3x_key=" \${c3x_line%%:*} "
-    case $c3x_missing in *"$c3x_key"*) c3x_missing="\${c3x_missing%%"$c3x_key"*} \${c3x_missing#*"$c3x_key"}" ;; esac
-  done <"/etc/$c3x_file"
-  set -- $c3x_missing
-  if [ $# -gt 0 ]; then c3x_section "other-$c3x_file"; getent "$c3x_file" "$@" 2>/dev/null; fi
-}`;
-
 /** A part of `askSections`: all local users and groups, and the named ones wherever they are. Names have no white space. */
 export const askDatabase = (users: readonly string[], groups: readonly string[]): Script =>
   lines([
-    databaseFunction,
+    raw(databaseLibrary),
     script`c3x_print_database passwd ${[...new Set(users)]}
 c3x_print_database group ${[...new Set(groups)]}
 c3x_programs usermod`,

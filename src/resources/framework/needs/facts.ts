@@ -4,9 +4,9 @@
 
 import { nearest } from "../../../diagnostics/nearest.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { oneUp } from "../../../host/shell/upwards.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { AnswerError, type FactQuery, type Found } from "../reading.ts";
+import needsLibrary from "./facts.sh";
 
 export type NeedFacts =
   /** `nearest`: of a missing one, the host's name with the nearest spelling; of a number, its name. */
@@ -25,43 +25,12 @@ export const needFacts: FactQuery<NeedFacts, PlainObject> = {
   parse: parseNeeds,
 };
 
-/**
- * getent(1) also knows who is in a directory service; where there is none, or it knows one by another spelling, the files
- * and id(1) are asked. df(1) in POSIX's form has one line for each file, after a heading.
- */
-const functions = raw(`
-c3x_check_names() {
-  d=$1; shift
-  f=$(getent "$d" "$@" 2>/dev/null; cat "/etc/$d" 2>/dev/null)
-  for n do
-    case "
-$f" in
-      *"
-$n:"*) echo y ;;
-      *) if [ -n "\${n##*[!0-9]*}" ]; then printf '%s\\n' "$f" | c3x_print_id_name "$n"
-        elif [ "$d" = passwd ] && id -u "$n" >/dev/null 2>&1; then echo y; else echo "n $(cut -d: -f1 "/etc/$d" 2>/dev/null | tr '\\n' ' ')"; fi ;;
-    esac
-  done
-}
-c3x_print_id_name() {
-  while IFS=: read -r name x id x; do [ "$id" != "$1" ] || { printf 'number %s\\n' "$name"; return; }; done
-  echo number
-}
-c3x_print_space() {
-  for p do
-    shift
-    while [ -n "$p" ] && ! [ -d "$p" ]; do ${oneUp("p")}; done
-    set -- "$@" "\${p:-/}"
-  done
-  df -Pk -- "$@" 2>/dev/null
-}`);
-
 function askNeeds(subjects: readonly PlainObject[]): Script {
   const [users, groups, paths] = kinds.map((kind) =>
     subjects.filter((subject) => what(subject) === kind).map(name),
   ) as [string[], string[], string[]];
   return lines([
-    functions,
+    raw(needsLibrary),
     ...(users.length > 0 ? [script`c3x_check_names passwd ${users}`] : []),
     ...(groups.length > 0 ? [script`c3x_check_names group ${groups}`] : []),
     ...(paths.length > 0 ? [script`c3x_print_space ${paths}`] : []),

@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
 import { AnswerError, type Found } from "../reading.ts";
 import { slices } from "./at-once.ts";
+import contentsLibrary from "./file-contents.sh";
 import { askPaths, type DanglingLink, type PathAnswers, type PathFacts, takePaths } from "./path-facts.ts";
 import { subjectWord } from "./path-survey.ts";
 import type { PathSubject } from "./subject.ts";
@@ -25,38 +26,11 @@ export const askContents = (subjects: readonly PathSubject[]): Script =>
   tidy(
     lines([
       askPaths(subjects, true),
-      functions,
+      raw(contentsLibrary),
+      script`c3x_max_size=${largestContent}`,
       ...slices(subjects).map((some) => script`c3x_print_contents ${some.map(subjectWord)}`),
     ]),
   );
-
-/**
- * The loop takes each file from the front and puts it back at the end where it is small: the order stays. Before them come
- * those that have to be looked at one by one.
- */
-const functions = raw(`
-c3x_print_content() (
-  c3x_cd_parent "$1" "$c3x_follow" && [ ! -L "./$c3x_name" ] && [ -f "./$c3x_name" ] && [ -r "./$c3x_name" ] &&
-    c3x_with_open_file c3x_print_small
-) 2>/dev/null
-c3x_print_small() {
-  set -- $(c3x_stat_fd)
-  c3x_is_fd_safe_to read "$@" && [ "$9" -le ${largestContent} ] && cat <&5
-}
-c3x_print_contents() {
-  for p do
-    shift
-    if c3x_needs_walk "$p"; then c3x_print_content "$p"
-    elif [ ! -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
-  done
-  [ $# -gt 0 ] || return 0
-  for size in $(c3x_exec_stat "$c3x_f_size" -L "$@"); do
-    p=$1
-    shift
-    if [ "$size" -le ${largestContent} ]; then set -- "$@" "$p"; fi
-  done
-  if [ $# -gt 0 ]; then cat -- "$@"; fi
-}`);
 
 /**
  * @param stdout what {@link askContents} printed for the same paths

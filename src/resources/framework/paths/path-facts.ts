@@ -7,14 +7,14 @@
  * above a path are such that others can change what is there, and for links that are followed, each is looked at by
  * itself: see `path-survey.ts`.
  */
+
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
-import { reportSlowRead } from "../../../host/shell/slowly.ts";
-import { oneUp } from "../../../host/shell/upwards.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
 import { plainPath } from "../../../values/host-path.ts";
 import { AnswerError, type Found, foundAs, type Query, type RealNames } from "../reading.ts";
 import { pathsAtOnce } from "./at-once.ts";
+import pathFactsLibrary from "./path-facts.sh";
 import { lookAtOne, subjectWord, survey } from "./path-survey.ts";
 import { type PathSubject, pathOf } from "./subject.ts";
 
@@ -71,7 +71,7 @@ export function askPaths(subjects: readonly PathSubject[], hash: boolean): Scrip
     lines([
       walk,
       held,
-      functions,
+      raw(pathFactsLibrary),
       lookAtOne,
       survey(subjects.map(pathOf)),
       script`c3x_hashes=${hash ? "y" : "n"}`,
@@ -98,53 +98,6 @@ function groupsOf(subjects: readonly PathSubject[]): readonly (readonly PathSubj
   }
   return groups;
 }
-
-/** Digits of a size that makes hashing slow: 10 MB, since there may be a hundred of them. */
-const digits = 8;
-
-/**
- * `c3x_print_types` prints one word per path. A path counts as absent only below a directory that can be searched: `test -e`
- * says no for what may not be seen, too. `c3x_stat_all` and `c3x_hash_all` print for the paths that are there, in order, but for
- * those about which `c3x_print_types` has reported everything. GNU and busybox `stat` take `-c`, BSD's (a macOS controller's demo host)
- * `-f`. Formats put names on lines of their own, since they may hold spaces.
- */
-const functions = raw(`
-c3x_print_types() {
-  for p do
-    if c3x_needs_walk "$p"; then c3x_inspect_path "$p"
-    elif [ -L "$p" ]; then echo x
-    elif [ -d "$p" ]; then echo d
-    elif [ -f "$p" ]; then if [ -r "$p" ]; then echo f; else echo n; fi
-    elif [ -e "$p" ]; then echo o
-    else
-      q=$p
-      while ${oneUp("q")}; [ -n "$q" ] && ! [ -e "$q" ]; do :; done
-      if [ -n "$q" ] && [ -d "$q" ] && ! [ -x "$q" ]; then echo u; else echo a; fi
-    fi
-  done
-}
-c3x_stat_all() {
-  for p do
-    shift
-    if ! c3x_needs_walk "$p" && ! [ -L "$p" ] && [ -e "$p" ]; then set -- "$@" "$p"; fi
-  done
-  [ $# -gt 0 ] || return 0
-  c3x_stats=$(c3x_exec_stat "$c3x_f_details" "$@")
-  [ -z "$c3x_stats" ] || printf '%s\\n' "$c3x_stats"
-}
-c3x_hash_all() {
-  for p do
-    shift
-    if ! c3x_needs_walk "$p" && ! [ -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
-  done
-  [ $# -gt 0 ] || return 0
-  case $c3x_stats in *' '[1-9]${"[0-9]".repeat(digits - 1)}*) ${reportSlowRead.text} ;; esac
-  if command -v sha256sum >/dev/null; then
-    if [ $# -eq 1 ]; then sha256sum <"$1"; else sha256sum -- "$@"; fi
-  elif command -v shasum >/dev/null; then shasum -a 256 -- "$@"
-  elif command -v openssl >/dev/null; then for p do openssl dgst -sha256 -r <"$p"; done
-  else echo 'this host has none of sha256sum, shasum and openssl to compare files with' >&2; fi
-}`);
 
 /**
  * @param stdout what {@link askPaths} printed for the same paths and the same `hash`

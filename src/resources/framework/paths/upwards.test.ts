@@ -1,8 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { oneUp } from "../../../host/shell/upwards.ts";
 import { linkFacts } from "../../files/link/facts.ts";
+import needsLibrary from "../needs/facts.sh";
 import { needFacts } from "../needs/facts.ts";
+import pathFactsLibrary from "./path-facts.sh";
 import { askPaths } from "./path-facts.ts";
 
 const shell = (input: string) => spawnSync("/bin/sh", [], { input, timeout: 5000, encoding: "utf8" });
@@ -14,7 +15,10 @@ test.each([
   ["a/b", "a"],
   ["a", ""],
 ])("from %j it goes to %j", (path, parent) => {
-  expect(shell(`p='${path}'; ${oneUp("p")}; printf '<%s>' "$p"`).stdout).toBe(`<${parent}>`);
+  for (const library of [needsLibrary, pathFactsLibrary]) {
+    const [goUp, name] = /case \$(\w+) in \*\/\*\).*?esac/.exec(library)!;
+    expect(shell(`${name}='${path}'; ${goUp}; printf '<%s>' "$${name}"`).stdout).toBe(`<${parent}>`);
+  }
 });
 
 test("questions about a path that is none end", () => {

@@ -1,40 +1,90 @@
-/**
- * @module The demo host's stand-in for `systemctl`, a POSIX shell script.
- *
- * A unit is a file in `etc/systemd/system` under the host's directory; what it is doing is kept in files under
- * `run/units/UNIT`: `active` (its invocation), `loaded` (checksum of the unit file when it was last read), `enabled`,
- * `masked`. No process is started: a service of the demo is "running" as long as its file says so, and at once ready
- * (`Type=notify`).
- */
-export const systemctlScript = String.raw`#!/bin/sh
-# Stand-in for systemctl of the Conn3x demo host: keeps the state of units in files, starts no process.
+# The demo host's stand-in for systemctl. It starts no process: a service is running as long as its state file exists, and it is
+# ready at once (Type=notify).
+#
+# A unit is a file in etc/systemd/system below the host's directory. Its state is kept in these files in run/units/UNIT:
+#   active           The invocation ID of a running unit.
+#   loaded           The checksum of the unit file when it was last loaded.
+#   enabled, masked  Empty markers.
 units=$CONN3X_DEMO_ROOT/etc/systemd/system
 state=$CONN3X_DEMO_ROOT/run/units
-properties= value_only= quiet= now= command= names=
+properties="" value_only="" quiet="" now="" command="" names=""
 
+# fail MESSAGE STATUS
+# Prints MESSAGE to standard error and exits with STATUS.
 fail() { echo "$1" >&2; exit "$2"; }
+
+# unit_name NAME
+# Prints NAME with the default suffix .service.
 unit_name() { case $1 in *.*) printf '%s\n' "$1" ;; *) printf '%s.service\n' "$1" ;; esac; }
+
+# checksum UNIT
+# Prints the checksum of the unit file.
 checksum() { cksum <"$units/$1" 2>/dev/null; }
+
+# note_loaded UNIT
+# Records that the current unit file is loaded.
 note_loaded() { [ -d "$state/$1" ] || mkdir -p "$state/$1"; checksum "$1" >"$state/$1/loaded"; }
+
+# new_invocation
+# Prints a random invocation ID.
 new_invocation() { od -An -N16 -tx1 /dev/urandom | tr -d ' \n'; }
+
+# must_exist UNIT
+# Exits with 5 unless the unit file exists.
 must_exist() { [ -f "$units/$1" ] || fail "Unit $1 could not be found." 5; }
+
+# not_masked UNIT VERB
+# Exits with 1 if the unit is masked. VERB appears in the message.
 not_masked() { [ ! -e "$state/$1/masked" ] || fail "Failed to $2 $1: Unit $1 is masked." 1; }
+
+# is_active UNIT
+# Succeeds if the unit is running.
 is_active() { [ -e "$state/$1/active" ]; }
 
+# start UNIT
+# Starts the unit unless it is running. Exits if it is masked or missing.
 start() { not_masked "$1" start; must_exist "$1"; is_active "$1" && return; [ -e "$state/$1/loaded" ] || note_loaded "$1"; new_invocation >"$state/$1/active"; }
+
+# stop UNIT
+# Stops the unit. Exits if it is missing.
 stop() { must_exist "$1"; rm -f "$state/$1/active"; }
+
+# restart UNIT
+# Stops and starts the unit, which gives it a new invocation ID.
 restart() { not_masked "$1" restart; stop "$1"; start "$1"; }
+
+# reload UNIT
+# Appends a line to the file "reloads". Exits unless the unit is running.
 reload() {
   must_exist "$1"
   is_active "$1" || fail "Job for $1 invalid: $1 is not active, cannot reload." 1
   echo reload >>"$state/$1/reloads"
 }
+
+# enable UNIT
+# Enables the unit. Exits if it is masked or missing.
 enable() { not_masked "$1" enable; must_exist "$1"; mkdir -p "$state/$1"; : >"$state/$1/enabled"; }
+
+# disable UNIT
+# Disables the unit. Exits if it is missing.
 disable() { must_exist "$1"; rm -f "$state/$1/enabled"; }
+
+# mask UNIT
+# Masks the unit.
+# shellcheck disable=SC2317 # It is called through $command.
 mask() { mkdir -p "$state/$1"; : >"$state/$1/masked"; }
+
+# unmask UNIT
+# Unmasks the unit.
+# shellcheck disable=SC2317 # It is called through $command.
 unmask() { rm -f "$state/$1/masked"; }
+
+# daemon_reload
+# Records that all current unit files are loaded.
 daemon_reload() { for file in "$units"/*; do [ -f "$file" ] && note_loaded "$(basename "$file")"; done; }
 
+# property UNIT NAME
+# Prints the value of a property. Returns 1 if the property is not supported.
 property() {
   case $2 in
     Id | Names) echo "$1" ;;
@@ -61,6 +111,8 @@ property() {
   esac
 }
 
+# show UNIT
+# Prints the supported properties among $properties, in the format of "systemctl show".
 show() {
   for name in $(printf %s "$properties" | tr , ' '); do
     text=$(property "$1" "$name") || continue
@@ -71,8 +123,8 @@ show() {
 while [ $# -gt 0 ]; do
   case $1 in
     -p) properties=$properties,$2; shift ;;
-    -p?*) properties=$properties,\${1#-p} ;;
-    --property=*) properties=$properties,\${1#*=} ;;
+    -p?*) properties=$properties,${1#-p} ;;
+    --property=*) properties=$properties,${1#*=} ;;
     --property) properties=$properties,$2; shift ;;
     --value) value_only=1 ;;
     --now) now=1 ;;
@@ -83,7 +135,7 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
-: "\${properties:=Id,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,InvocationID,FragmentPath,Type,Result}"
+: "${properties:=Id,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,InvocationID,FragmentPath,Type,Result}"
 
 status=0 first=1
 case $command in
@@ -97,7 +149,10 @@ for unit in $names; do
     start | stop | restart | reload | mask | unmask) "$command" "$unit" ;;
     try-restart) if is_active "$unit"; then restart "$unit"; fi ;;
     reload-or-restart) if is_active "$unit"; then reload "$unit"; else start "$unit"; fi ;;
-    enable) enable "$unit"; if [ -n "$now" ]; then start "$unit"; fi ;;
+    enable)
+      # shellcheck disable=SC3044 # This is the function above, not the builtin of bash.
+      enable "$unit"
+      if [ -n "$now" ]; then start "$unit"; fi ;;
     disable) disable "$unit"; if [ -n "$now" ]; then stop "$unit"; fi ;;
     is-active)
       text=$(property "$unit" ActiveState)
@@ -118,4 +173,3 @@ for unit in $names; do
   esac
 done
 exit "$status"
-`.replaceAll("\\${", "${");

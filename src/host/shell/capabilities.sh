@@ -1,0 +1,32 @@
+# Saves and restores the capabilities of a file (capabilities(7)), which the kernel clears when the file is written to or its owner
+# changes. It uses the tools of libcap, or else GNU cp, which can copy extended attributes to an empty file and back.
+# Without either, no capabilities are saved.
+
+c3x_caps="" c3x_attributes=
+
+# c3x_save_caps FILE
+# Saves the capabilities of FILE in $c3x_caps, or in the temporary file $c3x_attributes. The exit status has no meaning.
+# It skips a file that is only reached through /proc/self/fd, because its directory is shared.
+c3x_save_caps() {
+  case $1 in /proc/self/fd/*) return ;; esac
+  if command -v getcap >/dev/null 2>&1 && command -v setcap >/dev/null 2>&1; then
+    c3x_caps=$(getcap "$1" 2>/dev/null)
+    c3x_caps=${c3x_caps#"$1"}
+    c3x_caps=${c3x_caps# =}
+    c3x_caps=${c3x_caps# }
+  elif c3x_attributes=$(mktemp 2>/dev/null) && ! cp --attributes-only --preserve=xattr -- "$1" "$c3x_attributes" 2>/dev/null; then
+    rm -f -- "$c3x_attributes"
+    c3x_attributes=
+  fi
+}
+
+# c3x_restore_caps FILE
+# Gives FILE the saved capabilities and removes the temporary file. It fails if one of the tools fails.
+# The cp of uutils also copies the ACL, and with it the old mode, so the mode is set again afterwards.
+c3x_restore_caps() {
+  [ -z "$c3x_caps" ] || setcap "$c3x_caps" "$1" || return
+  [ -n "$c3x_attributes" ] || return 0
+  c3x_mode=$(stat -Lc %a -- "$1") && cp --attributes-only --preserve=xattr -- "$c3x_attributes" "$1" || return
+  [ "$(stat -Lc %a -- "$1")" = "$c3x_mode" ] || chmod -- "$c3x_mode" "$1" || return
+  rm -f -- "$c3x_attributes"
+}

@@ -1,0 +1,81 @@
+# Copies the ACL and the extended attributes of a file to its replacement or backup, and verifies the result.
+# Needs go.sh, print-xattrs.sh, and these definitions of put-script.ts:
+#   refuse      Ends the script with a message.
+#   $name       The old file. $old_owner is its UID:GID.
+#   $temp       The name of the new file. $held is a path to it that no other user can redirect.
+#
+# Exit statuses are not enough. The "cp --attributes-only" of uutils changes /proc/self/fd/N itself instead of the open file, and
+# the ls of uutils and BusyBox does not mark files that have an ACL.
+
+# c3x_refuse_loss PROPERTY ADVICE
+# Ends the script because a property of the old file cannot be preserved.
+c3x_refuse_loss() { refuse "its $1 cannot be preserved, so it was not changed. $2"; }
+
+# c3x_print_acl FILE...
+# Prints the ACLs of those files that have more than the entries of their mode. The exit status is that of getfacl(1).
+c3x_print_acl() { getfacl -cpnEs -- "$@" 2>/dev/null; }
+
+# c3x_has_acl FILE...
+# Succeeds if ls(1) marks one of the files with "+".
+c3x_has_acl() {
+  case $(LC_ALL=C exec ls -ldL -- "$@") in
+    ??????????+* | *'
+'??????????+*) ;;
+    *) return 1 ;;
+  esac
+}
+
+# c3x_require_trusted_acl
+# Ends the script if the old file belongs to a trusted user and is in a shared directory, where it may have been moved to.
+c3x_require_trusted_acl() {
+  [ -z "$c3x_shared" ] || ! c3x_is_trusted "${old_owner%:*}" ||
+    refuse 'it has an access control list, and may be another file that somebody moved to there: others can write to its directory. Remove the list with setfacl -b'
+}
+
+# c3x_copy_acl FILE [closed]
+# Gives FILE the ACL of $name. If $name has none, it removes the ACL that FILE inherited from its directory. With "closed", the
+# mask stays empty until the caller sets the mode. It fails unless FILE has the expected ACL afterwards.
+# GNU cp treats an ACL as part of the mode. It is the fallback for hosts without getfacl(1), and for NFSv4 ACLs.
+c3x_copy_acl() {
+  acl=unknown
+  if command -v getfacl >/dev/null 2>&1 && acl=$(c3x_print_acl "$name" "$1") && [ -n "$acl" ]; then
+    acl=$(c3x_print_acl "$name") || return
+    if [ -z "$acl" ]; then
+      setfacl -b -- "$1"
+    else
+      c3x_require_trusted_acl
+      [ $# = 1 ] || acl="${acl%mask::*}mask::---
+other::---"
+      printf '%s\n' "$acl" | setfacl --set-file=- -- "$1"
+    fi && [ "$(c3x_print_acl "$1")" = "$acl" ]
+  elif ! c3x_has_acl "$name" "$1"; then :
+  elif c3x_has_acl "$name"; then
+    c3x_require_trusted_acl
+    cp --attributes-only --preserve=mode -- "$name" "$1" 2>/dev/null && { [ -z "$acl" ] || c3x_has_acl "$1"; }
+  else
+    acl=$(mktemp) && cp --attributes-only --preserve=mode -- "$acl" "$1"
+    rm -f -- "$acl"
+    ! c3x_has_acl "$1"
+  fi
+}
+
+# c3x_same_xattrs
+# Succeeds if $name and $temp have the same extended attributes, apart from those that the system maintains.
+c3x_same_xattrs() { [ "$(c3x_print_xattrs "$name")" = "$(c3x_print_xattrs "$temp")" ]; }
+
+# c3x_copy_xattrs
+# Copies the extended attributes of $name to $temp, and fails if one is lost. It uses names, so the directory must not be shared.
+# Without getfattr(1), only the error messages of cp can show a loss.
+c3x_copy_xattrs() {
+  failure=$(LC_ALL=C exec cp --attributes-only --preserve=xattr -- "$name" "$temp" 2>&1)
+  if command -v getfattr >/dev/null 2>&1; then
+    [ -z "$failure" ] && c3x_same_xattrs && return
+    { echo "# file: $held"; c3x_print_xattrs "$name" -; } | setfattr --restore=- 2>/dev/null
+    c3x_same_xattrs
+  else
+    case $failure in
+      *'not supported'*) ;;
+      *"attribute '"[ut]* | *"'security.capability'"* | *'(os error'*) return 1 ;;
+    esac
+  fi
+}

@@ -1,0 +1,32 @@
+# Keeps other users from opening a new file. The shell creates files with mode 0666, and in a directory with a default ACL the
+# kernel ignores the umask (acl(5)). A later chmod does not help, because a descriptor stays usable once it is open.
+# Needs go.sh, rename-over.sh, and the function "refuse" of put-script.ts.
+
+# c3x_is_private PATH
+# Succeeds if the group and others have no permissions on PATH, and sets $creator to the UID of its owner.
+# Ends the script if PATH cannot be inspected.
+c3x_is_private() {
+  # shellcheck disable=SC2046 # The output is two numbers.
+  set -- $(c3x_exec_stat "$c3x_f_uid_mode" -L "$1")
+  creator=${1:?}
+  [ $((0x$2 & 63)) = 0 ]
+}
+
+# c3x_make_private NAME FILE
+# Checks the new, empty file NAME, which is open as descriptor 4 and reachable as FILE. If other users may have opened it, it is
+# replaced with a file that was created inside a private directory. Descriptor 4 is then that file.
+# A file system on which chmod has no effect is accepted. Ends the script after a failure.
+c3x_make_private() {
+  ! c3x_is_private "$2" && chmod 600 "$2" 2>/dev/null && c3x_is_private "$2" || return 0
+  dir=$(mktemp -d ./.conn3x-XXXXXX) && exec 6<"$dir/." || exit 1
+  at=/proc/self/fd/6 us=$creator
+  [ -d $at ] || at=$dir
+  # shellcheck disable=SC2015 # A failure of either test is an error.
+  c3x_is_private "$at" && [ "$creator" = "$us" ] || refuse 'its temporary directory was replaced'
+  set -C
+  # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
+  command exec 4>"$at/$1" && chmod 600 "$at/$1" && c3x_rename "$at/$1" "$1" || { rm -f "$at/$1"; rmdir "$dir"; exit 1; }
+  set +C
+  exec 6<&-
+  rmdir "$dir"
+}

@@ -1,0 +1,139 @@
+# Decides which operations are safe on an object that another user may have moved or linked to where it was found. Needs go.sh.
+#
+# A user who can rename entries of a directory can move another user's file or directory there, even one that they cannot read or
+# modify. Only its owner reveals that. If that user (or everyone, if there are several such users) could already read the object,
+# then reading it, changing its owner or widening its mode discloses nothing new. Otherwise these operations are refused.
+#
+# Files are held open meanwhile. The owner of a directory can change the meaning of a name, but not that of a descriptor.
+
+# c3x_is_safe_to OPERATION MODE UID LINKS GID
+# Succeeds if OPERATION is safe on an object in the directory that c3x_check_ancestors inspected last. Otherwise it returns 1 and
+# sets $c3x_reason. MODE is hexadecimal and includes the file type. OPERATION is one of:
+#   touch      Replace or remove the object. It must not be a hard link to another user's file.
+#   read       Send its content to the controller.
+#   give       Change its owner or group.
+#   open:BITS  Set its mode to the octal BITS. The owner and group stay, or become root's.
+# Every operation is safe on an object of the only untrusted user who can modify the directory.
+c3x_is_safe_to() {
+  c3x_reason='was changed while it was looked at'
+  [ $# -eq 5 ] || return 1
+  case $1 in touch | read | give | open:[0-7]*) ;; *) return 1 ;; esac
+  [ -n "$c3x_writer_uid" ] && [ "$3" != "$c3x_writer_uid" ] || return 0
+  # 0xf000 masks the file type, and 0x4000 is a directory (inode(7)).
+  if [ "$4" -ne 1 ] && [ $((0x$2 & 0xf000)) -ne $((0x4000)) ]; then
+    c3x_reason='is another name (a hard link) of a file elsewhere, in a directory that others can write to, and is not touched'
+    return 1
+  fi
+  case $1 in
+    touch) return 0 ;;
+    # A mode is safe if it adds no permission for the group or for others (0x3f).
+    open:*) [ $((0${1#open:} & ~0x$2 & 0x3f)) -ne 0 ] || return 0 ;;
+  esac
+  c3x_is_accessible "$2" "$5" || {
+    c3x_reason="belongs to user $3, and not everybody may read it: somebody who can change its directory may have moved it to there, and it is not touched"
+    return 1
+  }
+}
+
+# c3x_is_accessible MODE GID
+# Succeeds if the user $c3x_writer_uid can already reach and read an object with this hexadecimal mode and this group.
+c3x_is_accessible() {
+  for c3x_ancestor in $c3x_restricted; do
+    case $c3x_ancestor in
+      "$c3x_writer_uid":*) ;;
+      *:x)
+        c3x_ancestor=${c3x_ancestor#*:}
+        c3x_writer_in_group "${c3x_ancestor%:x}" || return 1 ;;
+      *) return 1 ;;
+    esac
+  done
+  # The bits that the group and others need: none for a symbolic link, r for a file, rx for a directory, and rw for the rest.
+  case $((0x$1 & 0xf000)) in
+    40960) return 0 ;;
+    32768) c3x_need=$((0x24)) ;;
+    16384) c3x_need=$((0x2d)) ;;
+    *) c3x_need=$((0x36)) ;;
+  esac
+  [ $((0x$1 & c3x_need)) -eq $c3x_need ] ||
+    { [ $((0x$1 & c3x_need & 0x38)) -eq $((c3x_need & 0x38)) ] && c3x_writer_in_group "$2"; }
+}
+
+# c3x_writer_in_group GID
+# Succeeds if $c3x_writer_uid is a single user who is a member of the group. The user's groups are cached in $c3x_groups.
+c3x_writer_in_group() {
+  [ "$c3x_writer_uid" != '*' ] || return 1
+  if [ "${c3x_groups_uid-}" != "$c3x_writer_uid" ]; then
+    c3x_groups_uid=$c3x_writer_uid c3x_groups=
+    while IFS=: read -r c3x_n c3x_x c3x_u c3x_x; do
+      [ "$c3x_u" != "$c3x_writer_uid" ] || { c3x_groups=$(id -G -- "$c3x_n" 2>/dev/null); break; }
+    done </etc/passwd
+    [ -n "$c3x_groups" ] || c3x_groups=$(id -G -- "$c3x_writer_uid" 2>/dev/null)
+  fi
+  case " $c3x_groups " in *" $1 "*) return 0 ;; esac
+  return 1
+}
+
+# c3x_is_cwd_safe_to OPERATION
+# Like c3x_is_safe_to, for the working directory itself. An empty directory discloses nothing, so it is always safe.
+# Afterwards the variables of c3x_check_ancestors describe the parent.
+c3x_is_cwd_safe_to() {
+  # shellcheck disable=SC2046 # The output is four numbers.
+  set -- "$1" $(c3x_stat "$c3x_f_mode %u 1 %g" .)
+  c3x_check_ancestors "${PWD%/*}" .. || [ -n "$c3x_unsafe" ] || return 1
+  c3x_is_safe_to "$@" || c3x_is_empty
+}
+
+# c3x_with_open_file COMMAND...
+# Runs COMMAND in a subshell with "./$c3x_name" open as descriptor 5, after c3x_cd_parent. The output and the exit status are
+# those of COMMAND. Another user may have replaced the file with a FIFO, which blocks open(2). In a shared directory a watchdog
+# therefore kills the subshell unless the file is open within five seconds.
+c3x_with_open_file() (
+  if [ -n "$c3x_writer_uid" ] && [ -d /proc/1 ]; then
+    # $$ would be the parent shell.
+    read -r c3x_pid c3x_x </proc/self/stat || exit
+    (
+      cd / && c3x_s="" c3x_x=
+      trap 'c3x_x=y; kill $c3x_s' TERM
+      sleep 5 &
+      c3x_s=$!
+      [ -z "$c3x_x" ] || kill $c3x_s
+      wait $c3x_s && [ -z "$c3x_x" ] && kill -9 "$c3x_pid"
+    ) </dev/null >/dev/null 2>&1 &
+    c3x_pid=$!
+  else c3x_pid=; fi
+  { [ -z "$c3x_pid" ] || kill "$c3x_pid"; c3x_pid=; "$@"; } 5<"./$c3x_name" || {
+    c3x_x=$?
+    [ -z "$c3x_pid" ] || kill "$c3x_pid"
+    exit "$c3x_x"
+  }
+)
+
+# c3x_stat_fd
+# Prints these fields of the file that is open as descriptor 5, with one process: the hexadecimal mode, the UID, the link count,
+# the GID, DEVICE:INODE, and then $c3x_f_details. The exit status is that of stat(1).
+if [ -d /proc/1 ]; then
+  c3x_stat_fd() { c3x_stat "$c3x_f_mode %u $c3x_f_links %g %d:%i $c3x_f_details" -L /proc/self/fd/5; }
+else
+  c3x_stat_fd() { c3x_stat "$c3x_f_mode %u $c3x_f_links %g %d:%i $c3x_f_details" <&5; }
+fi
+
+# c3x_is_fd_safe_to OPERATION FIELD...
+# Like c3x_is_safe_to, for the regular file that is open as descriptor 5. The fields are the output of c3x_stat_fd.
+# A file of another owner must still have the name "./$c3x_name", because it may have been opened through a symbolic link.
+c3x_is_fd_safe_to() {
+  c3x_reason='was changed while it was looked at'
+  [ $# -gt 5 ] && [ $((0x$2 & 0xf000)) -eq $((0x8000)) ] || return 1
+  [ -z "$c3x_writer_uid" ] || [ "$3" = "$c3x_writer_uid" ] || [ "$(c3x_stat %d:%i "./$c3x_name")" = "$6" ] || return 1
+  c3x_is_safe_to "$1" "$2" "$3" "$4" "$5"
+}
+
+# c3x_sha256 [exec]
+# Prints a line that begins with the SHA-256 of standard input. Inside $(...), "exec" saves a process.
+# Returns 1 if the host has no tool for it.
+c3x_sha256() {
+  if command -v sha256sum >/dev/null 2>&1; then "$@" sha256sum
+  elif command -v shasum >/dev/null 2>&1; then shasum -a 256
+  elif command -v openssl >/dev/null 2>&1; then openssl dgst -sha256 -r
+  elif command -v busybox >/dev/null 2>&1; then busybox sha256sum
+  else return 1; fi
+}

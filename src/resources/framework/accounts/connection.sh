@@ -1,0 +1,11 @@
+# Prints the value of SSH_CONNECTION as the section "connection". Needs c3x_section of sections.ts.
+# sudo and su clear the variable but still have it in their own environment, so up to three ancestor processes are searched.
+connection=$SSH_CONNECTION pid=$PPID
+for level in 1 2 3; do
+  # shellcheck disable=SC2015 # The search continues only if both conditions hold.
+  [ -z "$connection" ] && [ -r "/proc/$pid/environ" ] || break
+  connection=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^SSH_CONNECTION=//p')
+  # The fourth field is the parent's ID (proc_pid_stat(5)).
+  read -r x x x pid x <"/proc/$pid/stat"
+done
+c3x_section connection "$connection"

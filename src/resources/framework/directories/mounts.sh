@@ -1,0 +1,14 @@
+# Lists mount points. A bind mount is on the same device as its surroundings, so only the kernel's list shows it.
+
+# c3x_print_mounts DIR
+# Prints the mount points at or below DIR, one on each line. DIR is a physical path without a trailing slash.
+# It fails if /proc/self/mountinfo cannot be read.
+# The mount point is the fifth field, in which blanks and backslashes are octal escapes (proc_pid_mountinfo(5)).
+c3x_print_mounts() {
+  while IFS=' ' read -r _ _ _ _ m _; do
+    case $m in
+      *\\*) m=$(printf '%b.' "$(printf '%s\n' "$m" | sed 's/\\\([0-7][0-7][0-7]\)/\\0\1/g')"); m=${m%.} ;;
+    esac
+    case $m in "$1" | "$1"/*) printf '%s\n' "$m" ;; esac
+  done </proc/self/mountinfo
+}

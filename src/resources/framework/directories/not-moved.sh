@@ -1,0 +1,18 @@
+# Guards a removal against a user who moves another user's directory to the managed path. Root would then delete content that the
+# first user could not. Needs go.sh and c3x_refuse.
+
+# c3x_not_moved
+# Runs inside the directory. It fails through c3x_refuse if the directory is not empty and does not belong to the one user who can
+# rename it. If the parent is sticky (0x200), only the owner can rename it.
+c3x_not_moved() (
+  unset IFS
+  c3x_check_ancestors "${PWD%/*}" .. || [ -n "$c3x_unsafe" ] || c3x_refuse "$c3x_reason"
+  [ -n "$c3x_writer_uid" ] || exit 0
+  # shellcheck disable=SC2046 # The output is two numbers for each path.
+  set -- $(c3x_stat "$c3x_f_uid_mode" . ..)
+  [ $# -eq 4 ] || c3x_refuse 'was changed by somebody else meanwhile'
+  [ "$1" != "$c3x_writer_uid" ] && [ $((0x$4 & 0x200)) -eq 0 ] || exit 0
+  c3x_is_empty ||
+    c3x_refuse "belongs to user $1, and somebody else can rename it: it may be another directory that was moved to there. Nothing was removed: give it to the owner of the directory above, or remove it by hand."
+  exit 0
+)

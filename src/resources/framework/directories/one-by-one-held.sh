@@ -1,0 +1,96 @@
+# Applies an action to entries of a directory in such a way that no other user can redirect their names.
+# Needs go.sh, held.sh, one-by-one.sh, and these definitions of the caller:
+#   c3x_act NAME...  The action.
+#   $c3x_operation   The effect of the action, as an OPERATION of c3x_is_safe_to.
+#   $c3x_private     An unpredictable name for a temporary directory.
+
+# c3x_visit_entries NAME...
+# Calls c3x_act for entries of the working directory. If only trusted users can modify the directory, it passes the names.
+# Otherwise each object gets a hard link in a private directory and is modified through that link. An object that c3x_is_safe_to
+# refuses is reported and skipped. Returns 3 if an object was skipped, and 1 after a failure.
+c3x_visit_entries() {
+  c3x_check_ancestors "$PWD" || [ -n "$c3x_unsafe" ] || { printf '%s %s\n' "$c3x_here" "$c3x_reason" >&2; return 1; }
+  if [ -z "$c3x_writer_uid" ]; then c3x_act "$@"; return; fi
+  c3x_status=0
+  for f do
+    shift
+    if [ -d "$f" ] && ! [ -L "$f" ]; then c3x_act_inside "$f" || c3x_merge_status $?; else set -- "$@" "$f"; fi
+  done
+  [ $# -gt 0 ] || return "$c3x_status"
+  [ -d /proc/self/fd ] || { printf '%s\n' "what is in $c3x_here can be changed by others, and is not touched" >&2; return 1; }
+  (c3x_shared=y && c3x_mkdir 077 "./$c3x_private") || return 1
+  ( c3x_act_on_links "$@" ) 8<. || c3x_merge_status $?
+  rmdir -- "./$c3x_private" 2>/dev/null
+  return "$c3x_status"
+}
+
+# c3x_merge_status STATUS
+# Records STATUS in $c3x_status, unless that already records a failure.
+c3x_merge_status() { [ "$c3x_status" -eq 1 ] || c3x_status=$1; }
+
+# c3x_report_skipped PATH
+# Prints PATH and $c3x_reason to standard error.
+c3x_report_skipped() { printf '%s %s. %s\n' "$1" "$c3x_reason" 'Set its owner and mode by hand, remove it, or name it in keep.' >&2; }
+
+# c3x_act_inside NAME
+# Enters a directory, which cannot have a hard link, and calls "c3x_act .". Returns 3 if that is not safe.
+c3x_act_inside() (
+  # shellcheck disable=SC2015 # A failure of either command is an error.
+  cd -P -- "$1" && [ "$PWD" = "$c3x_here/${1#./}" ] || c3x_fail_changed "$c3x_here/${1#./}"
+  c3x_is_cwd_safe_to "$c3x_operation" || { c3x_report_skipped "$PWD"; exit 3; }
+  c3x_act .
+)
+
+# c3x_act_on_links NAME...
+# Links entries of the directory that is open as descriptor 8 into $c3x_private, and calls c3x_act with the links that are safe.
+# Call it in a subshell: it removes the links on exit, and exits with the status that c3x_visit_entries describes.
+c3x_act_on_links() {
+  # shellcheck disable=SC2015 # A failure of either command is an error.
+  cd -P -- "./$c3x_private" && [ "$PWD" = "$c3x_here/$c3x_private" ] || c3x_fail_changed "$c3x_here"
+  # The directory must be empty, belong to the effective user, and grant nothing to the group and others (0x3f).
+  set -- "$(c3x_stat "$c3x_f_uid_mode" . && ls -A)" "$@"
+  case $1 in
+    "$c3x_euid "*[!0-9a-f]*) c3x_fail_changed "$c3x_here" ;;
+    "$c3x_euid "*) ;;
+    *) c3x_fail_changed "$c3x_here" ;;
+  esac
+  [ $((0x${1#* } & 0x3f)) -eq 0 ] || c3x_fail_changed "$c3x_here"
+  shift
+  trap 'rm -f -- ./* ./.[!.]* ./..?*' EXIT
+  for f do
+    shift
+    set -- "$@" "/proc/self/fd/8/${f#./}"
+  done
+  ln -- "$@" . || c3x_fail_changed "$c3x_here"
+  # The original names must still lead to the linked objects. Otherwise the link counts below would be wrong.
+  set -- "$(c3x_stat '%d:%i' "$@")" "$@"
+  c3x_seen=$1
+  shift
+  for f do
+    shift
+    set -- "$@" "./${f#/proc/self/fd/8/}"
+  done
+  [ "$c3x_seen" = "$(c3x_stat '%d:%i' "$@")" ] || c3x_fail_changed "$c3x_here"
+  # shellcheck disable=SC2015 # A failure of either command is an error.
+  c3x_seen=$(c3x_stat "$c3x_f_mode:%u:$c3x_f_links:%g" "$@") && [ -n "$c3x_seen" ] || c3x_fail_changed "$c3x_here"
+  for c3x_one in $c3x_seen; do
+    f=$1
+    shift
+    if c3x_is_linked_safe_to "$c3x_operation" "$c3x_one"; then
+      set -- "$@" "$f"
+    else
+      c3x_report_skipped "$c3x_here/${f#./}"
+      c3x_status=3
+    fi
+  done
+  [ $# -eq 0 ] || c3x_act "$@" || exit 1
+  exit "$c3x_status"
+}
+
+# c3x_is_linked_safe_to OPERATION MODE:UID:LINKS:GID
+# Like c3x_is_safe_to, but does not count the link in the private directory.
+c3x_is_linked_safe_to() {
+  set -- "$1" "${2%%:*}" "${2#*:}"
+  set -- "$1" "$2" "${3%%:*}" "${3#*:}"
+  c3x_is_safe_to "$1" "$2" "$3" "$((${4%%:*} - 1))" "${4#*:}"
+}

@@ -1,0 +1,14 @@
+# An action for one-by-one.sh that refuses directories which another user may have moved into a tree.
+
+# c3x_act NAME...
+# The names are non-empty directories of trusted users. Succeeds if the working directory belongs to a trusted user and neither the
+# group nor others can write to it (0x12). Otherwise it reports each name on standard error and returns 3.
+c3x_act() {
+  set -- "$(c3x_stat "$c3x_f_uid_mode" .)" "$@"
+  if c3x_is_trusted "${1%% *}" && [ $((0x${1#* } & 0x12)) -eq 0 ]; then return 0; fi
+  shift
+  for f do
+    printf '%s is a directory of root or the acting user with something in it, where others can move it to. Nothing was removed: remove it by hand, or name it in keep.\n' "$c3x_here/${f#./}" >&2
+  done
+  return 3
+}

@@ -1,0 +1,45 @@
+# Checks whether users and groups exist, and how much disk space is free.
+
+# c3x_check_names DATABASE NAME...
+# Prints one line for each name. DATABASE is "passwd" or "group". The exit status has no meaning.
+#   y              The name exists.
+#   n NAME...      It does not exist. All local names follow, for a suggestion.
+#   number [NAME]  It is a number. The name that has this ID follows, if there is one.
+# getent(1) includes directory services. If it is missing or reports another spelling, the file and id(1) decide.
+c3x_check_names() {
+  d=$1
+  shift
+  f=$(getent "$d" "$@" 2>/dev/null; cat "/etc/$d" 2>/dev/null)
+  for n do
+    case "
+$f" in
+      *"
+$n:"*) echo y ;;
+      *)
+        if [ -n "${n##*[!0-9]*}" ]; then printf '%s\n' "$f" | c3x_print_id_name "$n"
+        elif [ "$d" = passwd ] && id -u "$n" >/dev/null 2>&1; then echo y
+        else echo "n $(cut -d: -f1 "/etc/$d" 2>/dev/null | tr '\n' ' ')"; fi ;;
+    esac
+  done
+}
+
+# c3x_print_id_name ID
+# Reads passwd(5) or group(5) from standard input. Prints "number NAME" for the first entry with this ID, or else "number".
+c3x_print_id_name() {
+  while IFS=: read -r name x id x; do [ "$id" != "$1" ] || { printf 'number %s\n' "$name"; return; }; done
+  echo number
+}
+
+# c3x_print_space PATH...
+# Runs df(1) for the nearest existing directory of each path. In the POSIX format it prints a heading and one line for each path.
+c3x_print_space() {
+  for p do
+    shift
+    while [ -n "$p" ] && ! [ -d "$p" ]; do
+      # A path without a slash, which an edited state may contain, also ends the loop.
+      case $p in */*) p=${p%/*} ;; *) p= ;; esac
+    done
+    set -- "$@" "${p:-/}"
+  done
+  df -Pk -- "$@" 2>/dev/null
+}

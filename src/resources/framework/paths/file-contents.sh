@@ -1,0 +1,37 @@
+# Prints the contents of small files, without separators. Needs go.sh, held.sh and path-survey.sh.
+# The caller sets $c3x_max_size to the size in bytes above which a file is skipped.
+
+# c3x_print_content PATH
+# Prints one file that another user may be able to replace. $c3x_follow is "y" to follow a trusted link at PATH.
+# It fails silently unless the file is regular, readable, small enough and safe to read.
+c3x_print_content() (
+  c3x_cd_parent "$1" "$c3x_follow" && [ ! -L "./$c3x_name" ] && [ -f "./$c3x_name" ] && [ -r "./$c3x_name" ] &&
+    c3x_with_open_file c3x_print_small
+) 2>/dev/null
+
+# c3x_print_small
+# Prints the file that is open as descriptor 5. It fails if the file is too large or not safe to read.
+c3x_print_small() {
+  # shellcheck disable=SC2046 # Each field is an argument. The ninth is the size.
+  set -- $(c3x_stat_fd)
+  c3x_is_fd_safe_to read "$@" && [ "$9" -le "$c3x_max_size" ] && cat <&5
+}
+
+# c3x_print_contents WORD...
+# Prints the readable regular files among the words of c3x_needs_walk. Those that need the walk come first. All others follow in
+# their order, with one stat(1) and one cat(1). The exit status is that of cat.
+c3x_print_contents() {
+  # Each loop takes the paths from the front of the arguments and appends those that remain.
+  for p do
+    shift
+    if c3x_needs_walk "$p"; then c3x_print_content "$p"
+    elif [ ! -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
+  done
+  [ $# -gt 0 ] || return 0
+  for size in $(c3x_exec_stat "$c3x_f_size" -L "$@"); do
+    p=$1
+    shift
+    if [ "$size" -le "$c3x_max_size" ]; then set -- "$@" "$p"; fi
+  done
+  if [ $# -gt 0 ]; then cat -- "$@"; fi
+}

@@ -1,0 +1,103 @@
+# Describes one path that other users may be able to modify. Needs go.sh, held.sh and squatted-test.sh. The caller sets:
+#   c3x_follow       "y" to follow a trusted symbolic link at the path.
+#   c3x_hashes       "y" or "n": whether the hash of a readable file is printed.
+#   c3x_print_up_to  The size in bytes up to which the content of a file is printed. If it is empty, no content is printed.
+
+c3x_print_up_to="" c3x_nl='
+'
+
+# c3x_inspect_path PATH
+# Prints a line "@PHYSICAL_PATH" if that differs from PATH, and then one of these. path-facts.ts parses the output.
+#   a           The path is absent.
+#   x           It is a symbolic link that is not followed.
+#   !x          It is a link that was followed and is dangling.
+#   !qUID:NAME  It is a link that this user may have created in advance in a directory such as /tmp (see squatted.ts).
+#   !pUID:NAME  It is a link below such a squatted directory.
+#   !u          It cannot be inspected. The next line has the reason.
+#   !TYPEFLAGS  TYPE is d, f, n or o, as for c3x_print_types. $c3x_f_details follows. For type f, the hash, and an empty line and the
+#               content follow if they are requested. The flags are, in this order:
+#                 l          The object is behind a link.
+#                 s          Other users can modify its directory.
+#                 h          Its content must not leave the host.
+#                 q          It is squatted.
+#                 pUID:NAME  This user has squatted an ancestor.
+# shellcheck disable=SC2030 # The functions that read these variables run in the same subshell.
+c3x_inspect_path() (
+  c3x_cd_parent "$1" "$c3x_follow"
+  c3x_r=$?
+  c3x_print_real_path "$1" $c3x_r
+  case $c3x_r in
+    0) ;;
+    2) if [ -n "$c3x_linked" ]; then echo '!x'; else echo a; fi; exit ;;
+    *) c3x_print_unreadable; exit ;;
+  esac
+  p=./$c3x_name c3x_squatted=
+  if c3x_is_squatted . "$p" 2>/dev/null; then c3x_squatted=q; fi
+  [ -z "$c3x_squatted_dir" ] || c3x_squatted=${c3x_squatted}p$(c3x_print_owner "$c3x_squatted_dir")
+  if [ -L "$p" ]; then
+    case $c3x_squatted in
+      '') echo x ;;
+      q) printf '%s\n' "!q$(c3x_print_owner "$p")" ;;
+      *) printf '%s\n' "!${c3x_squatted#q}" ;;
+    esac
+  elif [ -d "$p" ]; then c3x_describe d
+  elif [ -f "$p" ] && [ -r "$p" ]; then
+    c3x_reason='was changed while it was looked at'
+    c3x_with_open_file c3x_describe_fd 2>/dev/null || c3x_print_unreadable
+  elif [ -f "$p" ]; then c3x_describe n
+  elif [ -e "$p" ]; then c3x_describe o
+  elif [ -n "$c3x_linked" ]; then echo '!x'
+  elif ! [ -x . ]; then c3x_reason='is below a directory that the user may not search'; c3x_print_unreadable
+  else echo a; fi
+)
+
+# c3x_print_owner PATH
+# Prints UID:NAME of the owner.
+c3x_print_owner() { c3x_stat "%u:${c3x_f_names%%"$c3x_nl"*}" "$1"; }
+
+# c3x_print_real_path PATH STATUS
+# Prints the "@" line after c3x_cd_parent has returned STATUS. A physical path that contains a newline is omitted.
+c3x_print_real_path() {
+  case $2 in
+    0) [ "$c3x_name" = . ] && c3x_p=$c3x_reached || c3x_p=$c3x_reached/$c3x_name ;;
+    2) c3x_p=$c3x_reached/${c3x_rest%/}/$c3x_name ;;
+    *) return ;;
+  esac
+  case $c3x_p in "$1" | *"$c3x_nl"*) ;; *) printf '@%s\n' "$c3x_p" ;; esac
+}
+
+# c3x_print_unreadable
+# Prints "!u", and $c3x_reason on one line.
+# shellcheck disable=SC2031 # It runs inside the subshell of c3x_inspect_path.
+c3x_print_unreadable() { echo '!u'; printf %s "$c3x_reason" | tr '\n' ' '; echo; }
+
+# c3x_describe TYPE
+# Prints the description of the object $p without opening it.
+# shellcheck disable=SC2031 # It runs inside the subshell of c3x_inspect_path.
+c3x_describe() {
+  c3x_reason='was changed while it was looked at'
+  if r=$(c3x_stat "$c3x_f_details" "$p"); then
+    printf '%s\n' "!$1${c3x_linked:+l}${c3x_shared:+s}$c3x_squatted" "$r"
+  else
+    c3x_print_unreadable
+  fi
+}
+
+# c3x_describe_fd
+# Prints the description of the file that is open as descriptor 5. It fails without output if stat(1) or the hash fails.
+# shellcheck disable=SC2031 # It runs inside the subshell of c3x_inspect_path.
+c3x_describe_fd() {
+  r=$(c3x_stat_fd) || return
+  # shellcheck disable=SC2086 # Each field is an argument. The ninth is the size.
+  set -- $r
+  c3x_is_fd_safe_to touch "$@" || { c3x_print_unreadable; return; }
+  if c3x_is_safe_to read "$1" "$2" "$3" "$4"; then h=; else h=h; fi
+  s=
+  # A size of eight digits (10 MB) announces a slow read. See slowly.ts.
+  case $c3x_hashes$9 in y????????*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
+  [ "$c3x_hashes" = n ] || s=$(c3x_sha256 <&5) || return
+  printf '%s\n' "!f${c3x_linked:+l}${c3x_shared:+s}$h$c3x_squatted" "${r#* * * * * }"
+  [ "$c3x_hashes" = n ] || echo "${s%%[ *]*}"
+  # One more byte than expected reveals a file that has grown.
+  if [ -z "$h" ] && [ "$9" -le "${c3x_print_up_to:--1}" ]; then echo; head -c $(($9 + 1)) <&5; fi
+}

@@ -1,0 +1,52 @@
+# Describes many paths with one process for each tool. Needs go.sh, path-survey.sh and inspect-path.sh.
+# The three functions are called in this order with the same words. c3x_needs_walk describes a word, and sets $p to its path.
+
+# c3x_print_types WORD...
+# Prints one line for each path, or the complete output of c3x_inspect_path for a path that needs the walk.
+#   d  A directory.         f  A readable regular file.   n  A regular file that is not readable.
+#   x  A symbolic link.     o  Another type of object.
+#   a  Absent.              u  Unknown, because an ancestor cannot be searched. "test -e" fails in both cases.
+c3x_print_types() {
+  for p do
+    if c3x_needs_walk "$p"; then c3x_inspect_path "$p"
+    elif [ -L "$p" ]; then echo x
+    elif [ -d "$p" ]; then echo d
+    elif [ -f "$p" ]; then if [ -r "$p" ]; then echo f; else echo n; fi
+    elif [ -e "$p" ]; then echo o
+    else
+      q=$p
+      # Finds the nearest existing ancestor. A path without a slash, which an edited state may contain, also ends the loop.
+      while case $q in */*) q=${q%/*} ;; *) q= ;; esac; [ -n "$q" ] && ! [ -e "$q" ]; do :; done
+      if [ -n "$q" ] && [ -d "$q" ] && ! [ -x "$q" ]; then echo u; else echo a; fi
+    fi
+  done
+}
+
+# c3x_stat_all WORD...
+# Prints $c3x_f_details for each path of type d, f, n or o, and keeps the output in $c3x_stats.
+c3x_stat_all() {
+  for p do
+    shift
+    if ! c3x_needs_walk "$p" && ! [ -L "$p" ] && [ -e "$p" ]; then set -- "$@" "$p"; fi
+  done
+  [ $# -gt 0 ] || return 0
+  c3x_stats=$(c3x_exec_stat "$c3x_f_details" "$@")
+  [ -z "$c3x_stats" ] || printf '%s\n' "$c3x_stats"
+}
+
+# c3x_hash_all WORD...
+# Prints a line that begins with the SHA-256 for each path of type f. Without a tool for that, it prints only an error message.
+c3x_hash_all() {
+  for p do
+    shift
+    if ! c3x_needs_walk "$p" && ! [ -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
+  done
+  [ $# -gt 0 ] || return 0
+  # A size of eight digits (10 MB) announces a slow read, because there may be a hundred such files. See slowly.ts.
+  case $c3x_stats in *' '[1-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
+  if command -v sha256sum >/dev/null; then
+    if [ $# -eq 1 ]; then sha256sum <"$1"; else sha256sum -- "$@"; fi
+  elif command -v shasum >/dev/null; then shasum -a 256 -- "$@"
+  elif command -v openssl >/dev/null; then for p do openssl dgst -sha256 -r <"$p"; done
+  else echo 'this host has none of sha256sum, shasum and openssl to compare files with' >&2; fi
+}

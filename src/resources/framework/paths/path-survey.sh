@@ -1,0 +1,70 @@
+# Determines which of many paths need the safe walk of go.sh, with one stat(1) over all their ancestors. If each ancestor of a path
+# belongs to a trusted user and no other user can write to it, the path can be used by name. Needs go.sh.
+
+c3x_nl='
+'
+# Both variables are lists of paths between newlines. A name that contains a newline can only add entries, which is safe.
+#   c3x_unsafe_dirs  Symbolic links, and directories whose entries other users can replace.
+#   c3x_sticky_dirs  Directories to which other users can only add entries.
+c3x_unsafe_dirs=$c3x_nl c3x_sticky_dirs=$c3x_nl
+
+# c3x_survey DIR...
+# Adds directories to the two lists. Each directory must come after its parent. If stat fails, all of them count as unsafe.
+c3x_survey() {
+  c3x_flags=
+  for d do if [ -e "$d" ] || [ -L "$d" ]; then c3x_flags=${c3x_flags}e; else c3x_flags=${c3x_flags}m; fi; done
+  if ! c3x_s=$(c3x_stat_existing "$c3x_flags" "$@")$c3x_nl; then
+    for d do c3x_unsafe_dirs=$c3x_unsafe_dirs$d$c3x_nl; done
+    return
+  fi
+  for d do
+    c3x_up=${d%/*}
+    c3x_up=${c3x_up:-/}
+    # Takes the next flag and, if the directory exists, the next line: $c3x_u is its UID and $c3x_m its mode.
+    c3x_flag=${c3x_flags%"${c3x_flags#?}"} c3x_flags=${c3x_flags#?} c3x_is="" c3x_u="" c3x_m=0
+    if [ "$c3x_flag" = e ]; then
+      c3x_line=${c3x_s%%"$c3x_nl"*}
+      c3x_s=${c3x_s#*"$c3x_nl"} c3x_u=${c3x_line%% *} c3x_m=$((0x${c3x_line#* }))
+    fi
+    case $c3x_unsafe_dirs in
+      *"$c3x_nl$c3x_up$c3x_nl"*) c3x_is=loose ;;
+      *)
+        # Any user can create a missing directory inside a sticky one.
+        # 0x4000 is the type of a directory, 0x12 is write access for the group and others, and 0x200 is the sticky bit.
+        if [ -z "$c3x_u" ]; then case $c3x_sticky_dirs in *"$c3x_nl$c3x_up$c3x_nl"*) c3x_is=loose ;; esac
+        elif [ $((c3x_m & 0xf000)) -ne $((0x4000)) ] || ! c3x_is_trusted "$c3x_u"; then c3x_is=loose
+        elif [ $((c3x_m & 0x12)) -eq 0 ]; then :
+        elif [ $((c3x_m & 0x200)) -ne 0 ]; then c3x_is=sticky
+        else c3x_is=loose; fi ;;
+    esac
+    case $c3x_is in
+      loose) c3x_unsafe_dirs=$c3x_unsafe_dirs$d$c3x_nl ;;
+      sticky) c3x_sticky_dirs=$c3x_sticky_dirs$d$c3x_nl ;;
+    esac
+  done
+}
+
+# c3x_stat_existing FLAGS DIR...
+# Prints the UID and the mode of each directory whose letter in FLAGS is "e" (existing) and not "m" (missing).
+# It replaces the shell with stat, so call it inside $(...).
+c3x_stat_existing() {
+  f=$1
+  shift
+  for d do
+    shift
+    case $f in e*) set -- "$@" "$d" ;; esac
+    f=${f#?}
+  done
+  c3x_exec_stat "$c3x_f_uid_mode" "$@"
+}
+
+# c3x_needs_walk WORD
+# WORD is "y" or "n" for whether a link is followed, and then an absolute path. Splits it into $c3x_follow and $p.
+# Succeeds if the path is a link to follow, or if its directory is in one of the two lists.
+c3x_needs_walk() {
+  c3x_follow=${1%%/*} p=${1#?}
+  if [ "$c3x_follow" = y ] && [ -L "$p" ]; then return 0; fi
+  c3x_up=${p%/*}
+  case $c3x_unsafe_dirs$c3x_sticky_dirs in *"$c3x_nl${c3x_up:-/}$c3x_nl"*) return 0 ;; esac
+  return 1
+}

@@ -1,0 +1,157 @@
+# Checks that only root and the effective user can modify a path or a directory tree, before a tool executes or installs its
+# content. No other user can modify a path that has passed, so there is no race between the check and the tool.
+#
+# The c3x_require_* functions print the reason to standard error and return 1 if another user owns one of the objects or can write
+# to it, through its mode or its ACL. A caller may set $c3x_exempt_files to a pattern for the names of regular files inside a tree
+# whose owner and mode do not matter.
+
+c3x_tool_uid=$(id -u) c3x_exempt_files=
+
+# c3x_private_gid UID GID
+# Prints GID if it is the private group of the user and has no other member. Where the umask is 002, all files of a user are
+# writable for that group. A group of a directory service must have the user's number.
+# Otherwise it prints the largest ID that the find of BusyBox accepts, which stands for "no private group".
+c3x_private_gid() {
+  awk -F: -v u="$1" -v g="$2" 'NR == FNR { if ($3 == u) name = $1; else if ($4 == g && $3 != 0) others = 1; next }
+$3 == g { listed = 1; if ($1 != name || ($4 != "" && $4 != name)) others = 1 }
+END { exit others || !(listed || u == g) }' /etc/passwd /etc/group 2>/dev/null && echo "$2" || echo 2147483647
+}
+
+c3x_root_gid=$(c3x_private_gid 0 0)
+if [ "$c3x_tool_uid" = 0 ]; then c3x_tool_gid=$c3x_root_gid; else c3x_tool_gid=$(c3x_private_gid "$c3x_tool_uid" "$(id -g)"); fi
+
+# c3x_fail_untrusted PATH
+# Reports that another user can modify PATH, and exits with 1.
+c3x_fail_untrusted() {
+  set -- "$1" "$(id -un)"
+  printf '%s\n' "$1 can be modified by another user, who could use it to read files or run code as $2. Use a path that no other user can modify, or run the step as the user who controls this one (the setting owner, where the step has it). If no other user needs write access, remove it with chown, chmod go-w or setfacl -b." >&2
+  exit 1
+}
+
+# c3x_fail_unverifiable PATH REASON
+# Reports that PATH could not be checked, and exits with 1.
+c3x_fail_unverifiable() { printf '%s\n' "Failed to check who can modify $1: $2" >&2; exit 1; }
+
+# c3x_scan ROLE PATH...
+# Exits with 1 at the first object that another user owns or can write to. ROLE is one of:
+#   ancestor  A directory with the sticky bit may be writable, since the next component is checked as well.
+#   entry     Checks the objects themselves.
+#   tree      Checks everything below them. Entries that disappear or cannot be listed are skipped, because their directory has
+#             passed the check.
+# An ACL that grants write access sets the group's write bit (the mask), so only files of the private group and default ACLs need
+# getfacl(1). Without that program, ls(1) marks files that have an ACL with "+".
+c3x_scan() {
+  role=$1 levels=0 sticky=- exempt="" skipped='^$'
+  shift
+  [ $# -gt 0 ] || return 0
+  case $role in
+    ancestor) sticky='*' ;;
+    tree) levels=4096 exempt=$c3x_exempt_files skipped='^find: .*: (Permission denied|No such file)' ;;
+  esac
+  found=$(exec find "$@" -maxdepth $levels \( ! -user 0 ! -user "$c3x_tool_uid" -o ! -type l ! -path /dev/null \
+    \( -perm -002 -o -perm -020 ! -group "$c3x_tool_gid" ! -group "$c3x_root_gid" \) ! \( -type d -perm -1000 -path "$sticky" \) \) \
+    ! \( -type f -name "$exempt" \) -print 2>&1) || found=${found:-find failed}
+  [ -z "$found" ] || found=$(printf '%s\n' "$found" | awk -v skipped="$skipped" '$0 !~ skipped && !done++') || exit
+  case $found in '') ;; /*) c3x_fail_untrusted "$found" ;; *) c3x_fail_unverifiable "$1" "$found" ;; esac
+  if command -v getfacl >/dev/null 2>&1; then
+    [ "$role" != tree ] || set -- -R "$@"
+    found=$(exec getfacl -Pnps "$@" 2>/dev/null)
+    # awk prints the first file whose ACL gives another user write access. A default ACL counts unless the role is "ancestor",
+    # because the files that the tool creates inherit it whatever the umask is (acl(5)).
+    [ -z "$found" ] || found=$(printf '%s\n' "$found" |
+      awk -F: -v role="$role" -v u="$c3x_tool_uid" -v g="^($c3x_tool_gid|$c3x_root_gid)$" '/^# file: / { file = substr($0, 9) }
+/^# group: / { group = substr($0, 10) }
+/^#/ || /#effective:.-/ { next }
+{ inherited = sub(/^default:/, "") }
+$3 !~ /^.w/ || (inherited ? role == "ancestor" : $2 == "") { next }
+$1 == "other" || ($1 == "user" && $2 != "" && $2 != 0 && $2 != u) || ($1 == "group" && ($2 == "" ? group : $2) !~ g) { if (!done++) print file }')
+  else
+    found=$(find "$@" -maxdepth $levels ! -type l -perm -020 -exec ls -ldn {} + 2>/dev/null | sed -n '/^.\{10\}+/{s|^[^/]*||p;q;}')
+  fi
+  [ -z "$found" ] || c3x_fail_untrusted "$found"
+}
+
+# c3x_scan_ancestor PATH
+# Runs c3x_scan with the role "ancestor". It is a callback for c3x_trace.
+c3x_scan_ancestor() { c3x_scan ancestor "$1"; }
+
+# c3x_trace PATH [CHECK]
+# Resolves PATH as the kernel does and sets $at to the result. It adds each directory and link on the way to $ancestors, a list
+# separated by $IFS. For a missing path it returns 1, and $at is the directory in which the path could be created.
+# Exits with 1 if the path cannot be resolved.
+# A user can replace their own entry in a sticky directory with a link of root's from their home. CHECK names a function that
+# checks each entry of a sticky directory before it is resolved.
+c3x_trace() {
+  case $1 in /*) rest=$1/ ;; *) rest=$PWD/$1/ ;; esac
+  at="" hops=0
+  while [ -n "$rest" ]; do
+    part=${rest%%/*} rest=${rest#*/}
+    case $part in
+      '' | .) continue ;;
+      ..) at=${at%/*}; continue ;;
+      *[[:cntrl:]]*) c3x_fail_unverifiable "$at" 'a name in it contains a control character' ;;
+    esac
+    if ! [ -L "$at/$part" ] && ! [ -e "$at/$part" ]; then
+      [ ! -d "$at/" ] || [ -x "$at/" ] || c3x_fail_unverifiable "$1" "$(id -un) may not search $at"
+      at=${at:-/}
+      return 1
+    fi
+    [ -z "${2-}" ] || [ ! -k "$at/" ] || "$2" "$at/$part"
+    case $ancestors$IFS in *"$IFS$at/$part$IFS"*) ;; *) ancestors=$ancestors$IFS$at/$part ;; esac
+    if [ -L "$at/$part" ]; then
+      hops=$((hops + 1))
+      # shellcheck disable=SC2015 # A failure of either command is an error.
+      [ $hops -le 40 ] && to=$(readlink "$at/$part" && echo /) || c3x_fail_unverifiable "$1" 'its symbolic links cannot be resolved'
+      case $to in /*) at= ;; esac
+      rest=${to%?/}/$rest
+    else at=$at/$part; fi
+  done
+  at=${at:-/}
+}
+
+# c3x_check_paths EXTENT PATH...
+# Implements the next two functions. EXTENT is "entry" or "tree". Each round checks the links that the previous one found.
+# shellcheck disable=SC2046,SC2086 # The lists are split at newlines only, and pathname expansion is off.
+c3x_check_paths() (
+  export LC_ALL=C
+  set -f
+  IFS='
+'
+  extent=$1 scanned=
+  shift
+  while [ $# -gt 0 ]; do
+    ancestors=$IFS/ entries="" trees=
+    for path do
+      # shellcheck disable=SC2015 # A path is an entry unless all three conditions hold.
+      c3x_trace "$path" c3x_scan_ancestor && [ "$extent" = tree ] && [ -d "$at" ] || { entries=$entries$IFS$at; continue; }
+      for tree in $scanned; do case $at/ in "$tree"/*) continue 2 ;; esac; done
+      trees=$trees$IFS$at scanned=$scanned$IFS$at
+    done
+    c3x_scan ancestor $ancestors
+    c3x_scan entry $entries
+    [ -n "$trees" ] || break
+    c3x_scan tree $trees
+    # A newline in a name becomes a control character, which c3x_trace refuses.
+    set -- $(find $trees -type l -print0 2>/dev/null | tr '\n\000' '\001\n')
+  done
+)
+
+# c3x_require_trusted PATH...
+# Checks the objects, and each directory and symbolic link on the way to them. A missing path passes if no other user can create it.
+c3x_require_trusted() { c3x_check_paths entry "$@"; }
+
+# c3x_require_trusted_tree PATH...
+# Like c3x_require_trusted, but also checks everything below the paths, and the targets of all symbolic links there.
+c3x_require_trusted_tree() { c3x_check_paths tree "$@"; }
+
+# c3x_require_trusted_list CHECK
+# Calls CHECK, which is one of the two functions above, with the non-empty lines of standard input, 200 at a time.
+c3x_require_trusted_list() (
+  check=$1
+  set --
+  while IFS= read -r path; do
+    [ -z "$path" ] || set -- "$@" "$path"
+    if [ $# -ge 200 ]; then "$check" "$@" || exit; set --; fi
+  done
+  [ $# -eq 0 ] || "$check" "$@"
+)

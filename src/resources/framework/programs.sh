@@ -1,0 +1,13 @@
+# Tests for programs that a host may lack.
+
+# c3x_fail LINE...
+# Prints the lines to standard error and exits with 1.
+c3x_fail() { printf '%s\n' "$@" >&2; exit 1; }
+
+# c3x_has PROGRAM
+# Succeeds if PROGRAM is installed.
+c3x_has() { command -v "$1" >/dev/null 2>&1; }
+
+# c3x_need PROGRAM
+# Exits with 1 and a message unless PROGRAM is installed.
+c3x_need() { c3x_has "$1" || c3x_fail "the host has no $1: install it in an earlier step"; }

@@ -1,0 +1,18 @@
+# Prints sections of a query's response without starting a process. Needs programs.sh, and c3x_section of sections.ts.
+
+# c3x_show_as NAME FILE
+# Prints FILE as the section NAME. If it is not a readable regular file, it prints nothing and succeeds. It follows links and ends
+# every line, so it is only for files of the kernel or of root that are not written back.
+c3x_show_as() {
+  [ -f "$2" ] && [ -r "$2" ] || return 0
+  c3x_section "$1"
+  while IFS= read -r c3x_line || [ -n "$c3x_line" ]; do printf '%s\n' "$c3x_line"; done <"$2"
+}
+
+# c3x_show FILE...
+# Like c3x_show_as, with the path of each file as the name of its section.
+c3x_show() { for c3x_shown do c3x_show_as "$c3x_shown" "$c3x_shown"; done; }
+
+# c3x_programs PROGRAM...
+# Prints an empty section "program PROGRAM" for each program that is installed. Always succeeds.
+c3x_programs() { for c3x_program do ! c3x_has "$c3x_program" || c3x_section "program $c3x_program"; done; }

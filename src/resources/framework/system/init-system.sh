@@ -1,0 +1,16 @@
+# Detects the init system of a host.
+
+# c3x_init
+# Prints systemd, openrc, sysv or none, and keeps that word in $c3x_init. Always succeeds.
+# systemctl may be installed where it manages nothing, such as in a container. It then reports "offline".
+c3x_init() {
+  if [ -d /run/systemd/system ]; then c3x_init=systemd
+  elif [ -d /run/openrc ]; then c3x_init=openrc
+  else
+    case $(systemctl is-system-running 2>/dev/null) in
+      '' | offline) if [ -d /etc/init.d ]; then c3x_init=sysv; else c3x_init=none; fi ;;
+      *) c3x_init=systemd ;;
+    esac
+  fi
+  echo "$c3x_init"
+}
