@@ -77,7 +77,7 @@ export const hostCommands: readonly Command[] = [
     summary: "Remove everything that the state knows",
     describe: 'What existed before Conn3x is kept, and so is what on_remove = "keep" says.',
     options: [...runOptions, ...analyzerOptions, approval],
-    load: async () => (await import("./commands/destroy.ts")).runDestroy,
+    load: async () => (await import("./commands/apply.ts")).runDestroy,
   }),
   command({
     name: "drift",
@@ -102,7 +102,7 @@ export const hostCommands: readonly Command[] = [
     summary: "Update the state from the hosts",
     describe: "The same as apply -refresh-only -auto-approve: nothing is done on any host.",
     options: sessionOptions,
-    load: async () => (await import("./commands/refresh.ts")).runRefresh,
+    load: async () => (await import("./commands/apply.ts")).runRefresh,
   }),
   command({
     name: "run",

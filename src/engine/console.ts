@@ -22,7 +22,7 @@ import { PhaseValues } from "./evaluate/names/phase-values.ts";
 import { createWorld } from "./evaluate/names/world.ts";
 import { Problems } from "./evaluate/problems.ts";
 import type { Expansion } from "./evaluate/resources/expansion.ts";
-import type { VariableInput } from "./evaluate/variables/variable-input.ts";
+import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { readSensitivePaths } from "./state/sensitive-paths.ts";
 import type { StateFile, StateResource } from "./state/state.ts";
 

@@ -6,7 +6,7 @@ import type { Provider } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import type { Console } from "./console.ts";
-import type { VariableInput } from "./evaluate/variables/variable-input.ts";
+import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import type { Plan, PlanPart } from "./plan.ts";
 import type { Run } from "./run.ts";

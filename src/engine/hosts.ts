@@ -28,7 +28,7 @@ import { expandResource, keysOf } from "./evaluate/resources/expansion.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { nothingKnown } from "./evaluate/resources/resource-values.ts";
 import { circuitNames, subjectOf } from "./evaluate/resources/subject.ts";
-import type { VariableInput } from "./evaluate/variables/variable-input.ts";
+import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { hostWindow } from "./plan/host-window.ts";
 import { configuredLogins } from "./plan/logins.ts";
 import { patternsIn, type SelectionNames, selectionNames } from "./select/names.ts";

@@ -9,7 +9,7 @@
 export type { Console } from "./console.ts";
 export { embeddedEngine } from "./embedded-engine.ts";
 export type { Connect, Connections, Engine, PlanFile, Project, StateCommandResult } from "./engine.ts";
-export type { VariableInput } from "./evaluate/variables/variable-input.ts";
+export type { VariableInput } from "./evaluate/variables/input-value.ts";
 export type { Run } from "./run.ts";
 export { selectEngine } from "./select-engine.ts";
 

@@ -13,7 +13,7 @@ import { functionsFor } from "./evaluate/names/functions.ts";
 import { Problems } from "./evaluate/problems.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { subjectOf } from "./evaluate/resources/subject.ts";
-import type { VariableInput } from "./evaluate/variables/variable-input.ts";
+import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import { configuredLogins } from "./plan/logins.ts";
 import { withConfiguredDrift } from "./plan/stored/configured-drift.ts";

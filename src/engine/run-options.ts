@@ -4,7 +4,7 @@
 import type { Configuration } from "../compiler/index.ts";
 import type { Provider } from "../core/index.ts";
 import type { Problems } from "./evaluate/problems.ts";
-import type { VariableInput } from "./evaluate/variables/variable-input.ts";
+import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import type { Plan, PlanPart } from "./plan.ts";
 import { inputsAgain, inputsToShow, storedInputs } from "./saved/ephemeral-inputs.ts";

@@ -5,13 +5,13 @@
 import type { Configuration } from "../compiler/index.ts";
 import { contradictions, type Holder, identified, type Provider } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { touching } from "../diagnostics/touching.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
 import type { InstanceKey } from "../values/address.ts";
 import { isUnknown } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import { attemptsOf } from "./apply/attempts.ts";
-import { alreadyReported } from "./evaluate/already-reported.ts";
 import { namingHosts } from "./evaluate/failing-hosts.ts";
 import { checkCircuitHosts, type UsableHosts, usableHosts } from "./evaluate/hosts/circuit-hosts.ts";
 import { checkRollout } from "./evaluate/hosts/fleet.ts";
@@ -31,13 +31,12 @@ import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import type { Access } from "./evaluate/resources/resource-values.ts";
 import { type Subject, subjectOf } from "./evaluate/resources/subject.ts";
 import { checkRootVariables } from "./evaluate/variables/given-values.ts";
-import type { VariableInput } from "./evaluate/variables/variable-input.ts";
+import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { withoutSecrets } from "./evaluate/without-secrets.ts";
 import { reporter } from "./plan/instance-reporter.ts";
 import { type Share, sharedValues, withSharedLogin } from "./plan/objects/shared-values.ts";
 import { evaluateNamedValues, evaluateOutputs } from "./plan/outputs.ts";
-import type { ConfiguredObject } from "./plan/plan-instance.ts";
-import { configuredObject } from "./plan/plan-instance.ts";
+import { type ConfiguredObject, configuredObject } from "./plan/plan-instance.ts";
 import { checkImports } from "./plan/stored/imports.ts";
 
 export interface ValidateOptions {
@@ -299,4 +298,18 @@ function validateInstance(
   if (isFinal && invalid.length === 0) validated?.set(subject.address, { config, marks });
   const planned = identified(type, config, marks);
   return planned === undefined ? [] : [{ type, planned, marks, subject, loaded }];
+}
+
+/** Whether a problem is about something in which an error was found already. @param found also warnings, which do not count */
+function alreadyReported(found: readonly Diagnostic[]): (problem: Diagnostic) => boolean {
+  const byFile = new Map<SourceFile, SourceRange[]>();
+  for (const { severity, range } of found) {
+    if (severity !== "error" || range === undefined) continue;
+    const ranges = byFile.get(range.file);
+    if (ranges === undefined) byFile.set(range.file, [range]);
+    else ranges.push(range);
+  }
+  return ({ range }) =>
+    range !== undefined &&
+    (byFile.get(range.file) ?? []).some((error) => range.start <= error.start && error.end <= range.end);
 }

@@ -19,6 +19,7 @@ const forTests = [
   "lockPath",
   "foldInterval",
   "fnv1",
+  "creationLock",
   "isSecretName",
   "clearSecretRegistry",
 ];

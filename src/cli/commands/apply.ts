@@ -1,13 +1,12 @@
 /**
- * @module `conn3x apply`
+ * @module `conn3x apply`, and its variants `conn3x destroy` and `conn3x refresh`.
  */
 
-import { applySaved, planAndApply } from "../act.ts";
+import { applySaved, type PlanQuestion, planAndApply } from "../act.ts";
 import type { Context, ExitCode } from "../command.ts";
-import type { approval, PlanModeOption, RunOption } from "../command-line/shared-options.ts";
-import { runDestroy } from "./destroy.ts";
+import type { FlagSpec, Options } from "../command-line/option.ts";
+import type { approval, PlanModeOption, RunOption, SessionOption } from "../command-line/shared-options.ts";
 import { bothModes, modeOf } from "./plan.ts";
-import { keepingQuestion } from "./refresh.ts";
 
 export async function runApply(
   context: Context<RunOption | PlanModeOption | typeof approval>,
@@ -29,4 +28,27 @@ export async function runApply(
         explanation: "Conn3x will perform the actions described above.",
       });
   }
+}
+
+/** Runs `conn3x destroy`. */
+export const runDestroy = (context: Context<RunOption | typeof approval>): Promise<ExitCode> =>
+  planAndApply(context, "destroy", {
+    command: "Destroy",
+    question: "Do you really want to destroy all of this?",
+    explanation: "Conn3x will remove from the hosts what it made there, as shown above. There is no undo.",
+  });
+
+const keepingQuestion: PlanQuestion = {
+  command: "Refresh",
+  question: "Would you like to update the state with what was found?",
+  explanation: "Conn3x will write these changes to the state. Nothing is done on any host.",
+};
+
+/** Runs `conn3x refresh`, which is `apply -refresh-only -auto-approve`, as in OpenTofu. */
+export function runRefresh(context: Context<SessionOption>): Promise<ExitCode> {
+  const options: Options<SessionOption | FlagSpec<"auto-approve" | "refresh">> = {
+    ...context.options,
+    flag: (name) => name === "auto-approve" || name === "refresh" || context.options.flag(name),
+  };
+  return planAndApply({ ...context, options }, "refresh-only", keepingQuestion);
 }

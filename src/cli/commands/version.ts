@@ -5,7 +5,6 @@
 import { version } from "../../core/index.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
-import { platform } from "../terminal/platform.ts";
 
 export async function runVersion({ terminal, options }: Context<FlagSpec<"json">>): Promise<ExitCode> {
   terminal.data(options.flag("json") ? versionJson() : versionText());
@@ -16,3 +15,7 @@ export const versionText = (): string => `Conn3x v${version}\non ${platform()}\n
 
 const versionJson = (): string =>
   `${JSON.stringify({ conn3x_version: version, platform: platform(), node_version: process.version }, undefined, 2)}\n`;
+
+/** The platform as OpenTofu names it: `linux_amd64`. */
+const platform = (): string =>
+  `${process.platform}_${{ x64: "amd64", ia32: "386" }[process.arch as string] ?? process.arch}`;

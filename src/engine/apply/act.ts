@@ -3,11 +3,15 @@
  * order, last the ends of objects that were replaced. Everything completed is stored at once.
  */
 
+import { setTimeout as delay } from "node:timers/promises";
 import { defect } from "../../diagnostics/defect.ts";
+import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { resourceAddress, resourceNameOf } from "../../values/address.ts";
 import { valuesEqual } from "../../values/equal.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
+import type { Fleet } from "../evaluate/hosts/fleet.ts";
 import { functionsFor } from "../evaluate/names/functions.ts";
 import { PhaseValues } from "../evaluate/names/phase-values.ts";
 import { createWorld } from "../evaluate/names/world.ts";
@@ -19,8 +23,10 @@ import { outputConditions } from "../plan/checks/output-conditions.ts";
 import type { Decided } from "../plan/decided.ts";
 import { setNotInEffect } from "../plan/left-out.ts";
 import { evaluateOutputs } from "../plan/outputs.ts";
-import { markedObject } from "../plan/planned-instance.ts";
+import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
+import { readData } from "../plan/read-data.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
+import { storedRefreshed } from "../plan/stored/refresh.ts";
 import {
   type CheckResult,
   type ConfiguredCheck,
@@ -29,21 +35,18 @@ import {
 } from "../state/check-results.ts";
 import type { StateOutput } from "../state/state.ts";
 import { outputValue, outputValues, storedOutput } from "../state/stored-object.ts";
-import { type Acting, type ActOptions, about, fail, reportAll, stopped } from "./acting.ts";
-import { batchName, inBatches } from "./batches.ts";
+import { type Acting, type ActOptions, about, fail, heldBack, reportAll, stopped } from "./acting.ts";
+import { fleetOf } from "./cells.ts";
 import { destroyInstance, retireOld } from "./destroy-instance.ts";
 import { withDueHandlers } from "./due-handlers.ts";
 import { Isolation } from "./isolation.ts";
 import { withLateReads } from "./late-reads.ts";
-import { makeInstance } from "./make-instance.ts";
+import { currentSelf, makeInstance } from "./make-instance.ts";
 import { OutcomeCounter } from "./outcome.ts";
 import { preflight, readAgain } from "./preflight.ts";
-import { readInstance } from "./read-instance.ts";
-import { openBatch } from "./rollout.ts";
 import { runGroups } from "./schedule.ts";
 import { makeSeries } from "./series/make-series.ts";
 import { createWatches } from "./series/watches.ts";
-import { storedRefreshed } from "./stored-refreshed.ts";
 import { endingFirst, type Work } from "./work.ts";
 import { workOrder } from "./work-order.ts";
 
@@ -270,4 +273,52 @@ function sameOutputs(a: ReadonlyMap<string, StateOutput>, b: ReadonlyMap<string,
 function sameOutput(a: StateOutput, b: StateOutput): boolean {
   const [left, right] = [outputValue(a), outputValue(b)];
   return a.sensitive === b.sensitive && left !== undefined && right !== undefined && valuesEqual(left, right);
+}
+
+/**
+ * By {@link batchName}.
+ *
+ * @param fleets by circuit
+ */
+const inBatches = (
+  instances: readonly PlannedInstance[],
+  fleets: ReadonlyMap<string, Fleet>,
+): ReadonlyMap<string, readonly PlannedInstance[]> =>
+  groupBy(instances, ({ subject: { circuit, host = "" } }) =>
+    batchName(circuit, fleetOf({ fleets }, circuit)?.batchOf.get(host) ?? 0),
+  );
+
+/** The first batches of all circuits are one, with what is in none. */
+const batchName = (circuit: string | undefined, batch: number): string =>
+  batch === 0 ? "first" : `${batch} ${circuit}`;
+
+/** Reads a data source that the plan deferred. It stays unknown if it depends on something that a partial run leaves out. */
+async function readInstance(acting: Acting, instance: PlannedInstance): Promise<void> {
+  const loaded = instance.loaded!;
+  if (heldBack(acting, instance, loaded.allAfter)) return;
+  const self = currentSelf(acting, instance);
+  const { object, diagnostics } = await readData({ loaded, self }, acting.world, acting.provider);
+  if (hasErrors(diagnostics)) return fail(acting, instance, diagnostics);
+  reportAll(acting, about(instance, diagnostics));
+  if (object !== undefined) acting.values.set(instance.resource, instance.key, object);
+}
+
+/**
+ * Waits as long as the rollout wants; where too many hosts failed, all further batches stay as they are.
+ *
+ * @returns whether the batch begins
+ */
+async function openBatch(
+  { isolation, signal }: Acting,
+  { circuit, maxFailures, pause }: Fleet,
+  batch: number,
+): Promise<boolean> {
+  const failed = isolation.failedHosts(circuit);
+  if (failed > maxFailures) {
+    const hosts = failed === 1 ? "1 host" : `${failed} hosts`;
+    isolation.stop(circuit, `the rollout stopped before batch ${batch + 1}: ${hosts} failed`);
+    return false;
+  }
+  if (pause > 0) await delay(pause, undefined, { signal }).catch(() => undefined);
+  return true;
 }

@@ -1,14 +1,15 @@
 /**
  * @module What all work on instances shares: what may start, what is reported, what is stored.
  */
+
 import { type ApplyResponse, failureReason, type Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { resourceNameOf } from "../../values/address.ts";
 import type { MarkedPath } from "../../values/marks.ts";
-import { at } from "../../values/path.ts";
+import { at, within } from "../../values/path.ts";
 import { isUnknown, nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
-import type { Loaded } from "../evaluate/load.ts";
+import type { Loaded, LoadedType } from "../evaluate/load.ts";
 import type { PhaseValues } from "../evaluate/names/phase-values.ts";
 import type { World } from "../evaluate/names/world.ts";
 import type { Expansion } from "../evaluate/resources/expansion.ts";
@@ -237,3 +238,17 @@ export const about = (
   { subject, loaded }: PlannedInstance,
   diagnostics: readonly Diagnostic[],
 ): readonly Diagnostic[] => diagnostics.map((diagnostic) => located(subject, loaded?.resource, diagnostic));
+
+const login = at("ssh");
+
+/**
+ * Whether a part of an object is sensitive that its kind does not know to be: the schema's own secrets are masked by the
+ * kind, and those of a login are never passed to a command.
+ */
+export const holdsSecrets = (
+  { sensitive }: Pick<LoadedType, "sensitive">,
+  marks: readonly MarkedPath[],
+): boolean =>
+  marks.some(
+    ({ path }) => !within(path, login) && !sensitive.some((declared) => within(path, declared.path)),
+  );

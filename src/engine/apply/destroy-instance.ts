@@ -7,8 +7,7 @@ import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
 import { objectName, type PlannedInstance } from "../plan/planned-instance.ts";
 import { goneHostAdvice, isOnGoneHost } from "../plan/stored/deletes.ts";
-import { type Acting, about, fail, heldBack, record, reportAll, started } from "./acting.ts";
-import { holdsSecrets } from "./secrets.ts";
+import { type Acting, about, fail, heldBack, holdsSecrets, record, reportAll, started } from "./acting.ts";
 import { dependentsOf } from "./work.ts";
 
 export async function destroyInstance(acting: Acting, instance: PlannedInstance): Promise<void> {

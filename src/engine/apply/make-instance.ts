@@ -1,9 +1,12 @@
 /**
  * @module Creates or updates one instance.
  */
+
+import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { type ApplyRequest, type ApplyResponse, plansAdoption } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { resourceNameOf } from "../../values/address.ts";
 import { pack } from "../../values/packed.ts";
 import { at } from "../../values/path.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
@@ -18,6 +21,7 @@ import {
   about,
   fail,
   heldBack,
+  holdsSecrets,
   ignore,
   record,
   recordBegin,
@@ -26,9 +30,7 @@ import {
   started,
 } from "./acting.ts";
 import { type Attempts, attemptsOf } from "./attempts.ts";
-import { depose, restore } from "./depose.ts";
 import { type FinalPlan, finalPlan } from "./final-plan.ts";
-import { holdsSecrets } from "./secrets.ts";
 import { spared } from "./spared-handler.ts";
 
 /** @param onWatching see `ApplyRequest` */
@@ -243,4 +245,29 @@ export function currentSelf(acting: Acting, { self, loaded, resource, key }: Pla
     acting.expansions.set(resource, expansion);
   }
   return expansion.kind === "each" && expansion.entries.has(key as string) ? selfOf(expansion, key) : self;
+}
+
+/**
+ * Stores the old object as deposed while its replacement is created (U2), in OpenTofu's format. If the run is interrupted,
+ * the next run deletes the deposed object.
+ *
+ * @returns a key of 8 hexadecimal digits that is unique within the resource
+ */
+function depose({ store }: Acting, { resource, key }: PlannedInstance): string {
+  const others = store.state.resources.get(resource)!.deposed;
+  let deposed: string;
+  do deposed = randomBytes(4).toString("hex");
+  while (others?.has(deposed));
+  const { module, type, name } = resourceNameOf(resource);
+  store.put(type, name, { ...store.state.get(resource, key)!, deposed }, module);
+  store.remove(resource, key);
+  return deposed;
+}
+
+/** Of a replacement that made nothing: the old object is the instance again. */
+function restore({ store }: Acting, { resource, key }: PlannedInstance, deposed: string): void {
+  const { deposed: _, ...stored } = store.state.resources.get(resource)!.deposed!.get(deposed)!;
+  const { module, type, name } = resourceNameOf(resource);
+  store.put(type, name, stored, module);
+  store.remove(resource, key, deposed);
 }

@@ -30,7 +30,7 @@ import { type Lifecycle, readLifecycle } from "./resources/lifecycle.ts";
 import { type ResourceReferences, resourceReferences } from "./resources/resource-references.ts";
 import { inAllModules } from "./resources/subject.ts";
 import { checkFixedInputs, checkRootVariables } from "./variables/given-values.ts";
-import type { VariableInput } from "./variables/variable-input.ts";
+import type { VariableInput } from "./variables/input-value.ts";
 import { constraintOf, loadVariables } from "./variables/variables.ts";
 
 /** A resource of one instance of a module that can be evaluated. */

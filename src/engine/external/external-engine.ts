@@ -31,7 +31,7 @@ import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { validateHosts } from "../validate.ts";
 import type { StateCommand } from "./program/engine-commands.ts";
 import type { SessionOptions } from "./program/session.ts";
-import type { ExternalRunOptions } from "./run/run-options.ts";
+import type { ExternalRunOptions } from "./run/plan-run.ts";
 
 /**
  * Creates an engine for a program. The program is located and its version is checked by each operation that runs it.

@@ -6,7 +6,7 @@ import { createProvider } from "../../core/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { markPaths } from "../../values/marks.ts";
 import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
-import type { VariableInput } from "../evaluate/variables/variable-input.ts";
+import type { VariableInput } from "../evaluate/variables/input-value.ts";
 import { validateConfiguration } from "../validate.ts";
 
 /**

@@ -19,9 +19,8 @@ import { typeToJson } from "../../values/json/json.ts";
 import type { Value } from "../../values/value.ts";
 import { Problems } from "../evaluate/problems.ts";
 import { readConstraint } from "../evaluate/variables/constraint.ts";
-import { exactJson } from "./exact-json.ts";
+import { exactJson, listText, objectText, plainText } from "./exact-json.ts";
 import { bodyJson, expressionJson } from "./expression-json.ts";
-import { listText, objectText, plainText } from "./json-object.ts";
 
 const ourName = "conn3x";
 

@@ -1,5 +1,5 @@
 /**
- * @module Values as OpenTofu's JSON has them: exact numbers, sensitive ones in clear, and without what is not known yet.
+ * @module Builds JSON texts as OpenTofu prints them: numbers are exact, sensitive values are in clear text, and unknown values are omitted.
  */
 
 import { BigFloat } from "../../values/big-float.ts";
@@ -23,3 +23,16 @@ export function exactJson(value: Value | undefined): string {
   const known = sortedEntries(data).filter(([, inner]) => !isUnknown(inner));
   return `{${known.map(([name, inner]) => `${jsonString(name)}:${exactJson(inner)}`).join(",")}}`;
 }
+
+/** Joins JSON texts into an object, so that numbers keep all of their digits. Undefined members are omitted. */
+export function objectText(members: Readonly<Record<string, string | undefined>>): string {
+  const present = Object.entries(members).filter(
+    (member): member is [string, string] => member[1] !== undefined,
+  );
+  return `{${present.map(([name, text]) => `${jsonString(name)}:${text}`).join(",")}}`;
+}
+
+export const listText = (texts: readonly string[]): string => `[${texts.join(",")}]`;
+
+/** JSON text of plain data. */
+export const plainText = (data: unknown): string => escapeLikeGo(JSON.stringify(data));

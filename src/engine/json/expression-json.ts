@@ -10,8 +10,7 @@ import { withKey } from "../../values/address.ts";
 import type { PathStep } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import { exactJson } from "./exact-json.ts";
-import { listText, objectText, plainText } from "./json-object.ts";
+import { exactJson, listText, objectText, plainText } from "./exact-json.ts";
 
 /** JSON text. A call is not a constant. */
 export function expressionJson(expression: Expression): string {

@@ -5,13 +5,11 @@
 export { actionWord, reasonData, shortReason } from "./action-words.ts";
 export { type Declarations, declarationsOf, providerLogin } from "./declarations.ts";
 export { changesHost, type Effect, effectOf } from "./effect.ts";
-export { exactJson } from "./exact-json.ts";
-export { objectText, plainText } from "./json-object.ts";
+export { exactJson, objectText, plainText } from "./exact-json.ts";
 export { inOrder } from "./modules-json.ts";
-export { compactJson, outputsJson } from "./output-json.ts";
 export { changeJson, planJson } from "./plan-json.ts";
 export { outputChanges } from "./plan-outputs-json.ts";
 export { readSnapshot, type SnapshotFile } from "./read-snapshot.ts";
 export { runData } from "./run-data.ts";
 export type { Json, JsonObject, ResourceChange, Snapshot, WrittenSetting } from "./snapshot.ts";
-export { stateJson } from "./state-json.ts";
+export { compactJson, outputsJson, stateJson } from "./state-json.ts";

@@ -7,7 +7,7 @@ import { type InstanceAddress, type ModuleStep, moduleText, parseAddress } from 
 import { compareText } from "../../values/set-order.ts";
 import type { UrnOf } from "../../values/urn.ts";
 import { compareKeys } from "../state/write-state.ts";
-import { listText, objectText, plainText } from "./json-object.ts";
+import { listText, objectText, plainText } from "./exact-json.ts";
 
 /** What says which instance something is about. */
 export interface InstanceName {

@@ -8,8 +8,7 @@ import { typeToJson } from "../../values/json/json.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import type { OutputChange } from "../plan.ts";
-import { exactJson } from "./exact-json.ts";
-import { objectText, plainText } from "./json-object.ts";
+import { exactJson, objectText, plainText } from "./exact-json.ts";
 import { unknownMask } from "./value-mask.ts";
 
 type Outputs = readonly OutputChange[];

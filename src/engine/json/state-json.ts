@@ -1,17 +1,17 @@
 /**
- * @module A state in the form of `tofu show -json`.
+ * @module Formats a state as `tofu show -json` does, and its outputs as `tofu output -json` does.
  * Source: https://opentofu.org/docs/internals/json-format/#state-representation
  */
 
+import { compareText } from "../../values/set-order.ts";
 import type { UrnOf } from "../../values/urn.ts";
 import { readCheckResults } from "../state/check-results.ts";
-import { type StateFile, stateToolVersion } from "../state/state.ts";
+import { escapeLikeGo, jsonString, layOut } from "../state/json-layout.ts";
+import { type StateFile, type StateOutput, stateToolVersion } from "../state/state.ts";
 import { type StoredInstance, storedInstances, storedValue } from "../state/stored-instances.ts";
 import { checksData } from "./checks-json.ts";
-import { exactJson } from "./exact-json.ts";
-import { objectText, plainText } from "./json-object.ts";
+import { exactJson, objectText, plainText } from "./exact-json.ts";
 import { type InstanceName, memberItems, modulesJson, urnMember } from "./modules-json.ts";
-import { outputsMember } from "./output-json.ts";
 import { sensitiveMask } from "./value-mask.ts";
 
 /** One line. Sensitive values are in it, as in OpenTofu's. A state that was never written has no `values`. */
@@ -73,3 +73,22 @@ export const storedJson = (
     deposed_key: deposed === undefined ? undefined : plainText(deposed),
     urn: urnMember(instanceName.address, urnOf),
   });
+
+/** Formats all outputs as `tofu output -json` does: an indented object from names to `sensitive`, `type` and `value`. */
+export function outputsJson(outputs: ReadonlyMap<string, StateOutput>): string {
+  return layOut(outputsMember(outputs), 0);
+}
+
+/** The same on one line. */
+function outputsMember(outputs: ReadonlyMap<string, StateOutput>): string {
+  const members = [...outputs]
+    .sort(([a], [b]) => compareText(a, b))
+    .map(
+      ([name, { sensitive, type, value }]) =>
+        `${jsonString(name)}:{"sensitive":${sensitive},"type":${escapeLikeGo(type)},"value":${escapeLikeGo(value)}}`,
+    );
+  return `{${members.join(",")}}`;
+}
+
+/** One value on one line. */
+export const compactJson = (json: string): string => escapeLikeGo(json);

@@ -4,6 +4,10 @@
  */
 
 import { contradictions } from "../../core/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { nearest } from "../../diagnostics/nearest.ts";
+import type { InstanceKey } from "../../values/address.ts";
+import { isNull } from "../../values/value.ts";
 import { PhaseValues } from "../evaluate/names/phase-values.ts";
 import { createWorld } from "../evaluate/names/world.ts";
 import type { Problems } from "../evaluate/problems.ts";
@@ -26,13 +30,10 @@ import { recordUnselected } from "./objects/unselected-objects.ts";
 import { evaluateNamedValues, outputsOfPart, planOutputs } from "./outputs.ts";
 import { planResources } from "./plan-resources.ts";
 import type { DecideOptions, Planning } from "./planning.ts";
-import { unknownReplacements } from "./replacements.ts";
-import { begunObjects } from "./stored/begun-objects.ts";
 import { withConfiguredDrift } from "./stored/configured-drift.ts";
-import { planDeletes } from "./stored/deletes.ts";
+import { lostHosts, planDeletes } from "./stored/deletes.ts";
 import { notConfigured } from "./stored/imports.ts";
-import { lostHosts } from "./stored/lost-hosts.ts";
-import { type RefreshOptions, refresh, refreshDeposed } from "./stored/refresh.ts";
+import { type RefreshedInstances, type RefreshOptions, refresh, refreshDeposed } from "./stored/refresh.ts";
 import { refreshOnlyPlan } from "./stored/refresh-only.ts";
 import { stillConfigured } from "./stored/still-configured.ts";
 
@@ -186,4 +187,48 @@ function reportUnknownReplacements({ replace, refreshed }: Planning, problems: P
     [...instances.values()].map(({ subject }) => subject.address),
   );
   problems.reportAll(unknownReplacements(replace, known));
+}
+
+/**
+ * Reports the addresses of `-replace` that do not exist.
+ *
+ * @param known the addresses of all stored instances
+ */
+export function unknownReplacements(
+  replace: Iterable<string>,
+  known: readonly string[],
+): readonly Diagnostic[] {
+  const all = new Set(known);
+  return [...replace]
+    .filter((address) => !all.has(address))
+    .map((address) => {
+      const near = nearest(address, known);
+      const hint = near === undefined ? "See conn3x state list." : `Did you mean ${near}?`;
+      return errorDiagnostic(
+        "replace-address-not-found",
+        "There is nothing to be replaced at this address",
+        `${address} is not in the state. ${hint}`,
+      );
+    });
+}
+
+/**
+ * Selects the objects from an interrupted run that now represent their instances. The object of a create always does.
+ * The object of an update does once the stored object is gone from its host.
+ */
+function begunObjects(
+  begun: RefreshedInstances,
+  refreshed: RefreshedInstances,
+  wasUpdating: (resource: string, key: InstanceKey) => boolean,
+): RefreshedInstances {
+  const counts = (resource: string, key: InstanceKey): boolean => {
+    const stored = refreshed.get(resource)?.get(key);
+    return !wasUpdating(resource, key) || (stored !== undefined && isNull(stored.object));
+  };
+  return new Map(
+    [...begun].map(([resource, instances]) => [
+      resource,
+      new Map([...instances].filter(([key]) => counts(resource, key))),
+    ]),
+  );
 }

@@ -3,20 +3,20 @@
  */
 
 import { keepObject, type ObjectChange, type Retention, removesObject } from "../../core/index.ts";
+import { compareText } from "../../values/set-order.ts";
 import { nullValue } from "../../values/value.ts";
 import { type Fleet, rolloutsOf } from "../evaluate/hosts/fleet.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import type { Expansion } from "../evaluate/resources/expansion.ts";
 import { storedVariables } from "../evaluate/variables/ephemeral.ts";
 import type { Plan, PlannedChange, PlanPart } from "../plan.ts";
-import { dependantsOfReplaced } from "./dependants.ts";
 import { sharedObjects } from "./objects/shared-objects.ts";
 import { staysOnHost } from "./objects/stays-on-host.ts";
 import { unselectedObjects } from "./objects/unselected-objects.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import { objectName, type PlannedInstance, type PlannedRead, plannedChange } from "./planned-instance.ts";
 import type { Planning } from "./planning.ts";
-import { withReasons } from "./reasons.ts";
+import { byResource, referredTo, withReasons } from "./reasons.ts";
 import type { Moves } from "./stored/moves.ts";
 import { type Refreshed, type RefreshedInstances, stateChanged } from "./stored/refresh.ts";
 
@@ -145,3 +145,26 @@ const objectChange = ({ type, decision, existing, planned }: PlannedInstance): O
   before: existing?.object ?? nullValue(planned.type),
   after: planned,
 });
+
+/**
+ * Finds the instances that refer to a replaced instance and are updated or replaced by the same plan.
+ *
+ * @returns their sorted addresses, by the address of the replaced instance
+ */
+function dependantsOfReplaced(instances: readonly PlannedInstance[]): ReadonlyMap<string, readonly string[]> {
+  const replaced = instances.filter(({ decision }) => decision.action === "replace");
+  const found = new Map<string, string[]>();
+  if (replaced.length === 0) return found;
+  const among = byResource(replaced);
+  for (const instance of instances) {
+    const { action } = instance.decision;
+    if (action !== "update" && action !== "replace") continue;
+    for (const other of referredTo(instance, among)) {
+      const addresses = found.get(other.subject.address) ?? [];
+      addresses.push(instance.subject.address);
+      found.set(other.subject.address, addresses);
+    }
+  }
+  for (const addresses of found.values()) addresses.sort(compareText);
+  return found;
+}

@@ -4,7 +4,7 @@
  */
 import type { Configuration } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { VariableInput } from "../evaluate/variables/variable-input.ts";
+import type { VariableInput } from "../evaluate/variables/input-value.ts";
 
 type Declared = Pick<Configuration, "variables">;
 

@@ -1,6 +1,7 @@
 /**
  * @module Records a provider's answers while a plan is made, and replays them when it is applied.
  */
+
 import { createHash } from "node:crypto";
 import type {
   DataRequest,
@@ -11,10 +12,9 @@ import type {
   ReadRequest,
   ReadResponse,
 } from "../../core/index.ts";
-import { withStoredCode } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../diagnostics/diagnostic.ts";
 import { withoutWriteOnly } from "../../values/schema/write-only.ts";
 import { decisionText, textDecision, textValue, valueText } from "./decision-text.ts";
-import { stale } from "./stale.ts";
 
 /** One answer as it is in a file. Values are base64 of MessagePack that names their types; bytes are base64. */
 export interface RecordedAnswer {
@@ -208,3 +208,12 @@ const planAnswer = ({ planned, private: secret, decision, ...rest }: PlanText): 
   private: textBytes(secret),
   decision: textDecision(decision),
 });
+
+/**
+ * Returns the error for a saved plan that is no longer valid.
+ *
+ * @param why a sentence that describes the change since planning
+ */
+export function stale(why: string): Diagnostic {
+  return errorDiagnostic("stale-saved-plan", "Saved plan is stale", `${why} Nothing was done. Plan again.`);
+}

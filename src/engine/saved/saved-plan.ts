@@ -18,8 +18,7 @@ import type { Plan } from "../plan.ts";
 import type { SelectionNames } from "../select/names.ts";
 import type { StateIdentity } from "../state/store.ts";
 import type { InputsOfPlan } from "./ephemeral-inputs.ts";
-import type { RecordedAnswer } from "./recording.ts";
-import { stale } from "./stale.ts";
+import { type RecordedAnswer, stale } from "./recording.ts";
 
 const version = 4;
 

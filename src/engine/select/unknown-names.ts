@@ -4,8 +4,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isLeft, rangeAdvice } from "../evaluate/hosts/host-pattern.ts";
 import type { Inventory } from "../evaluate/hosts/inventory.ts";
-import { hostProblem, unknownGroups, withGroups } from "../evaluate/hosts/unknown-host.ts";
-import { nothingNamed } from "../evaluate/names/nothing-named.ts";
+import { hostProblem, nothingNamed, unknownGroups, withGroups } from "../evaluate/hosts/unknown-host.ts";
 import type { Subject } from "../evaluate/resources/subject.ts";
 import type { Candidate } from "./candidates.ts";
 import { byAddress, byCircuit, byStep, byTag, type Criterion, fitsWholly } from "./criteria.ts";

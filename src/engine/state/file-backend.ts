@@ -2,9 +2,9 @@
  * @module A state in a file of this machine, as OpenTofu's local backend has it. A new one is for its owner only, which
  * OpenTofu's is not: it holds secrets. Who shares it gives it another mode, which is kept.
  */
+
 import { createHash } from "node:crypto";
 import { replaceFile } from "../../platform/files/replace-file.ts";
-import { backUp } from "./backup.ts";
 import { encoded } from "./encoded.ts";
 import { forceUnlockFile, lockState } from "./lock.ts";
 import type { StateBackend, StateLocation } from "./state-backend.ts";
@@ -36,3 +36,10 @@ export const fileBackend = (path: string): StateBackend => ({
 
 export const backendAt = (location: StateLocation): StateBackend =>
   typeof location === "string" ? fileBackend(location) : location;
+
+/** Keeps what was in a state file beside it, as readable for others as the file and no more. */
+export const backUp = (path: string, content: string | Uint8Array): Promise<void> =>
+  replaceFile(`${path}.backup`, content, { like: path, fresh: 0o600 });
+
+/** The default path of a state, as in OpenTofu's local backend. */
+export const defaultStatePath = "terraform.tfstate";

@@ -4,8 +4,7 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { backendAt } from "./file-backend.ts";
-import { damagedJournal } from "./journal/damaged-journal.ts";
-import { applyEntries, readJournal } from "./journal/journal.ts";
+import { applyEntries, damagedJournal, readJournal } from "./journal/journal.ts";
 import { readState } from "./read-state.ts";
 import { State, type StateFile } from "./state.ts";
 import { backendProblem, type StateBackend, type StateLocation } from "./state-backend.ts";

@@ -9,8 +9,7 @@ import { stringType } from "../../../values/type.ts";
 import { stringValue, unknownValue } from "../../../values/value.ts";
 import { planReport } from "../report.ts";
 import { change, plan } from "../testing/planned.ts";
-import { fenced, plainText } from "./markdown-text.ts";
-import { reportMarkdown } from "./report-markdown.ts";
+import { fenced, plainText, reportMarkdown } from "./report-markdown.ts";
 
 const planMarkdown = (planned: Plan, warnings: readonly Diagnostic[]) =>
   reportMarkdown(planReport(planned), warnings);

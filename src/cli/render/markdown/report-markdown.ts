@@ -3,14 +3,15 @@
  *
  * A comment has at most 65,536 characters on GitHub: what has no room is left out and named.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { visible } from "../../../diagnostics/visible.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { type Form, type Row, type Section, sectionsOf } from "../circuits/group.ts";
 import { appearances } from "../circuits/marks.ts";
 import { type Line, lineText } from "../line.ts";
 import { type Appendix, diagnosticAppendices, type RunReport } from "../report.ts";
 import { hostCount, hostsOf } from "../unread-hosts.ts";
-import { fenced, folded, plainText } from "./markdown-text.ts";
 
 /** Bytes of the whole text. */
 const mostBytes = 60_000;
@@ -122,3 +123,27 @@ const appendixPart = ({ title, text }: Appendix): Part => ({
   name: title,
   text: folded(title, fenced(text.split("\n"), "text")),
 });
+
+/**
+ * Escapes text from a host or configuration as one line, so that it cannot become a link, mention, image or tag.
+ * The result is also safe in a table cell. Source: GitHub Flavored Markdown, "Entity and numeric character references".
+ */
+export const plainText = (text: string): string =>
+  visible(text)
+    .replace(/\s+/g, " ")
+    .replace(/[^\p{L}\p{N} ,;'"%/=()]/gu, (character) => `&#${character.codePointAt(0)};`);
+
+/** Lines as they are, in a block that no line of them ends. */
+export function fenced(lines: readonly string[], language: string): string {
+  const shown = lines.map((line) => visible(line).replace(/\n/g, " "));
+  const longest = Math.max(
+    2,
+    ...shown.flatMap((line) => (line.match(/`+/g) ?? []).map(({ length }) => length)),
+  );
+  const fence = "`".repeat(longest + 1);
+  return `${fence}${language}\n${shown.join("\n")}\n${fence}\n`;
+}
+
+/** Closed until somebody opens it. */
+const folded = (summary: string, content: string): string =>
+  `<details><summary>${plainText(summary)}</summary>\n\n${content}\n</details>\n`;

@@ -1,8 +1,10 @@
 /**
- * @module Patterns that fit no host and no group.
+ * @module Errors for patterns and names that select nothing, such as a pattern that matches no host and no group.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nothingNamed } from "../names/nothing-named.ts";
+import { nearest } from "../../../diagnostics/nearest.ts";
+import { compareText } from "../../../values/set-order.ts";
 import { isOfHost, namesIn, patternAdvice } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";
 
@@ -39,3 +41,21 @@ export const unknownGroups = (name: string, { incomplete }: Inventory): Diagnost
         `There is no host ${name}, and not all groups are known`,
         `The groups of the hosts of ${incomplete.join(", ")} are sensitive, or come from resources and are not known before the plan. Name the hosts themselves.`,
       );
+
+/**
+ * Returns the error for a name that selects nothing, and suggests the nearest known name.
+ *
+ * @param advice replaces the suggestion
+ */
+export function nothingNamed(what: string, name: string, known: Iterable<string>, advice = ""): Diagnostic {
+  const all = [...new Set(known)].sort(compareText);
+  const near = advice === "" ? nearest(name, all) : undefined;
+  const listed = `${all.length > 0 && all.length <= 10 ? ` There are: ${all.join(", ")}.` : ""}${advice}`;
+  return errorDiagnostic(
+    "undeclared-reference",
+    `There is no ${what} ${name}`,
+    near === undefined
+      ? `Neither the configuration nor the state has one.${listed}`
+      : `Did you mean ${near}?${listed}`,
+  );
+}

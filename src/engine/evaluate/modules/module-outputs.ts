@@ -11,9 +11,9 @@ import { objectValue, tupleValue, unknownValue, type Value } from "../../../valu
 import { meaningOf } from "../hosts/host-instances.ts";
 import { evaluated, type Finding } from "../names/named-values.ts";
 import { valueName } from "../names/reference-index.ts";
+import { instanceKey } from "../names/traversal.ts";
 import { missing, noSuchInstance } from "../names/unresolved.ts";
 import { hasKey } from "../resources/expansion.ts";
-import { instanceKey } from "../resources/instance-key.ts";
 import type { Access } from "../resources/resource-values.ts";
 import { ephemeralOutput } from "../variables/ephemeral.ts";
 import type { ModuleInstance } from "./module-instance.ts";

@@ -18,7 +18,7 @@ import {
 } from "../modules/module-instance.ts";
 import type { Problems } from "../problems.ts";
 import { hasKey } from "../resources/expansion.ts";
-import { instanceKey } from "../resources/instance-key.ts";
+import { instanceKey } from "./traversal.ts";
 
 export interface ReferenceIndex {
   /** Whether a named value refers to no resource, directly or not. */

@@ -1,7 +1,9 @@
 /**
  * @module Expressions that only name a value by its path: `network[0].name`, `conn3x_file.web__a[each.key].revision`.
  */
+
 import type { Expression } from "../../../lang/hcl/tree.ts";
+import type { InstanceKey } from "../../../values/address.ts";
 import type { Path, PathStep } from "../../../values/path.ts";
 
 /** A step to a name, or to what a key expression gives. */
@@ -56,4 +58,12 @@ function literalStep(step: TraversalStep): PathStep | undefined {
   const [part, ...more] = key.parts;
   if (part === undefined) return { key: "" };
   return part.kind === "literal" && more.length === 0 ? { key: part.value } : undefined;
+}
+
+/** The key that a step after a name means, where it is one that the instances can have. */
+export function instanceKey(shape: "count" | "each", step: PathStep | undefined): InstanceKey {
+  if (step === undefined) return undefined;
+  if (shape === "count") return "index" in step ? step.index : undefined;
+  if ("index" in step) return String(step.index);
+  return "key" in step ? step.key : step.attribute;
 }

@@ -5,8 +5,8 @@ import type { Resolution } from "../../../lang/eval/scope.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
+import { instanceKey } from "../names/traversal.ts";
 import { missing, noSuchInstance } from "../names/unresolved.ts";
-import { instanceKey } from "./instance-key.ts";
 import type { Access, ResourceValues } from "./resource-values.ts";
 
 export function resolveResource(

@@ -7,7 +7,7 @@ import type { Surroundings } from "../names/surroundings.ts";
 import { createWorld } from "../names/world.ts";
 import type { Problems } from "../problems.ts";
 import { nothingKnown } from "../resources/resource-values.ts";
-import { locationOfInput, type VariableInput } from "./variable-input.ts";
+import { locationOfInput, type VariableInput } from "./input-value.ts";
 import { checkVariable } from "./variables.ts";
 
 /**

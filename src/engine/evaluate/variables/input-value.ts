@@ -2,6 +2,7 @@
  * @module A value of an input variable from outside, read and evaluated; what is wrong with it is reported where it is
  * written.
  */
+
 import { literalKey, type Variable, visitExpression } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
@@ -14,7 +15,6 @@ import type { Path } from "../../../values/path.ts";
 import type { Type } from "../../../values/type.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
 import type { Problems } from "../problems.ts";
-import { locationOfInput, type VariableInput } from "./variable-input.ts";
 
 /** A value that a variable is given. */
 export interface GivenInput {
@@ -122,3 +122,23 @@ export function partAt(expression: Expression, [step, ...rest]: Path): Expressio
   const item = expression.items.findLast(({ key }) => literalKey(key) === name);
   return item === undefined ? expression : partAt(item.value, rest);
 }
+
+/** A value of an input variable from the command line, the environment or a file. */
+export interface VariableInput {
+  readonly name: string;
+  readonly text: string;
+  /**
+   * How `text` is to be read. Absent or `raw`: from `-var` or `TF_VAR_`; a string for a variable of a primitive type
+   * or none, else an expression. `expression`: HCL source from a variables file, whatever the variable's type. `broken`:
+   * not at all; what is wrong with it was reported.
+   */
+  readonly form?: "raw" | "expression" | "broken";
+  /** For messages: `-var`, `TF_VAR_workers`, a file's name. */
+  readonly source: string;
+  /** Where the value is written in a variables file: in HCL it is `text` there. */
+  readonly range?: SourceRange;
+}
+
+/** Where a value is from, in a message: `TF_VAR_workers`, `prod.tfvars line 3`. */
+export const locationOfInput = ({ source, range }: Pick<VariableInput, "source" | "range">): string =>
+  range === undefined ? source : `${source} line ${range.file.lineOf(range.start)}`;

@@ -19,8 +19,7 @@ import { isNull, unknownValue, type Value } from "../../../values/value.ts";
 import type { Problems } from "../problems.ts";
 import { anyType, type Constraint, readConstraint } from "./constraint.ts";
 import { ephemeralRefused } from "./ephemeral.ts";
-import { type GivenInput, partAt, readInput } from "./input-value.ts";
-import { locationOfInput, type VariableInput } from "./variable-input.ts";
+import { type GivenInput, locationOfInput, partAt, readInput, type VariableInput } from "./input-value.ts";
 
 export interface VariableOptions {
   readonly functions: ReadonlyMap<string, FunctionDefinition>;

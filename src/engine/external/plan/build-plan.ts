@@ -19,13 +19,13 @@ import { withFollowing } from "../../../values/schema/sensitive-parts.ts";
 import { dynamicType, type Type } from "../../../values/type.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
+import { dependencyOrder } from "../../graph/order.ts";
 import { type PlanValue, planValue, storedResources, unknownSchema } from "../../json/plan-values.ts";
 import { movedFrom } from "../../plan/stored/moved-host.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { decisionAbout, nothing, type PlannedAction } from "./decision.ts";
 import { type ConfiguredOrder, withDependencies } from "./dependencies.ts";
-import { engineOrder } from "./engine-order.ts";
 import { checksIn, deferredReadsIn, planTimeIn, priorInstances, variablesIn } from "./plan-facts.ts";
 import { actionFrom, actionsOf, isForgotten } from "./planned-action.ts";
 import { isOurType, resourceOf, type Subjects } from "./subjects.ts";
@@ -282,4 +282,30 @@ function inOrder(
     ...ending.sort((a, b) => position(b) - position(a)),
     ...others.sort((a, b) => position(a) - position(b)),
   ];
+}
+
+/**
+ * Orders the resources by the configuration in a JSON plan, which includes the modules that the engine downloaded.
+ * Source: https://opentofu.org/docs/internals/json-format/#configuration-representation
+ *
+ * @returns addresses without module keys, each after its `depends_on`; the resources of a module stay together
+ */
+const engineOrder = (plan: Json): readonly string[] =>
+  orderIn(objectAt(objectAt(plan, "configuration"), "root_module"));
+
+function orderIn(module: Json): readonly string[] {
+  const calls = new Map(
+    Object.entries(objectAt(module, "module_calls")).map(([name, call]) => [`module.${name}`, call]),
+  );
+  const resources = arrayAt(module, "resources").map(
+    (resource) => [textAt(resource, "address") ?? "", resource] as const,
+  );
+  const dependencies = new Map(
+    [...resources, ...calls].map(([address, block]) => [address, arrayAt(block, "depends_on").map(String)]),
+  );
+  return dependencyOrder(dependencies).names.flatMap((name) =>
+    calls.has(name)
+      ? orderIn(objectAt(calls.get(name), "module")).map((inner) => `${name}.${inner}`)
+      : [name],
+  );
 }

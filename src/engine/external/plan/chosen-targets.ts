@@ -9,8 +9,13 @@ import { lostNotifications } from "../../plan/left-out.ts";
 import type { Plan } from "../../plan.ts";
 import { isSelective, type SelectionNames } from "../../select/names.ts";
 import type { EngineSession } from "../program/session.ts";
-import { enginePlan, planFrom, planJsonOf, type RunSettings } from "../run/plan-run.ts";
-import type { ExternalRunOptions } from "../run/run-options.ts";
+import {
+  type ExternalRunOptions,
+  enginePlan,
+  planFrom,
+  planJsonOf,
+  type RunSettings,
+} from "../run/plan-run.ts";
 import { nothing } from "./decision.ts";
 import { engineInventory } from "./engine-inventory.ts";
 import type { KnownConfiguration } from "./known-configuration.ts";

@@ -12,7 +12,7 @@ import { functionsFor } from "../../evaluate/names/functions.ts";
 import { createWorld } from "../../evaluate/names/world.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import { nothingKnown } from "../../evaluate/resources/resource-values.ts";
-import type { VariableInput } from "../../evaluate/variables/variable-input.ts";
+import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 
 export interface KnownConfiguration {
   readonly loaded: Loaded;

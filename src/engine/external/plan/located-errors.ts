@@ -9,7 +9,7 @@ import type { SourceRange } from "../../../diagnostics/source.ts";
 import { touching } from "../../../diagnostics/touching.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import { validateConfiguration } from "../../validate.ts";
-import type { ExternalRunOptions } from "../run/run-options.ts";
+import type { ExternalRunOptions } from "../run/plan-run.ts";
 
 /** @returns the diagnostics with ours in place of those that we find too; no host is asked */
 export function withLocatedErrors(

@@ -5,8 +5,9 @@
  * Naming one instance has the engine take all instances of what that depends on, on every host. Where those of one host
  * are named as well it takes just these.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { withoutModuleKeys } from "../../../values/address.ts";
+import { instanceAddress, withoutModuleKeys } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { arrayAt, keyAt, textAt } from "../../../values/json/json-accessors.ts";
 import type { Json } from "../../../values/json/json-text.ts";
@@ -17,8 +18,7 @@ import type { Coverage, Plan, PlannedChange } from "../../plan.ts";
 import type { StoredResources } from "../../select/candidates.ts";
 import { isExact, isSelective, mayLeaveGaps, type SelectionNames } from "../../select/names.ts";
 import { selectionOf } from "../../select/selection.ts";
-import { withEmptyTargets } from "./empty-targets.ts";
-import { resourceOf, type Subjects } from "./subjects.ts";
+import { addressParts, resourceOf, type Subjects } from "./subjects.ts";
 
 export interface TargetOptions {
   readonly configured: Loaded;
@@ -205,3 +205,23 @@ const cannotNarrow = errorDiagnostic(
   "-target cannot be narrowed here",
   "A data source belongs to no circuit, step or host. Give -circuit, -step and -limit without it.",
 );
+
+/** No such step has this key: theirs are `HOST/KEY`. */
+const noInstance = "none";
+
+/**
+ * Adds a target that matches no instance for each step with its own keys that has no instance on the targeted hosts.
+ * An engine includes all instances of a target's dependency unless another target names some of them. Without the extra
+ * target, it would apply such a step on all other hosts too early.
+ */
+export function withEmptyTargets(targets: readonly string[], { resources }: Loaded): readonly string[] {
+  const targeted = new Set(targets.flatMap((target) => addressParts(target) ?? []).map(resourceOf));
+  const originOf = (address: string) => resources.get(address)?.resource.origin;
+  const passed = [...targeted].flatMap((address) =>
+    (resources.get(address)?.allAfter ?? []).filter((earlier) => {
+      const { ownKeys, runOnce, circuit } = originOf(earlier) ?? {};
+      return ownKeys && !runOnce && circuit === originOf(address)?.circuit && !targeted.has(earlier);
+    }),
+  );
+  return [...targets, ...[...new Set(passed)].map((address) => instanceAddress(address, noInstance))];
+}

@@ -10,7 +10,7 @@ import { subjectsOf } from "../plan/subjects.ts";
 import { takeInJournal } from "../state/external-state.ts";
 import { complaintErrors } from "./complaint.ts";
 import { diagnosticReader } from "./diagnostics.ts";
-import { parsedPart } from "./json.ts";
+import { parsedPart } from "./engine-process.ts";
 import { initialise, needsInitialising, preparation, refreshOutputs } from "./prepare.ts";
 import type { EngineProgram } from "./program.ts";
 import { type EngineSession, openSession, type SessionOptions, type SessionUse } from "./session.ts";

@@ -1,12 +1,14 @@
 /**
  * @module Runs one command of the engine: lines as they come, ^C as the user means it, an end in any case.
  */
+
 import type { ChildProcess } from "node:child_process";
 import { constants } from "node:os";
 import type { Readable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 import { systemErrorText } from "../../../diagnostics/system-error.ts";
 import { startProgram } from "../../../platform/process/start.ts";
+import { type Json, parseJsonParts, type WantedJson } from "../../../values/json/json-text.ts";
 import type { EngineProgram } from "./program.ts";
 
 export interface EngineCommand {
@@ -175,4 +177,23 @@ function byLine(onLine: (line: string) => void): Collector {
       return "";
     },
   };
+}
+
+/** The JSON in what a command printed: warnings about the engine's own configuration may come before it. */
+export function jsonPart(output: string): string {
+  const start = /^\{/m.exec(output)?.index ?? 0;
+  return output.slice(start);
+}
+
+/**
+ * {@link jsonPart}, read; undefined where there is none.
+ *
+ * @param wanted what of it; unless given all
+ */
+export function parsedPart(output: string, wanted: WantedJson = true): Json | undefined {
+  try {
+    return parseJsonParts(jsonPart(output), wanted);
+  } catch {
+    return undefined;
+  }
 }

@@ -5,7 +5,7 @@
 import { type Configuration, emitHcl, writeOutputs } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import type { VariableInput } from "../../evaluate/variables/variable-input.ts";
+import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { validateHosts } from "../../validate.ts";
 import { takeInJournal } from "../state/external-state.ts";
 import type { ProgramRunner } from "./program-runner.ts";

@@ -9,9 +9,8 @@ import { rescueState } from "../run/rescued-state.ts";
 import { readUiLines, type UiLines } from "../run/ui-lines.ts";
 import { plainComplaint } from "./complaint.ts";
 import { diagnosticReader } from "./diagnostics.ts";
-import { engineEnvironment, questionEnvironment } from "./engine-environment.ts";
 import { type Ended, runEngine } from "./engine-process.ts";
-import type { EngineProgram } from "./program.ts";
+import { type EngineProgram, engineEnvironment, questionEnvironment } from "./program.ts";
 
 export interface ProgramRunner {
   readonly program: EngineProgram;

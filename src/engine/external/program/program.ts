@@ -1,11 +1,10 @@
 /**
- * @module Finds the program of an engine, and checks that it can be used.
+ * @module Finds the program of an external engine, checks its version, and builds its environment.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import { askProgram, isNowhere } from "../../../platform/process/start.ts";
-import { questionEnvironment } from "./engine-environment.ts";
 
 export interface EngineProgram {
   /** Name or path, as it is started. */
@@ -81,4 +80,25 @@ const tooOld = (engine: string, product: Product, version: string): Diagnostic =
     "engine-too-old",
     `${product} is too old`,
     `${engine} is version ${version}. Conn3x is tested with ${product} ${oldest[product].join(".")} and newer ones: install one of these.`,
+  );
+
+/** The engine asks nothing, and gives no advice on its own commands. */
+const quiet = { TF_INPUT: "0", TF_IN_AUTOMATION: "1" };
+
+/** @param more the attached provider's */
+export const engineEnvironment = (more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
+  ...process.env,
+  ...quiet,
+  ...more,
+});
+
+/**
+ * {@link engineEnvironment} for a command whose output a program reads, without the arguments that the user has for all
+ * commands: `TF_CLI_ARGS=-input=false` is for those that plan and apply, and others refuse it.
+ *
+ * @param more the attached provider's
+ */
+export const questionEnvironment = (more?: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
+  Object.fromEntries(
+    Object.entries(engineEnvironment(more)).filter(([name]) => !/^TF_CLI_ARGS(?:_|$)/.test(name)),
   );

@@ -1,6 +1,7 @@
 /**
  * @module Runs the engine's `plan` and `apply`.
  */
+
 import type { Configuration } from "../../../compiler/index.ts";
 import { keepObject, plansAdoption, providerSchema, removesObject } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -9,17 +10,20 @@ import type { Json } from "../../../values/json/json-text.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { schemaMarks } from "../../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue } from "../../../values/value.ts";
-import { holdsSecrets } from "../../apply/secrets.ts";
+import { holdsSecrets } from "../../apply/acting.ts";
 import type { Loaded } from "../../evaluate/load.ts";
+import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { EventSink } from "../../event.ts";
 import { isPlan } from "../../json/plan-values.ts";
 import type { Coverage, Plan } from "../../plan.ts";
+import type { SelectionNames } from "../../select/names.ts";
 import { buildPlan } from "../plan/build-plan.ts";
 import { planParts } from "../plan/plan-facts.ts";
 import { isOurType, resourceOf, subjectsOf } from "../plan/subjects.ts";
 import { plainComplaint } from "../program/complaint.ts";
-import { parsedPart } from "../program/json.ts";
+import { parsedPart } from "../program/engine-process.ts";
 import type { ProgramRunner, Streamed } from "../program/program-runner.ts";
+import type { SessionOptions } from "../program/session.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { type StoredLogins, storedLogins } from "../state/stored-logins.ts";
 
@@ -242,4 +246,15 @@ function withUnread(
     const unreached = refresh && log.wasUnread(type, stored) ? { unreached: true } : {};
     return unread ? { ...change, unread, ...unreached } : change;
   });
+}
+
+/** The options of a run by an external engine. */
+export interface ExternalRunOptions extends SessionOptions, RunSettings, SelectionNames {
+  /** Values of variables, for what is evaluated here: how circuits go through their hosts. Lowest precedence first. */
+  readonly inputs: readonly VariableInput[];
+  readonly mode: Plan["mode"];
+  readonly refresh: boolean;
+  /** Addresses of instances to be replaced whatever they are like. */
+  readonly replace?: readonly string[];
+  readonly events: EventSink;
 }

@@ -11,8 +11,7 @@ import type { Run } from "../../run.ts";
 import { keptEvents } from "../plan/kept.ts";
 import type { EngineSession } from "../program/session.ts";
 import { applyOutcome } from "./apply-outcome.ts";
-import { engineApply } from "./plan-run.ts";
-import type { ExternalRunOptions } from "./run-options.ts";
+import { type ExternalRunOptions, engineApply } from "./plan-run.ts";
 
 /** @param file of the engine's plan */
 export function appliedOnce(

@@ -8,13 +8,11 @@ import type { ApplyOutcome } from "../../apply-outcome.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import { withoutReads } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
-import { withEmptyTargets } from "../plan/empty-targets.ts";
 import { keptEvents } from "../plan/kept.ts";
-import { isTargeted } from "../plan/targets.ts";
+import { isTargeted, withEmptyTargets } from "../plan/targets.ts";
 import type { EngineSession } from "../program/session.ts";
-import { engineApply, enginePlan, planFrom, planJsonOf } from "./plan-run.ts";
+import { type ExternalRunOptions, engineApply, enginePlan, planFrom, planJsonOf } from "./plan-run.ts";
 import type { Stage } from "./rollout.ts";
-import type { ExternalRunOptions } from "./run-options.ts";
 import { applyInStages } from "./staged-apply.ts";
 
 export async function applyStaged(

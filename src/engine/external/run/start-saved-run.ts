@@ -4,15 +4,14 @@
 
 import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
 import type { Run } from "../../run.ts";
+import { stale } from "../../saved/recording.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
-import { stale } from "../../saved/stale.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";
 import { keepingShared } from "../plan/shared.ts";
 import { openSession } from "../program/session.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
-import { type PlanFacts, planFrom, planJsonOf } from "./plan-run.ts";
+import { type ExternalRunOptions, type PlanFacts, planFrom, planJsonOf } from "./plan-run.ts";
 import { appliedOnce, closingOnFailure, endedRun } from "./planned-run.ts";
-import type { ExternalRunOptions } from "./run-options.ts";
 import { readEnginePlan } from "./saved-run.ts";
 
 /** @param path of a file that {@link Run.save} or the engine itself wrote */

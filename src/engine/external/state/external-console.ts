@@ -2,7 +2,7 @@
  * @module The engine's own console. It reads and writes the standard streams of this process.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { VariableInput } from "../../evaluate/variables/variable-input.ts";
+import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { runOnTerminal } from "../program/engine-process.ts";
 import { preparation } from "../program/prepare.ts";
 import { openSession, type SessionOptions } from "../program/session.ts";

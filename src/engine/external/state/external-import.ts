@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { resourceNameOf } from "../../../values/address.ts";
 import { Problems } from "../../evaluate/problems.ts";
-import type { VariableInput } from "../../evaluate/variables/variable-input.ts";
+import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { checkConfigured, importTarget } from "../../import-instance.ts";
 import type { ImportTarget } from "../../plan/stored/imports.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";

@@ -11,7 +11,7 @@ import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { Subject } from "../../evaluate/resources/subject.ts";
-import type { VariableInput } from "../../evaluate/variables/variable-input.ts";
+import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { driftPlan } from "../../look.ts";
 import type { Refreshed } from "../../plan/stored/refresh.ts";
 import { narrowedPlan, type Plan } from "../../plan.ts";

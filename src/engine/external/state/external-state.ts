@@ -13,10 +13,8 @@ import { readState } from "../../state/read-state.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
 import { textIfThere } from "../../state/state-file-text.ts";
 import { plainComplaint } from "../program/complaint.ts";
-import { questionEnvironment } from "../program/engine-environment.ts";
-import { runEngine } from "../program/engine-process.ts";
-import { jsonPart } from "../program/json.ts";
-import { type EngineProgram, findProgram } from "../program/program.ts";
+import { jsonPart, runEngine } from "../program/engine-process.ts";
+import { type EngineProgram, findProgram, questionEnvironment } from "../program/program.ts";
 
 export interface EngineState {
   readonly program: EngineProgram;

@@ -1,7 +1,9 @@
 /**
  * @module Decides about stored instances that are no longer configured, or that are to be destroyed.
  */
-import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+
+import type { Configuration } from "../../../compiler/index.ts";
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { KeptBecause, Reason } from "../../../revision/decision.ts";
 import { isNull } from "../../../values/value.ts";
 import type { Loaded } from "../../evaluate/load.ts";
@@ -129,3 +131,22 @@ const hostForgotten = (subject: Subject): Diagnostic =>
     `${subject.host} is not configured any more and does not answer. What was made there is forgotten, as on_host_gone = "forget" asks.`,
     { host: subject.host! },
   );
+
+/**
+ * Returns an error for each circuit of the root module that has no `hosts` but has instances to delete. Such a circuit is
+ * valid as a module, so deleting that line by mistake would otherwise remove everything from the hosts.
+ */
+export const lostHosts = (
+  { circuits }: Pick<Configuration, "circuits">,
+  instances: readonly Pick<Subject, "circuit">[],
+): readonly Diagnostic[] =>
+  circuits
+    .filter(({ name, isCalled }) => isCalled && instances.some(({ circuit }) => circuit === name))
+    .map(({ name, range }) =>
+      errorDiagnostic(
+        "circuit-hosts-missing",
+        `Circuit "${name}" has lost its hosts`,
+        "The state has what it made on them, all of which would be removed. Put hosts back; to remove it all, write hosts = {}.",
+        { range },
+      ),
+    );

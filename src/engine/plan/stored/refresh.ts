@@ -23,6 +23,7 @@ import { type EventSink, now } from "../../event.ts";
 import { eventId } from "../../event-id.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateInstance, StateResource } from "../../state/state.ts";
+import { storedInstance } from "../../state/stored-object.ts";
 import { type HostWindow, hostWindow } from "../host-window.ts";
 import { concerned } from "../instance-reporter.ts";
 import type { Logins } from "../logins.ts";
@@ -258,3 +259,23 @@ export function stateChanged(refreshed: RefreshedInstances): boolean {
   }
   return false;
 }
+
+/**
+ * Converts the result of a refresh into an instance of the state.
+ *
+ * @param refreshed the result for an object that exists
+ */
+export const storedRefreshed = (
+  { resource, type, object, stored, marks, private: secret }: Refreshed,
+  { resources }: Loaded,
+): StateInstance =>
+  storedInstance({
+    ...stored,
+    type: type.objectType,
+    schemaVersion: type.schema.version,
+    object,
+    marks,
+    private: secret,
+    dependencies: resources.get(resource)?.dependencies ?? stored.dependencies,
+    createBeforeDestroy: resources.get(resource)?.createBeforeDestroy ?? stored.createBeforeDestroy,
+  });

@@ -1,6 +1,8 @@
 /**
- * @module Network errors in words: Node's own messages name functions and addresses.
+ * @module Describes problems with the connection to a backend. Node's own error messages name functions and addresses.
  */
+import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+
 const words: Readonly<Record<string, string>> = {
   ECONNREFUSED: "it refuses connections",
   ECONNRESET: "it closed the connection",
@@ -28,3 +30,22 @@ export function connectionProblem(error: unknown): string {
   if (code?.startsWith("ERR_SSL_")) return words.EPROTO!;
   return words[code ?? ""] ?? (message || code || "it cannot be talked to");
 }
+
+/** What leads to no other machine: names and addresses of this one, directories of sockets. */
+const isHere = (host: string): boolean =>
+  host.startsWith("/") || /^(?:localhost|127(?:\.\d{1,3}){3}|\[?::1\]?)$/i.test(host);
+
+/**
+ * Returns a warning if others could read or change the state on its connection to another machine.
+ *
+ * @param why a clause with the reason, or undefined if the connection is protected
+ * @param advice a sentence with the remedy
+ */
+export const unprotected = (host: string, why: string | undefined, advice: string): Diagnostic | undefined =>
+  why === undefined || isHere(host)
+    ? undefined
+    : warningDiagnostic(
+        "insecure-backend-connection",
+        "Others could read or change the state on its way",
+        `${why}, and the state holds secrets. ${advice}`,
+      );

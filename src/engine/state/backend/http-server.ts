@@ -7,10 +7,10 @@ import { createHash } from "node:crypto";
 import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type LockInfo, lockInfoIn, lockLines } from "../lock-info.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
+import { unprotected } from "./connection-problem.ts";
 import { type HttpAnswer, type HttpRequest, pauseIn, sendRequest } from "./http-request.ts";
 import type { HttpSettings } from "./http-settings.ts";
 import { remoteBackend, type ServerLock, type StateServer } from "./state-server.ts";
-import { unprotected } from "./unprotected.ts";
 
 export const httpBackend = (settings: HttpSettings): StateBackend =>
   remoteBackend("http", settings.address.href, httpServer(settings));

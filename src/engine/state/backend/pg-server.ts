@@ -6,13 +6,12 @@
  */
 import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
-import { creationLock } from "./creation-lock.ts";
+import { unprotected } from "./connection-problem.ts";
 import { heldBy, sessionHolding } from "./pg-lock-holder.ts";
 import { pgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
 import { prepareTable, tableOf } from "./pg-table.ts";
 import { remoteBackend, type ServerLock, type StateServer } from "./state-server.ts";
-import { unprotected } from "./unprotected.ts";
 
 /** The only workspace that the embedded engine has. */
 const workspace = "default";
@@ -113,3 +112,19 @@ function pgServer(settings: PgSettings, name: string): StateServer {
 const isMissing = (error: unknown): boolean =>
   error instanceof BackendError &&
   /^(?:42P01|3F000)$/.test(String((error.cause as { readonly code?: string } | undefined)?.code));
+
+/**
+ * Returns the ID of the advisory lock for creating the first row of the table. It is computed as in OpenTofu, so that both
+ * engines take the same lock.
+ *
+ * @returns a negative decimal number, which cannot collide with the ID of a row
+ */
+export const creationLock = (schema: string, table: string): string =>
+  String(-fnv1(Buffer.from(`${schema}\0${table}`)));
+
+/** FNV-1 of 32 bits. Source: the IETF's draft-eastlake-fnv. */
+export function fnv1(bytes: Uint8Array): number {
+  let hash = 0x811c9dc5;
+  for (const byte of bytes) hash = (Math.imul(hash, 0x01000193) ^ byte) >>> 0;
+  return hash;
+}

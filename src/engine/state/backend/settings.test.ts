@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
-import { creationLock, fnv1 } from "./creation-lock.ts";
 import { httpSettings, httpSpec } from "./http-settings.ts";
 import { pgConnection } from "./pg-connection.ts";
+import { creationLock, fnv1 } from "./pg-server.ts";
 import { blockSettings, type Settings, textSettings, withEnvironment } from "./settings.ts";
 
 /** Settings of a block, and what was said. */

@@ -13,7 +13,6 @@ import { forceUnlockFile, type Lock, type Locked, type LockTerms, lockState } fr
 import { type LockInfo, lockedProblem, lockInfo } from "../lock-info.ts";
 import { backendProblem, type StateBackend } from "../state-backend.ts";
 import { journalPath } from "../store.ts";
-import { contentHash } from "./content-hash.ts";
 
 export interface StateServer {
   /** See {@link StateBackend}. */
@@ -133,3 +132,30 @@ async function releaseBoth(
     await own.release();
   }
 }
+
+/**
+ * Hashes the content of a state. A server may reformat a state or reorder its members, and OpenTofu increments the serial
+ * when it stores the same state again, so neither affects the hash.
+ *
+ * @returns hexadecimal digits, or `none` if there is no text
+ */
+function contentHash(text: string | undefined): string {
+  if (text === undefined || text.trim() === "") return "none";
+  return createHash("sha256").update(content(text)).digest("hex");
+}
+
+/** What is no JSON object stands for itself: it is refused elsewhere. */
+function content(text: string): string {
+  try {
+    const { serial: _, terraform_version: __, ...written } = JSON.parse(text);
+    return JSON.stringify(written, inOrder);
+  } catch {
+    return text;
+  }
+}
+
+/** The members of objects sorted by name. */
+const inOrder = (_name: string, value: unknown): unknown =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+    ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+    : value;

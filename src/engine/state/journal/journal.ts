@@ -24,6 +24,7 @@
  * end is what a killed process left, and does not count.
  */
 
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { InstanceKey, ResourceName } from "../../../values/address.ts";
 import { JsonScanner } from "../../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../../values/json/json-syntax-error.ts";
@@ -31,6 +32,7 @@ import { Begun } from "../begun.ts";
 import { StateError } from "../expectations.ts";
 import { readInstance, readOutputs } from "../read-state.ts";
 import type { State, StateInstance, StateOutput } from "../state.ts";
+import type { StateBackend } from "../state-backend.ts";
 import { instanceLine, oneLine, outputsText } from "../write-state.ts";
 import type { JournalEntry } from "./journal-entry.ts";
 
@@ -205,4 +207,24 @@ function parse(text: string): unknown {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * Returns the error for a journal that cannot be read to its end. None of its entries are used, because those after the
+ * damage may undo those before it.
+ */
+export function damagedJournal(
+  { journal }: Pick<StateBackend, "journal">,
+  { why, whole }: Extract<ReadJournal, { kind: "damaged" }>,
+): Diagnostic {
+  const aside = `${journal}.damaged`;
+  const part =
+    whole > 1
+      ? ` What is before that line can be kept: head -n ${whole} ${aside} >${journal}, after the move.`
+      : "";
+  return errorDiagnostic(
+    "state-journal-corrupt",
+    "State journal is damaged",
+    `${journal} holds what an interrupted run did, and ${why}. Nothing was touched. To go on without it: mv ${journal} ${aside}.${part} The next plan then finds out from the hosts what it can; what is made anew although it is there is taken over.`,
+  );
 }
