@@ -15,8 +15,6 @@ export interface StartedProvider {
   /** All of the process's first line. */
   readonly line: string;
   readonly stderr: () => string;
-  /** Milliseconds from the start to the line. */
-  readonly startup: number;
   readonly client: ProviderClient;
   /** Settles with the exit status, or the signal that ended it. */
   readonly exited: Promise<number | NodeJS.Signals>;
@@ -44,7 +42,6 @@ export interface StartOptions {
 /** @throws Error with stderr when the process ends before its first line */
 export async function startProvider(program: string, options: StartOptions = {}): Promise<StartedProvider> {
   const announced = selfSignedCertificate();
-  const start = performance.now();
   const child = spawn(process.execPath, [program], {
     env: {
       ...process.env,
@@ -63,7 +60,6 @@ export async function startProvider(program: string, options: StartOptions = {})
     child.on("close", (status, signal) => resolve(status ?? signal ?? "SIGKILL"));
   });
   const line = await firstLine(child);
-  const startup = performance.now() - start;
   if (line === undefined) {
     await exited;
     throw new Error(`no first line; stderr:\n${stderr}`);
@@ -76,7 +72,6 @@ export async function startProvider(program: string, options: StartOptions = {})
     socketPath,
     line,
     stderr: () => stderr,
-    startup,
     client: connectProvider(socketPath, server, identity),
     exited,
   };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { measureCpuSeconds } from "../../test/support/timing.ts";
 import { charactersOf, countCharacters } from "./characters.ts";
 
 // What `[for c in split("", x) : c]` does not tell, but `strrev` and `substr` of a real engine do.
@@ -33,9 +34,10 @@ describe("long runs of joined characters", () => {
     ["accents", "e\u0301"],
     ["one letter with thousands of marks", `x${"\u0301".repeat(3000)}`],
   ])("are counted in time: %s", (_, one) => {
-    const start = performance.now();
-    expect(countCharacters(one.repeat(one.length > 100 ? 30 : 3000))).toBe(one.length > 100 ? 30 : 3000);
-    // 25 s for families, when the whole run was looked at for each of them.
-    expect(performance.now() - start).toBeLessThan(5000);
+    const seconds = measureCpuSeconds(() => {
+      expect(countCharacters(one.repeat(one.length > 100 ? 30 : 3000))).toBe(one.length > 100 ? 30 : 3000);
+    });
+    // Segmenting the whole run again for each character took 25 s for the families.
+    expect(seconds).toBeLessThan(5);
   });
 });

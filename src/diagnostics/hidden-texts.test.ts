@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { measureCpuSeconds } from "../../test/support/timing.ts";
 import { createHiddenTexts } from "./hidden-texts.ts";
 
 const mask = "*";
@@ -76,12 +77,13 @@ test.each([
   ["50,000 that begin alike", Array.from({ length: 50_000 }, (_, i) => `the same beginning ${i} the end`)],
   ["50,000 lines", Array.from({ length: 50_000 }, (_, i) => `${i * 7919}`.padStart(9, "0"))],
 ])("%s are found in good time", (_, texts) => {
-  const began = performance.now();
-  const hidden = hiding(...texts);
-  const wanted = texts.slice(-100);
-  const text = `${"nothing secret, the same beginning ".repeat(2000)}${wanted.join(" - ")} end`;
-  const shown = hidden.hide(text, true);
-  for (const one of wanted) expect(shown.includes(one)).toBe(false);
-  expect(shown.endsWith("* end")).toBe(true);
-  expect(performance.now() - began).toBeLessThan(5_000);
+  const seconds = measureCpuSeconds(() => {
+    const hidden = hiding(...texts);
+    const wanted = texts.slice(-100);
+    const text = `${"nothing secret, the same beginning ".repeat(2000)}${wanted.join(" - ")} end`;
+    const shown = hidden.hide(text, true);
+    for (const one of wanted) expect(shown.includes(one)).toBe(false);
+    expect(shown.endsWith("* end")).toBe(true);
+  });
+  expect(seconds).toBeLessThan(5);
 });

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
+import { measureCpuSeconds } from "../../test/support/timing.ts";
 import { createHiddenTexts } from "./hidden-texts.ts";
 import { secretForms } from "./secret-forms.ts";
 
@@ -65,10 +66,11 @@ test.each(Object.entries(printed))("%s", (_, print) => {
 });
 
 test("many lines and a secret of megabytes are found in time", () => {
-  const began = performance.now();
-  const { add, hide } = createHiddenTexts("(secret)");
-  const large = Array.from({ length: 40_000 }, (_, i) => `line ${i} of "it"`).join("\n");
-  for (const form of secretForms(large)) add(form);
-  expect(hide(`a ${large} b`)).toBe("a (secret) b");
-  expect(performance.now() - began).toBeLessThan(10_000);
+  const seconds = measureCpuSeconds(() => {
+    const { add, hide } = createHiddenTexts("(secret)");
+    const large = Array.from({ length: 40_000 }, (_, i) => `line ${i} of "it"`).join("\n");
+    for (const form of secretForms(large)) add(form);
+    expect(hide(`a ${large} b`)).toBe("a (secret) b");
+  });
+  expect(seconds).toBeLessThan(10);
 });

@@ -3,6 +3,7 @@
  */
 import { join } from "node:path";
 import { runEngine } from "./engine.ts";
+import { hostileServersBench } from "./hostile-servers.ts";
 import { type Candidate, measure, table } from "./measure.ts";
 import { budgetBench, peersBench } from "./peers/peers-bench.ts";
 import { scaleBench } from "./scale.ts";
@@ -24,13 +25,15 @@ async function main([name, ...args]: string[]): Promise<void> {
       return budgetBench();
     case "ssh":
       return sshFigures();
+    case "hostile":
+      return hostileServersBench();
     // The child processes of those above.
     case "engine":
       return console.log(JSON.stringify(await runEngine(args[0]!, args[1] as "first" | "plan")));
     case "ssh-host":
       return sshFiguresHost();
     default:
-      throw new Error(`there is no benchmark ${name}, only peers, budget and ssh`);
+      throw new Error(`there is no benchmark ${name}, only peers, budget, ssh and hostile`);
   }
 }
 

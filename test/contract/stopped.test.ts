@@ -7,18 +7,17 @@ import { openEmbedded } from "./embedded.ts";
 test("ends at once, and says what it waited for", async () => {
   const embedded = await openEmbedded();
   const stop = new AbortController();
+  // The interval is longer than the test's timeout, so the run must not wait for the next attempt.
   const step = `
   step "never" {
     wait_for {
       path     = "${embedded.host.root}/never"
-      interval = 60
+      interval = 300
       timeout  = 600
     }
   }`;
-  const begin = performance.now();
   setTimeout(() => stop.abort(), 3000);
   const { failed } = await embedded.apply(step, { signal: stop.signal });
   expect(failed).toMatchObject([{ address: 'conn3x_wait_for.web__never["h1"]', reason: "Stopped" }]);
-  expect(performance.now() - begin).toBeLessThan(30_000);
   await embedded.remove();
-}, 60_000);
+});

@@ -15,6 +15,7 @@ const sourceFiles = ["src", "provider", "scripts", "test"].flatMap((folder) =>
     .map((name) => join(folder, name)),
 );
 const testFiles = sourceFiles.filter((file) => /\.test\.\w+$/.test(file));
+const isTestCode = (file: string): boolean => /^test\/|\/testing\/|\.test\./.test(file);
 
 /** Returns the test files that an npm script runs, as Vitest lists them for the script's `--project` options. */
 function listFiles(script: string): readonly string[] {
@@ -40,9 +41,25 @@ test("only isolated tests mock a module", () => {
   expect(mocking.filter((file) => !file.startsWith("test/integration/isolated/"))).toEqual([]);
 });
 
+/** Files that read the clock for another purpose than to assert a duration. */
+const clockReaders = {
+  "test/e2e/faults/interruption.test.ts": "kills a run after a fraction of its duration",
+  "test/engines/large-run.ts": "prints durations",
+  "test/engines/large.test.ts": "prints durations",
+};
+
+test("no test measures wall-clock time, apart from the benchmarks", () => {
+  const measurement = /Date\.now\(\) - [a-zA-Z]|performance\.now\(\)|process\.hrtime/;
+  const measuring = sourceFiles
+    .filter((file) => isTestCode(file) && !/^test\/(?:bench|support\/lab)\//.test(file))
+    .filter((file) => measurement.test(read(file)));
+  const advice = "Observe a count, an order or a fake clock instead: see test/support/timing.ts.";
+  expect(measuring.sort(), advice).toEqual(Object.keys(clockReaders).sort());
+});
+
 // A shared module is evaluated once per worker, so its hooks would apply only to the first test file that imports it.
 test("test helpers register no hooks or tests when they are imported", () => {
-  const helpers = sourceFiles.filter((file) => /^test\/|\/testing\//.test(file) && !testFiles.includes(file));
+  const helpers = sourceFiles.filter((file) => isTestCode(file) && !testFiles.includes(file));
   const registration = /^(?:(?:before|after)(?:All|Each)|describe|test|it)[.(]/m;
   expect(helpers.filter((file) => registration.test(read(file)))).toEqual([]);
 });

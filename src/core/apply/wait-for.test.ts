@@ -99,15 +99,13 @@ describe("waitFor", () => {
 
   test("neither a long interval nor a question that hangs is waited for then", async () => {
     const hanging = { ...scriptedSession(), ask: () => new Promise<never>(() => undefined) };
-    const begin = performance.now();
     for (const session of [scriptedSession([failing]), hanging]) {
       const stop = new AbortController();
-      const work = waitFor(session, operation({ interval: 60, timeout: 120 }), { stopping: stop.signal });
+      const work = waitFor(session, operation({ interval: 600, timeout: 1200 }), { stopping: stop.signal });
       setTimeout(() => stop.abort(), 50);
       const failure = await work.catch((error: unknown) => error);
       expect((failure as Failure).diagnostic.summary).toBe("Stopped");
     }
-    expect(performance.now() - begin).toBeLessThan(5_000);
   });
 
   test("a host that is away is waited for all the same: what took it away has been begun", async () => {
@@ -125,11 +123,9 @@ describe("waitFor", () => {
     "a question that hangs does not outlast the time (reconnect: %s)",
     async (reconnect) => {
       const session = { ...scriptedSession(), ask: () => new Promise<never>(() => undefined) };
-      const begin = performance.now();
       const work = waitFor(session, operation({ timeout: 1, reconnect }), waiting());
       const failure = await work.catch((error: unknown) => error);
       expect((failure as Failure).diagnostic.detail).toContain("no answer within 1 s");
-      expect(performance.now() - begin).toBeLessThan(5_000);
     },
   );
 

@@ -1,6 +1,6 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { askUrl } from "./ask-url.ts";
 
 let server: Server;
@@ -30,12 +30,16 @@ test("a server that does not answer is asked no longer than the question may tak
   const silent = createServer(() => undefined);
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(silent.address() as AddressInfo).port}/`;
-  const begin = performance.now();
   const question = { ask: "url", url, statuses: [200], wanted: true } as const;
+  const timeouts = vi.spyOn(AbortSignal, "timeout");
   const late = await askUrl({ ...question, timeout: 0.2 });
   expect([late.status, late.stderr.toString()]).toEqual([1, expect.stringMatching(/\w/)]);
-  expect((await askUrl(question, AbortSignal.timeout(200))).status).toBe(1);
-  expect(performance.now() - begin).toBeLessThan(5_000);
+  expect(timeouts.mock.calls).toEqual([[200]]);
+  const stopping = AbortSignal.timeout(200);
+  // The request's own timeout never expires, so only the stop signal can end it.
+  timeouts.mockReturnValueOnce(new AbortController().signal);
+  expect((await askUrl(question, stopping)).status).toBe(1);
+  timeouts.mockRestore();
   silent.closeAllConnections();
   silent.close();
 });

@@ -1,5 +1,6 @@
+import { createHook } from "node:async_hooks";
 import { scryptSync } from "node:crypto";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { createSlowHashes } from "./slow-hash.ts";
 
 test("a hash is of its text, whoever made it", async () => {
@@ -26,11 +27,15 @@ test.each(["", "scrypt", "scrypt::", "scrypt:AAAA:AAAA", "sha256:AAAA:AAAA"])(
 
 test("one secret of many hosts costs one hash", async () => {
   const hashes = createSlowHashes();
-  const once = performance.now();
+  let derivations = 0;
+  // Node.js creates an asynchronous resource of this type for each call of `scrypt`.
+  const hook = createHook({
+    init(_, type) {
+      if (type === "SCRYPTREQUEST") derivations++;
+    },
+  }).enable();
+  onTestFinished(() => void hook.disable());
   const stored = await hashes.of("shared");
-  const single = performance.now() - once;
-  const start = performance.now();
   for (let i = 0; i < 1000; i++) expect(await hashes.matches(stored, "shared")).toBe(true);
-  // A thousand of them would take a thousand times as long.
-  expect(performance.now() - start).toBeLessThan(single * 100 + 500);
+  expect(derivations).toBe(1);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { measureCpuSeconds } from "../../../test/support/timing.ts";
 import { evaluate } from "./evaluate.ts";
 import { functionTable } from "./functions/table.ts";
 import { scopeOf } from "./scope.ts";
@@ -36,9 +37,10 @@ describe("what would fill the memory or never end", () => {
     ["trimspace", " ", "x"],
     ["chomp", "\\n", "x"],
   ])("%s takes time in proportion to its text", (name, space, letter) => {
-    const started = performance.now();
-    expect(detail(`${name}("${space.repeat(300_000)}${letter}")`)).toBeUndefined();
-    expect(performance.now() - started).toBeLessThan(5000);
+    const seconds = measureCpuSeconds(() => {
+      expect(detail(`${name}("${space.repeat(300_000)}${letter}")`)).toBeUndefined();
+    });
+    expect(seconds).toBeLessThan(5);
   });
 
   it("flattens as many lists as there are", () => {

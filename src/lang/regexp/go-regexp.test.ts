@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { measureCpuSeconds } from "../../../test/support/timing.ts";
 import { expandReplacement, type GoMatch, goRegExp, isGoRegExp } from "./go-regexp.ts";
 
 function matches(pattern: string, text: string): readonly GoMatch[] {
@@ -73,10 +74,11 @@ describe("goRegExp", () => {
 
   it("takes time in proportion to the text", () => {
     const text = `${"a".repeat(100_000)}!`;
-    const started = performance.now();
-    expect(matches("^(a+)+$", text)).toEqual([]);
-    expect(matches("(a|aa)*b", text)).toEqual([]);
-    expect(performance.now() - started).toBeLessThan(5000);
+    const seconds = measureCpuSeconds(() => {
+      expect(matches("^(a+)+$", text)).toEqual([]);
+      expect(matches("(a|aa)*b", text)).toEqual([]);
+    });
+    expect(seconds).toBeLessThan(5);
   });
 
   it("knows its groups", () => {

@@ -45,8 +45,6 @@ function workingThere(): readonly string[] {
 interface Ended {
   readonly status: number | null;
   readonly output: string;
-  /** Milliseconds from the last signal to the end. */
-  readonly took: number;
 }
 
 /** Applies and gives a signal each time that what was waited for has come. */
@@ -65,16 +63,14 @@ async function interrupted(
       output += chunk;
     });
   const ended = new Promise<number | null>((resolve) => child.on("exit", resolve));
-  let last = 0;
   for (const { signal, when } of signals) {
     await until(`time for ${signal}`, 30, async () => (await when()) || child.exitCode !== null);
-    last = performance.now();
     child.kill(signal);
     // The next one is for what this one led to.
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
   const status = await ended;
-  return { status, output, took: performance.now() - last };
+  return { status, output };
 }
 
 describeLab("conn3x -engine, interrupted", () => {
@@ -117,14 +113,14 @@ circuit "web" {
     beforeEach(() => lab.hosts[0]!.must("pkill -x sleep; rm -f /run/began /srv/first"));
 
     test("a second ^C ends a slow step at once, with what was done in the state", async () => {
-      write(web("touch /run/began; sleep 60"));
-      const { status, output, took } = await interrupted(engine, [
+      // The step outlasts the test's timeout, so the run must not wait for it.
+      write(web("touch /run/began; sleep 300"));
+      const { status, output } = await interrupted(engine, [
         { signal: "SIGINT", when: began },
         { signal: "SIGINT", when: () => true },
       ]);
       expect(status, output).toBe(1);
       expect(output).toContain("Closing all connections.");
-      expect(took).toBeLessThan(6000);
       expect(stored()).toContain("web__first");
       await nothingLeft();
       expect(readdirSync(join(directory, "tmp"))).toEqual([]);
@@ -139,16 +135,15 @@ circuit "web" {
 ${web("true")}
 resource "terraform_data" "slow" {
   provisioner "local-exec" {
-    command = "touch began; trap '' INT; sleep 60; sleep 60"
+    command = "touch began; trap '' INT; sleep 300; sleep 300"
   }
 }
 `);
-      const { status, output, took } = await interrupted(engine, [
+      const { status, output } = await interrupted(engine, [
         { signal: "SIGINT", when: () => existsSync(join(directory, "began")) },
         { signal: "SIGINT", when: () => true },
       ]);
       expect(status, output).toBe(1);
-      expect(took).toBeLessThan(6000);
       await until("nothing works there any more", 10, () => workingThere().length === 0);
     });
 

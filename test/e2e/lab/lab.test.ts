@@ -1,5 +1,5 @@
 import { createConnection } from "node:net";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { delayingRelay } from "../../support/lab/relay.ts";
@@ -145,11 +145,12 @@ describeLab("a host of the lab", () => {
   test("seems far away through a delaying relay", async () => {
     const [web1] = lab.hosts;
     const relay = await delayingRelay(web1, 200);
-    const started = performance.now();
+    const timers = vi.spyOn(globalThis, "setTimeout");
     expect(await greeting(relay, 5_000)).toMatch(/^SSH-2.0-/);
     // TCP's handshake, and sshd's greeting on its way back: two round trips.
-    expect(performance.now() - started).toBeGreaterThanOrEqual(395);
-    expect(performance.now() - started).toBeLessThan(900);
+    const delays = timers.mock.calls.map(([, delay]) => delay).filter((delay) => delay !== 5_000);
+    timers.mockRestore();
+    expect(delays.slice(0, 2)).toEqual([300, 100]);
     await relay.close();
   });
 });

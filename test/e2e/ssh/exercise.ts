@@ -45,17 +45,16 @@ export async function exercise(session: Session, host: LabHost): Promise<void> {
     const stdin = Buffer.from(Array.from({ length: 300_000 }, (_, i) => i % 256));
     const echoed = await session.run({ script: "cat; printf 'e\\0' >&2; exit 5", stdin, timeout });
     expect([echoed.status, echoed.stdout.equals(stdin), echoed.stderr.toString()]).toEqual([5, true, "e\0"]);
-    const begin = performance.now();
-    const child = await session.run({ script: "echo a; sleep 30 & echo b; read x || echo end", timeout });
+    // The background process outlasts the test's timeout, so the command must not wait for it.
+    const child = await session.run({ script: "echo a; sleep 300 & echo b; read x || echo end", timeout });
     expect(text(child)).toEqual([0, "a\nb\nend\n", ""]);
-    expect(performance.now() - begin).toBeLessThan(5000);
     expect((await session.run({ script: "kill -TERM $$", timeout })).status).toBe(143);
   }
   await expect(session.run({ script: "sleep 47 & sleep 47", timeout: 1 })).rejects.toMatchObject({
     code: "timeout",
   });
   await expect.poll(async () => (await host.exec("pgrep -f '[s]leep 47'")).status).toBe(1);
-  expect((await host.exec("pkill -f '[s]leep 30'")).status).toBe(0);
+  expect((await host.exec("pkill -f '[s]leep 300'")).status).toBe(0);
 
   const all = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
   const contents = [Buffer.from("-n %s \\n 'it' 100%\n"), all, Buffer.concat(Array(2000).fill(all))];

@@ -10,6 +10,7 @@ import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { stallingRelay } from "../../support/lab/relay.ts";
+import { findFirstSettled } from "../../support/timing.ts";
 
 const lab = labHosts(2);
 const host = () => lab.hosts[0];
@@ -40,11 +41,6 @@ const failure = (work: Promise<unknown>): Promise<HostError> =>
     () => expect.fail("this should have failed"),
     (error: HostError) => error,
   );
-async function seconds(work: Promise<unknown>): Promise<number> {
-  const begin = performance.now();
-  await work;
-  return (performance.now() - begin) / 1000;
-}
 const pause = (milliseconds: number): Promise<void> =>
   new Promise((later) => setTimeout(later, milliseconds));
 
@@ -54,7 +50,7 @@ describeLab("a frozen sshd", () => {
   test("before the login is given up at the connect timeout", async () => {
     await host().freeze();
     const work = failure(connect({ connectTimeout: 2 }).ask(script`true`));
-    expect(await seconds(work)).toBeLessThan(4);
+    expect((await work).message).toContain("within 2 s");
     expect(await work).toMatchObject({ code: "unreachable", hostDown: true, started: false });
   });
 
@@ -67,8 +63,8 @@ describeLab("a frozen sshd", () => {
     const asked = failure(session.ask(script`echo fact`));
     const writing = failure(session.put({ path: "/root/f", content: Buffer.alloc(300_000), follow: true }));
     const work = Promise.all([running, asked, writing]);
-    expect(await seconds(work)).toBeLessThan(9);
     const errors = await work;
+    expect(errors[1].message).toContain("keep-alive messages for 4 s");
     expect(errors.map(({ code }) => code)).toEqual(["lost", "lost", "lost"]);
     expect(errors.map(({ started }) => started)).toEqual([true, true, false]);
     await host().thaw();
@@ -93,16 +89,17 @@ describeLab("a frozen sshd", () => {
     const asked = failure(session.ask(script`sleep 5`));
     await pause(200);
     await host().freeze();
-    expect(await seconds(pools[0]!.close())).toBeLessThan(2);
+    await pools[0]!.close();
     expect(await asked).toMatchObject({ code: "closed", started: true });
   });
 
   test("does not hold other hosts up", async () => {
     const other = lab.hosts[1];
     await host().freeze();
-    const frozen = failure(connect({ connectTimeout: 3 }).ask(script`true`));
+    const frozen = failure(connect({ connectTimeout: 5 }).ask(script`true`));
     const work = connect({ address: other.address, host: other.name }).ask(script`true`);
-    expect(await seconds(work)).toBeLessThan(2);
+    expect(await findFirstSettled({ frozen, work })).toBe("work");
+    expect((await work).status).toBe(0);
     expect(await frozen).toMatchObject({ code: "unreachable" });
   });
 });
@@ -115,7 +112,7 @@ describeLab("a host off the network", () => {
     await session.ask(script`true`);
     await host().cut();
     const work = failure(session.ask(script`true`));
-    expect(await seconds(work)).toBeLessThan(9);
+    expect((await work).message).toContain("keep-alive messages for 4 s");
     expect(await work).toMatchObject({ code: "lost" });
     expect(await failure(session.ask(script`true`))).toMatchObject({ code: "unreachable" });
     await host().mend();

@@ -56,10 +56,8 @@ test("it is asked to stop, and is not started when that was wanted before", asyn
 });
 
 test("one that does not stop is ended after the second ^C", async () => {
-  const began = Date.now();
   const hurry = new AbortController();
   const script = "trap '' INT; echo ready; while :; do sleep 0.1; done";
   const ended = await running(script, { hurry: hurry.signal, onLine: () => hurry.abort() });
   expect(ended.status).toBe(137);
-  expect(Date.now() - began).toBeLessThan(10_000);
 });

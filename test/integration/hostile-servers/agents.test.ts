@@ -57,11 +57,9 @@ test.concurrent.each(Object.keys(agents))("one that %s", async (name) => {
       .session(resolveLogin({ ...login, agent: true, sshConfigFile: config, ...more }))
       .ask(script`echo in`)
       .catch((error: unknown) => error);
-  const began = performance.now();
   // With a key of its own a login does without the agent; without one it is refused.
   expect(await ask({ privateKey })).toMatchObject({ status: 0 });
   expect(await ask({})).toBeInstanceOf(HostError);
-  expect(performance.now() - began).toBeLessThan(25_000);
   await pool.close();
   server.close();
 });

@@ -15,11 +15,11 @@ async function listening(server: Server | ReturnType<typeof createTcp>): Promise
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
 }
 
-const asked = async (url: string): Promise<{ status: number; said: string; took: number; grew: number }> => {
-  const [began, before] = [performance.now(), process.memoryUsage.rss()];
+const asked = async (url: string): Promise<{ status: number; said: string; grew: number }> => {
+  const before = process.memoryUsage.rss();
   const answer = await askUrl({ ask: "url", url, statuses: [200], wanted: true, timeout: 2 });
   const grew = (process.memoryUsage.rss() - before) / 2 ** 20;
-  return { status: answer.status, said: answer.stderr.toString(), took: performance.now() - began, grew };
+  return { status: answer.status, said: answer.stderr.toString(), grew };
 };
 
 test("a body without end", async () => {
@@ -37,8 +37,8 @@ test("a body without end", async () => {
     server.closeAllConnections();
     server.close();
   };
-  const { status, took, grew } = await asked(url);
-  expect([status, took < 3000, grew < 100]).toEqual([0, true, true]);
+  const { status, grew } = await asked(url);
+  expect([status, grew < 100]).toEqual([0, true]);
   const then = sent;
   await new Promise((later) => setTimeout(later, 300));
   // Nobody takes any more of it.
@@ -62,8 +62,8 @@ test.each([
   });
   const url = await listening(server);
   close = () => server.close();
-  const { status, said, took, grew } = await asked(url);
-  expect([status, took < 3000, grew < 100]).toEqual([1, true, true]);
+  const { status, said, grew } = await asked(url);
+  expect([status, grew < 100]).toEqual([1, true]);
   expect(said).toMatch(/^\w.{3,120}$/);
 });
 

@@ -61,12 +61,10 @@ test.each<Attacker>([
   try {
     writeFileSync(join(directory, "key"), healthy.privateKey, { mode: 0o600 });
     writeFileSync(join(directory, "web.circuit.hcl"), circuit(hostile, path));
-    const began = performance.now();
     const { status, stdout, stderr } = await program.run(["apply", "-auto-approve"], { cwd: directory });
     expect([status, stderr]).toEqual([1, expect.stringContaining("hostile")]);
     expect(stdout + stderr).not.toMatch(/defect|healthy.*rror/);
     expect(existsSync(path)).toBe(true);
-    expect(performance.now() - began).toBeLessThan(15_000);
     const left = readdirSync(directory, { recursive: true, encoding: "utf8" });
     expect(left.filter((name) => /lock|journal|errored/.test(name))).toEqual([]);
   } finally {

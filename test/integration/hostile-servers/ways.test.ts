@@ -17,9 +17,8 @@ import { packetsOfNothing } from "./small-packets.ts";
 /** Seconds for one phase. */
 const limit = 2;
 
-/** What comes of a question, which fails soon; the pool closes soon as well. */
+/** Sends a query, closes the pool and returns the error. The attacks never end, so a missing limit fails the test's timeout. */
 async function asked(login: Login): Promise<HostError> {
-  const began = performance.now();
   const pool = createSessionPool({ reading: limit });
   const error = await pool
     .session(login)
@@ -29,7 +28,6 @@ async function asked(login: Login): Promise<HostError> {
   expect((error as HostError).host).toBe(login.host);
   expect((error as HostError).message.length).toBeLessThan(1000);
   await pool.close();
-  expect(performance.now() - began).toBeLessThan((2 * limit + 4) * 1000);
   return error as HostError;
 }
 
@@ -63,7 +61,7 @@ describe("by a proxy command that", () => {
     ["prints without end", "yes"],
     ["repeats what it reads", "cat"],
     ["ends", "sh -c 'echo why >&2; exit 3'"],
-    ["reads nothing and says nothing", "sleep 20"],
+    ["reads nothing and says nothing", "sleep 60"],
     ["prints one line after another", "sh -c 'while echo x; do sleep 0.2; done'"],
     ["is not there", "/nowhere/at/all"],
   ])("%s", async (_, proxyCommand) => {

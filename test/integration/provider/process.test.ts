@@ -1,7 +1,9 @@
 /** A provider process's life, as OpenTofu drives it. */
 import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { status as grpcStatus } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
 import { magicCookie } from "../../../provider/handshake.ts";
 import { method } from "../../../provider/plugin-services.ts";
@@ -86,12 +88,12 @@ describe("the end", () => {
       client.grpc.makeServerStreamRequest(stdio, asItIs, asItIs, Buffer.alloc(0)),
     ];
     for (const stream of streams) stream.on("error", () => undefined).resume();
+    const statuses = Promise.all(streams.map((stream) => once(stream, "status")));
     await client.call(getMetadata, {});
-    const asked = performance.now();
     await client.raw("/plugin.GRPCController/Shutdown");
     expect(await exited).toBe(0);
-    // After two seconds go-plugin kills.
-    expect(performance.now() - asked).toBeLessThan(1500);
+    // The server ended both streams itself. A forced shutdown, after a delay, would have cancelled them.
+    expect(await statuses).toMatchObject([[{ code: grpcStatus.OK }], [{ code: grpcStatus.OK }]]);
     expect(existsSync(dirname(socketPath))).toBe(false);
     expect(stderr()).toBe("");
   });

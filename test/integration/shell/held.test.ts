@@ -167,17 +167,16 @@ c3x_print() { c3x_is_fd_safe_to read $(c3x_stat_fd) && cat <&5; }
 c3x_with_open_file c3x_print 2>/dev/null || echo no`);
     expect(print("file")).toBe("content");
     expect(print("link")).toBe("no\n");
-    const before = performance.now();
     // The shell that was killed is named on standard error by some shells.
-    const { stdout } = spawnSync(program!, args, {
+    const { stdout, error } = spawnSync(program!, args, {
       input: script`${walk}
 ${held}
 cd ${root}; c3x_name=fifo; c3x_check_ancestors "$PWD"; { c3x_with_open_file echo opened; } 2>/dev/null || echo no`
         .text,
       encoding: "utf8",
-      timeout: 20_000,
+      timeout: 15_000,
     });
+    expect(error).toBeUndefined();
     expect(stdout).toBe("no\n");
-    expect(performance.now() - before).toBeLessThan(15_000);
   });
 });

@@ -9,6 +9,7 @@ import { reportSlowRead } from "../../../src/host/shell/slowly.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Answer, Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
+import { settlesImmediately } from "../../support/timing.ts";
 
 let host: DemoHost;
 let pool: SessionPool;
@@ -169,10 +170,11 @@ describe("a question that does not end", () => {
     expect(first).toMatchObject({ status: "fulfilled" });
     for (const one of [second, third])
       expect(one).toMatchObject({ status: "rejected", reason: { code: "unreachable", hostDown: true } });
-    const began = performance.now();
-    await expect(asked.ask(script`echo more`)).rejects.toThrow(/did not answer in time/);
-    await expect(asked.run({ script: "true", reads: true })).rejects.toThrow(/did not answer in time/);
-    expect(performance.now() - began).toBeLessThan(100);
+    const query = asked.ask(script`echo more`);
+    const command = asked.run({ script: "true", reads: true });
+    expect(await settlesImmediately(Promise.allSettled([query, command]))).toBe(true);
+    await expect(query).rejects.toThrow(/did not answer in time/);
+    await expect(command).rejects.toThrow(/did not answer in time/);
     expect((await asked.act(script`echo done`)).stdout.toString()).toBe("done\n");
     await asked.reset();
     expect((await asked.ask(script`echo again`)).stdout.toString()).toBe("again\n");

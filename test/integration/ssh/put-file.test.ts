@@ -272,10 +272,9 @@ describe("a check before", () => {
   it("sees the new file, whole, and lets it pass", async () => {
     const dir = directory();
     const name = join(dir, "it's new");
-    const validate = `printf '%%s:' '100%%' >${dir}/seen; cat %s >>${dir}/seen; sleep 5 & exit 0`;
-    const begin = performance.now();
+    // The background process outlasts the test's timeout, so the upload must not wait for it.
+    const validate = `printf '%%s:' '100%%' >${dir}/seen; cat %s >>${dir}/seen; sleep 60 & exit 0`;
     await put(name, "new\n", { mode: 0o640, validate });
-    expect(performance.now() - begin).toBeLessThan(4000);
     expect(readFileSync(join(dir, "seen"), "utf8")).toBe("100%:new\n");
     expect([readFileSync(name, "utf8"), mode(name)]).toEqual(["new\n", "640"]);
     expect(readdirSync(dir)).toEqual(["it's new", "seen"]);

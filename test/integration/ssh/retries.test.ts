@@ -1,5 +1,5 @@
 import { createServer } from "node:net";
-import { expect, it, test } from "vitest";
+import { expect, it, onTestFinished, test, vi } from "vitest";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { Login } from "../../../src/host/ssh/login/login.ts";
@@ -8,6 +8,7 @@ import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
 import { createOpensshTransport } from "../../../src/host/ssh/transport/openssh-transport.ts";
 import { mayTryAgain, pauseAfter, wasRefused } from "../../../src/host/ssh/transport/retries.ts";
 import { createSsh2Transport } from "../../../src/host/ssh/transport/ssh2-transport.ts";
+import { settlesImmediately } from "../../support/timing.ts";
 
 const never = new AbortController().signal;
 
@@ -87,15 +88,17 @@ it("a host that answers nothing is lost after four keep-alives", { timeout: 10_0
   const host = await startDemoHost();
   const proxy = await startFaultProxy(host.port);
   const login = resolveLogin({ ...host.login, port: proxy.port, keepalive: 1 });
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
   const connection = await createSsh2Transport().connect(login, never);
-  const start = Date.now();
   proxy.freeze();
+  await vi.advanceTimersByTimeAsync(3999);
+  expect(await settlesImmediately(connection.ended)).toBe(false);
+  await vi.advanceTimersByTimeAsync(1);
   expect(await connection.ended).toMatchObject({
     code: "lost",
     message: expect.stringContaining("no answer to keep-alive messages for 4 s"),
   });
-  expect(Date.now() - start).toBeGreaterThan(3000);
-  expect(Date.now() - start).toBeLessThan(6000);
   await proxy.close();
   await host.close();
 });

@@ -27,11 +27,6 @@ const run = async (request: RunRequest): Promise<[number, string, string]> => {
   const { status, stdout, stderr } = await session.run(request);
   return [status, stdout.toString("latin1"), stderr.toString("latin1")];
 };
-const took = async (work: Promise<unknown>): Promise<number> => {
-  const begin = performance.now();
-  await work;
-  return performance.now() - begin;
-};
 
 /** Everything that holds with a time limit must hold without one. */
 describe.each([
@@ -77,11 +72,11 @@ describe.each([
   });
 
   it("is over when it ends, whatever it leaves in the background", async () => {
+    // The background processes outlast the test's timeout, so the command must not wait for them.
     const work = run({
-      script: "echo before; (sleep 5; echo late) & (sleep 5; echo late >&2) & echo after",
+      script: "echo before; (sleep 60; echo late) & (sleep 60; echo late >&2) & echo after",
       ...limit,
     });
-    expect(await took(work)).toBeLessThan(2500);
     expect(await work).toEqual([0, "before\nafter\n", ""]);
   });
 

@@ -99,28 +99,33 @@ describe("an HTTP server", () => {
       },
       { timeout: 200, total: 500 },
     );
-    const start = performance.now();
     expect(await problemOf(backend)).toMatch(/it does not answer/);
-    expect(performance.now() - start).toBeLessThan(2000);
     expect(requests).toBe(1);
   });
 
   test("that fails slowly again and again has it, too", async () => {
+    let requests = 0;
     const backend = await httpAt(
-      (_, response) => void setTimeout(() => response.writeHead(503).end(), 200),
+      (_, response) => {
+        requests++;
+        setTimeout(() => response.writeHead(503).end(), 200);
+      },
       { total: 500 },
       { retry_max: 1000 },
     );
-    const start = performance.now();
     expect(await problemOf(backend)).toMatch(/status 503|does not answer/);
-    expect(performance.now() - start).toBeLessThan(2000);
+    // Each response takes 200 ms, so a fourth request would start after the total limit.
+    expect(requests).toBeLessThanOrEqual(3);
   });
 
   test("that wants to be asked again in an hour is not waited for", async () => {
-    const backend = await httpAt((_, response) => response.writeHead(503, { "retry-after": "3600" }).end());
-    const start = performance.now();
+    let requests = 0;
+    const backend = await httpAt((_, response) => {
+      requests++;
+      response.writeHead(503, { "retry-after": "3600" }).end();
+    });
     expect(await problemOf(backend)).toMatch(/status 503: it wants to be left alone for 3600 s/);
-    expect(performance.now() - start).toBeLessThan(1000);
+    expect(requests).toBe(1);
   });
 
   test.each([301, 302, 303, 307, 308])(

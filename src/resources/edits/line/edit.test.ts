@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { measureCpuSeconds } from "../../../../test/support/timing.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { joinLines, splitLines } from "../../framework/text/lines.ts";
 import { findLine, hasUnwanted, withLine, withoutUnwanted } from "./edit.ts";
@@ -67,13 +68,14 @@ describe("withLine", () => {
 
   test("no pattern takes long, whatever the text", () => {
     const content = `${"a".repeat(50_000)}!\n`;
-    const started = performance.now();
-    for (const regexp of ["^(a+)+$", "^(a|aa)+$", "(a*)*b"]) {
-      expect(edited(content, { regexp, line: "x" })).toBe(`${content}x\n`);
-      expect(edited(content, { insert_after: regexp, line: "x" })).toBe(`${content}x\n`);
-      expect(hasUnwanted(Buffer.from(content), wish({ regexp }))).toBe(false);
-    }
-    expect(performance.now() - started).toBeLessThan(10_000);
+    const seconds = measureCpuSeconds(() => {
+      for (const regexp of ["^(a+)+$", "^(a|aa)+$", "(a*)*b"]) {
+        expect(edited(content, { regexp, line: "x" })).toBe(`${content}x\n`);
+        expect(edited(content, { insert_after: regexp, line: "x" })).toBe(`${content}x\n`);
+        expect(hasUnwanted(Buffer.from(content), wish({ regexp }))).toBe(false);
+      }
+    });
+    expect(seconds).toBeLessThan(10);
   });
 
   test("bytes that are no UTF-8 stay", () => {

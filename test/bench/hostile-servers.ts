@@ -1,0 +1,48 @@
+/**
+ * @module Measures how long a hostile SSH server can delay a run. `test/integration/hostile-servers` checks the resulting errors.
+ */
+import { startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { script } from "../../src/host/shell/script.ts";
+import type { Login } from "../../src/host/ssh/login/login.ts";
+import { resolveLogin } from "../../src/host/ssh/login/resolve-login.ts";
+import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import {
+  flooders,
+  otherAttackers,
+  phaseTimeout,
+  requests,
+} from "../integration/hostile-servers/attackers.ts";
+import { type Attacker, startHostileServer } from "../integration/hostile-servers/hostile-server.ts";
+import { judge } from "./judge.ts";
+
+/** Prints three durations for each server against their budgets, and sets a failing exit status if one is exceeded. */
+export async function hostileServersBench(): Promise<void> {
+  const healthy = await startDemoHost();
+  try {
+    const login = resolveLogin({ ...healthy.login, host: "healthy" });
+    for (const attacker of [...flooders, ...otherAttackers]) await measureAttack(attacker, login);
+  } finally {
+    await healthy.close();
+  }
+}
+
+const secondsSince = (start: number): number => (performance.now() - start) / 1000;
+
+async function measureAttack(attacker: Attacker, healthy: Login): Promise<void> {
+  console.log(`A server that ${attacker.does}`);
+  const hostile = await startHostileServer(attacker);
+  const pools = requests.map(() => createSessionPool({ reading: phaseTimeout }));
+  const start = performance.now();
+  const outcomes = Promise.allSettled(
+    requests.map((request, i) => request(pools[i]!.session(hostile.login))),
+  );
+  const other = pools[0]!.session(healthy);
+  for (let i = 0; i < 5; i++) await other.ask(script`echo ${i}`);
+  judge("  five queries of another host", secondsSince(start), 5, "s");
+  await outcomes;
+  judge("  all requests end", secondsSince(start), 3 * phaseTimeout + 2, "s");
+  const closing = performance.now();
+  await Promise.all(pools.map((pool) => pool.close()));
+  judge("  the connections close", secondsSince(closing), 2.5, "s");
+  await hostile.close();
+}

@@ -1,0 +1,49 @@
+/**
+ * @module The hostile servers and the requests that `servers.test.ts` and `npm run bench -- hostile` send to each of them.
+ */
+import { script } from "../../../src/host/shell/script.ts";
+import type { Session } from "../../../src/host/ssh/session.ts";
+import { errorsAfterEnd, errorsAfterEndAtOnce, outputAfterEnd } from "./data-after-end.ts";
+import { dripsAfterExit, dripsAnswer, dripsBanners, dripsBeforeShell, dripsGreeting } from "./dripping.ts";
+import { endlessBeforeShell, endlessErrors, endlessMark, endlessOutput } from "./endless-answer.ts";
+import { endlessBanners, endlessGreeting, endlessIgnored, endlessRequests } from "./endless-packets.ts";
+import { endlessQuestions } from "./endless-questions.ts";
+import type { Attacker } from "./hostile-server.ts";
+import { packetsOfNothing, packetsOfOneByte } from "./small-packets.ts";
+
+/** Servers that send as much as they can. They run one after another, so that the memory of each can be measured. */
+export const flooders: readonly Attacker[] = [
+  endlessOutput,
+  endlessErrors,
+  endlessMark,
+  endlessBeforeShell,
+  endlessBanners,
+  endlessIgnored,
+  endlessRequests,
+  endlessGreeting,
+  endlessQuestions,
+];
+
+/** Servers that send slowly or violate the protocol. */
+export const otherAttackers: readonly Attacker[] = [
+  errorsAfterEnd,
+  outputAfterEnd,
+  errorsAfterEndAtOnce,
+  packetsOfNothing,
+  packetsOfOneByte,
+  dripsGreeting,
+  dripsBanners,
+  dripsBeforeShell,
+  dripsAnswer,
+  dripsAfterExit,
+];
+
+/** The timeout for one phase of a request, in seconds. */
+export const phaseTimeout = 3;
+
+/** A query, a command and an upload. */
+export const requests: readonly ((session: Session) => Promise<unknown>)[] = [
+  (session) => session.ask(script`echo in`),
+  (session) => session.run({ script: "echo in", timeout: phaseTimeout }),
+  (session) => session.put({ path: "/nowhere/at/all", content: Buffer.alloc(100_000), follow: false }),
+];
