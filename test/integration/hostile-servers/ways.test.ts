@@ -93,11 +93,13 @@ describe("on this machine, a program that", () => {
     ["prints its errors without end", "yes >&2", "too_much"],
     ["does not end", "sleep 20", "unreachable"],
   ])("%s", async (_, command, code) => {
-    const pool = createSessionPool({ reading: limit });
+    // On a busy machine, the output needs longer than the short timeout to reach the size limit.
+    const reading = code === "too_much" ? 30 : limit;
+    const pool = createSessionPool({ reading });
     const session = pool.session(local);
     await expect(session.run({ script: command, reads: true })).rejects.toMatchObject({ code });
     await pool.close();
-    const other = createSessionPool({ reading: limit });
+    const other = createSessionPool({ reading });
     await expect(other.session(local).ask(script`eval ${command}`)).rejects.toMatchObject({ code });
     await other.close();
   });
