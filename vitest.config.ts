@@ -8,6 +8,7 @@
  * | `npm run test:lab` | engines, lab | also OpenTofu, Chromium, and root on Linux |
  */
 import { defineConfig } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { viteShellText } from "./scripts/shell-text.mjs";
 
 const testsIn = (...folders: readonly string[]): string[] =>
@@ -75,12 +76,26 @@ const projects = [
   },
 ];
 
+/**
+ * Starts the lab's files before those of the other projects. Without recorded durations Vitest orders files by size, but some of
+ * the smallest lab files run for minutes. The short engine tests keep the other workers busy until those have finished.
+ */
+class LabFirstSequencer extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ project }: TestSpecification): number => (project.name === "lab" ? 0 : 1);
+    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+  }
+}
+
 export default defineConfig({
   plugins: [viteShellText],
   test: {
     globalSetup: ["test/support/bundles.ts"],
     // Many tests wait for a child process, so the core that Vitest leaves free by default would be idle.
     maxWorkers: "100%",
+    sequence: { sequencer: LabFirstSequencer },
+    // Keeps transformed modules in node_modules between runs, keyed by their content. `vitest --clearCache` removes them.
+    experimental: { fsModuleCache: true },
     projects: projects.map((test) => ({ plugins: [viteShellText], test })),
   },
 });
