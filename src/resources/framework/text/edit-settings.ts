@@ -7,6 +7,10 @@ import { hasLineBreak } from "../checks.ts";
 import { fileMode, group, owner } from "../paths/settings.ts";
 import { backup, follow, unsafeWrite, validate } from "../paths/writing.ts";
 import { badRegexp } from "../regexp.ts";
+import { presence } from "../settings.ts";
+
+/** Declares `state` for a part of a file. If it is externally managed, an apply gets the host's value. */
+export const partPresence = (absent?: string) => ({ ...presence(absent), inheritsHostValue: true }) as const;
 
 export const writeSettings = {
   follow: follow("its target is then read and edited, and the link stays. False: a link is an error."),
@@ -15,7 +19,7 @@ export const writeSettings = {
   unsafe_write: unsafeWrite,
 };
 
-const ofNewFile = ({ check }: AttributeSchema, describe: string): AttributeSchema =>
+const ofNewFile = ({ check }: AttributeSchema, describe: string) =>
   string({ optional: true, hostEffect: false, describe, ...(check && { check }) });
 
 export const createSettings = {

@@ -1,7 +1,9 @@
 /**
  * @module Several steps of a series that edit one file: each edits what the one before it writes.
  */
+
 import { affects, filesFamily } from "../paths/series.ts";
+import type { Found } from "../reading.ts";
 import { type DecidedStep, type InSeries, type ReadStep, resolvedKey } from "../series.ts";
 import type { TextFile } from "./text-file.ts";
 
@@ -15,6 +17,22 @@ export const editInSeries: InSeries<TextFile> = {
     return facts && { ...found, facts };
   },
 };
+
+/** The hooks `execution.batch` of kinds that edit a file and keep its mode and owner. */
+export const editBatch = {
+  group: ({ config }: { readonly config: Parameters<typeof filesFamily>[0] }) => filesFamily(config),
+  predict({ step, earlier }: EditPredictRequest): Found<TextFile> | undefined {
+    const { found } = step;
+    if (found.state !== "present") return undefined;
+    const facts = fileAfter(found.facts, step, earlier);
+    return facts && { ...found, facts };
+  },
+};
+
+interface EditPredictRequest {
+  readonly step: ReadStep<TextFile>;
+  readonly earlier: readonly DecidedStep[];
+}
 
 /** The step's file after the earlier steps, without metadata if one of them writes it; undefined where that is not known. */
 export function fileAfter(

@@ -2,13 +2,16 @@
  * @module The operations that write, edit and remove a {@link TextFile}: atomic, validated first, and none where the file is as
  * wanted already.
  */
+
 import type { PutRequest } from "../../../host/shell/put-request.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown, PlainObject } from "../../../values/plain.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
 import { adjustMetadata, parseMode, setting } from "../paths/settings.ts";
 import { follows } from "../paths/subject.ts";
 import type { Found } from "../reading.ts";
+import type { ReadFailureRequest } from "../step-definition.ts";
+import { definite, type Ignored } from "../typed-settings.ts";
 import type { TextFile } from "./text-file.ts";
 
 /** Where and how a file is written; `PutRequest` has the details. */
@@ -32,7 +35,35 @@ export interface WriteOptions {
   readonly inPlace?: boolean;
 }
 
-/** From the settings that kinds share with `file`, as far as the object has them. */
+type Optional<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
+
+/** The settings that control how a file is written, with the names that they have in `conn3x_file`. */
+export type WriteSettings = {
+  readonly path: string;
+  readonly follow?: Optional<boolean>;
+  readonly mode?: Optional<string>;
+  readonly owner?: Optional<string>;
+  readonly group?: Optional<string>;
+  readonly create_owner?: Optional<string>;
+  readonly validate?: Optional<string>;
+  readonly backup?: Optional<boolean>;
+  readonly unsafe_write?: Optional<boolean>;
+};
+
+/** Returns the options for a step's settings. An unknown or externally managed setting counts as unset. */
+export const toWriteOptions = (settings: WriteSettings): WriteOptions => ({
+  path: settings.path,
+  follow: settings.follow === true,
+  mode: definite(settings.mode),
+  owner: definite(settings.owner),
+  group: definite(settings.group),
+  directoryOwner: definite(settings.create_owner),
+  validate: definite(settings.validate),
+  backup: settings.backup === true,
+  inPlace: settings.unsafe_write === true,
+});
+
+/** The untyped form of {@link toWriteOptions}, for kinds that do not use `defineStep` yet. */
 export const writeOptionsOf = (object: PlainObject): WriteOptions => ({
   path: String(object.path),
   follow: follows(object),
@@ -128,7 +159,17 @@ export function writeRemainder(
 export const isMissing = (found: Found<TextFile>): boolean =>
   found.state === "present" && found.facts.content === undefined;
 
-/** What `operate` and `remove` return for facts that are not `present`. */
+/** The hook `occupies.createsContainer` of kinds that edit a part of a file. */
+export const createsFile = ({ facts }: { readonly facts: TextFile | undefined }): boolean =>
+  facts !== undefined && facts.content === undefined;
+
+/** Returns the result of `read.onFailure` for a file. An apply or a deletion fails, and a plan reports nothing. */
+export const refuseUnreadableFile = (
+  name: string,
+  { failure, phase }: Pick<ReadFailureRequest<unknown>, "failure" | "phase">,
+): readonly Refusal[] => (phase === "plan" ? [] : [cannotEdit(name, failure)]);
+
+/** Returns the error for a file that could not be read. */
 export const cannotEdit = (name: string, found: Found<unknown>): Refusal => ({
   do: "refuse",
   code: "file-edit-blocked",
