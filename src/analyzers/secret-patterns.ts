@@ -1,8 +1,10 @@
 /**
  * @module Recognises secrets in values that nobody marked as sensitive. Every pattern is bounded: texts may have megabytes.
  */
+
+import { isJsonObject } from "../values/json/json-tree.ts";
 import type { Json } from "./analyzer.ts";
-import { isObject, textOf } from "./json.ts";
+import { textOf } from "./input/redact.ts";
 
 export interface FoundSecret {
   readonly path: readonly (string | number)[];
@@ -92,7 +94,7 @@ export function secretsIn(
 ): readonly FoundSecret[] {
   if (Array.isArray(json)) return json.flatMap((item, index) => secretsIn(item, [...path, index]));
   // `ini`, `json_value` and the like have the name in a setting of its own.
-  if (isObject(json))
+  if (isJsonObject(json))
     return Object.entries(json).flatMap(([key, inner]) =>
       inner === null ? [] : secretsIn(inner, [...path, key], key === "value" ? String(json.key) : key),
     );

@@ -2,12 +2,12 @@
  * @module The arguments of an `analyzer` block: those that every analyzer has, and its own.
  */
 
+import { isJsonObject } from "../values/json/json-tree.ts";
 import { toPlain } from "../values/plain.ts";
 import type { Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import type { JsonObject, RuleDescription } from "./analyzer.ts";
 import { checkFields, type Fields, oneOf, optional } from "./forms/answers.ts";
-import { isObject } from "./json.ts";
 import { AnalyzerError } from "./open-analyzer.ts";
 
 export interface Settings {
@@ -29,7 +29,7 @@ const severities = oneOf("error", "warning", "off");
 
 const reasons: Fields[string] = [
   (value) =>
-    isObject(value) &&
+    isJsonObject(value) &&
     Object.values(value).every((reason) => typeof reason === "string" && reason.trim() !== ""),
   "a map from addresses to reasons",
 ];

@@ -50,7 +50,7 @@ export { hostsLocalName, givenHostsLocalName, isHostsLocalName, splitResourceNam
 
 // The JSON syntax, for programs that write configurations.
 export { BlockTree } from "./emit/json-body.ts";
-export { expressionJson, type Json, sourceJson } from "./emit/json-expression.ts";
+export { expressionJson, sourceJson } from "./emit/json-expression.ts";
 export { attributeForm } from "./json/forms.ts";
 export { resourceName } from "./names.ts";
 

@@ -21,9 +21,3 @@ export function readJsonFile(path: string): { readonly json: unknown } | Diagnos
     );
   }
 }
-
-export const isJsonObject = (json: unknown): json is Record<string, unknown> =>
-  typeof json === "object" && json !== null && !Array.isArray(json);
-
-export const isListOf = (json: unknown, pattern: RegExp): json is string[] =>
-  Array.isArray(json) && json.every((item) => typeof item === "string" && pattern.test(item));

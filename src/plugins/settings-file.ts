@@ -7,7 +7,8 @@ import { resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { didYouMean } from "../diagnostics/nearest.ts";
 import { quoted } from "../diagnostics/quoted.ts";
-import { isJsonObject, isListOf, readJsonFile } from "./json-file.ts";
+import { isJsonObject, isStringArray } from "../values/json/json-tree.ts";
+import { readJsonFile } from "./json-file.ts";
 
 export const settingsFile = "conn3x.json";
 
@@ -45,7 +46,7 @@ export function readSettings(directory: string): Settings | Diagnostic {
 function settingsProblem(json: unknown): string | undefined {
   if (!isJsonObject(json)) return 'It has to be an object, like { "plugins": ["./kinds/motd.js"] }.';
   const { plugins = [], programs = {} } = json;
-  if (!isListOf(plugins, /./))
+  if (!isStringArray(plugins, /./))
     return '"plugins" has to be a list of paths, like "./kinds/motd.js", and names of packages.';
   if (!isJsonObject(programs)) return '"programs" has to be an object, like { "conn3x-resource-motd": {} }.';
   for (const [name, settings] of Object.entries(programs)) {
@@ -60,7 +61,7 @@ function programProblem(name: string, settings: unknown): string | undefined {
     return "The name has to be conn3x-resource-NAME or conn3x-analyzer-NAME, without a directory.";
   if (!isJsonObject(settings)) return "Its settings have to be an object, which may be empty.";
   const { environment = [], timeout = 1 } = settings;
-  if (!isListOf(environment, /^[A-Za-z_]\w*$/))
+  if (!isStringArray(environment, /^[A-Za-z_]\w*$/))
     return '"environment" has to be a list of names of variables.';
   const reserved = environment.find((variable) => /^(?:CONN3X|SSH|TF_VAR)_/.test(variable));
   if (reserved !== undefined) return `${reserved} may give access to hosts, and is passed to no plug-in.`;

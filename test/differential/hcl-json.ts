@@ -3,13 +3,12 @@
  * source text in `${…}`, blocks nested by their labels.
  */
 import type { Body, Expression, TemplatePart } from "../../src/lang/hcl/tree.ts";
-
-type Json = null | boolean | number | string | Json[] | { [key: string]: Json };
+import type { Json } from "../../src/values/json/json-tree.ts";
 
 const source = ({ file, start, end }: Expression): string => file.text.slice(start, end);
 
-export function bodyToJson(body: Body): { [key: string]: Json } {
-  const result: { [key: string]: Json } = {};
+export function bodyToJson(body: Body): { [key: string]: Json<number> } {
+  const result: { [key: string]: Json<number> } = {};
   for (const item of body.items) {
     if (item.kind === "attribute") {
       result[item.name] = toJson(item.expression);
@@ -19,16 +18,16 @@ export function bodyToJson(body: Body): { [key: string]: Json } {
     const path = [item.type, ...item.labels.map((label) => label.value)];
     for (const key of path.slice(0, -1)) {
       place[key] ??= {};
-      place = place[key] as { [key: string]: Json };
+      place = place[key] as { [key: string]: Json<number> };
     }
     const last = path[path.length - 1]!;
     place[last] ??= [];
-    (place[last] as Json[]).push(bodyToJson(item.body));
+    (place[last] as Json<number>[]).push(bodyToJson(item.body));
   }
   return result;
 }
 
-function toJson(expression: Expression): Json {
+function toJson(expression: Expression): Json<number> {
   switch (expression.kind) {
     case "number":
       return Number(expression.text);

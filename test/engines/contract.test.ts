@@ -9,9 +9,10 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } 
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import type { LifeCase } from "../../src/sdk/testing/life-case.ts";
+import type { Json } from "../../src/values/json/json-tree.ts";
 import { lifeCases } from "../contract/kinds.ts";
 import { type Engine, findEngines, titled } from "../engines/engine.ts";
-import { actionOf, type JsonValue, type PlanJson } from "../engines/json.ts";
+import { actionOf, type PlanJson } from "../engines/json.ts";
 import { jsonConfiguration } from "../engines/json-syntax.ts";
 import { openWorkspace, type Workspace } from "../engines/workspace.ts";
 
@@ -105,7 +106,7 @@ function driftOf(plan: PlanJson | undefined, address: string): readonly string[]
   return Object.keys(after).filter((name) => JSON.stringify(before[name]) !== JSON.stringify(after[name]));
 }
 
-const attributes = (value: JsonValue | undefined): Readonly<Record<string, JsonValue>> =>
+const attributes = (value: Json<number> | undefined): Readonly<Record<string, Json<number>>> =>
   Object.fromEntries(typeof value === "object" && value !== null ? Object.entries(value) : []);
 
 it.skipIf(engines.length === 0)("there are kinds to test", () => {

@@ -1,14 +1,7 @@
 /**
  * @module As much of the engines' JSON output as tests look at (OpenTofu's documentation, "JSON Output Format").
  */
-
-export type JsonValue =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly JsonValue[]
-  | { readonly [name: string]: JsonValue };
+import type { Json } from "../../src/values/json/json-tree.ts";
 
 export interface PlanJson {
   readonly format_version: string;
@@ -23,9 +16,9 @@ export interface ResourceChangeJson {
   readonly change: {
     /** `["no-op"]`, `["create"]`, `["update"]`, `["delete"]`, `["delete", "create"]` … */
     readonly actions: readonly string[];
-    readonly before: JsonValue;
-    readonly after: JsonValue;
-    readonly after_unknown: JsonValue;
+    readonly before: Json<number>;
+    readonly after: Json<number>;
+    readonly after_unknown: Json<number>;
     readonly replace_paths?: readonly (readonly (string | number)[])[];
   };
 }
@@ -33,7 +26,7 @@ export interface ResourceChangeJson {
 export interface StateJson {
   readonly values?: {
     readonly root_module: ModuleJson;
-    readonly outputs?: { readonly [name: string]: { readonly value: JsonValue } };
+    readonly outputs?: { readonly [name: string]: { readonly value: Json<number> } };
   };
 }
 
@@ -45,7 +38,7 @@ interface ModuleJson {
 export interface ResourceJson {
   readonly address: string;
   readonly type: string;
-  readonly values: { readonly [name: string]: JsonValue };
+  readonly values: { readonly [name: string]: Json<number> };
   readonly tainted?: boolean;
   readonly depends_on?: readonly string[];
 }

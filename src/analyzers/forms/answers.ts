@@ -1,7 +1,7 @@
 /**
  * @module Checks what analyzers of others answer: a mistake there must not pass for "nothing found".
  */
-import { isObject, objectOf } from "../json.ts";
+import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { AnalyzerError, type DescribedRule, type RuleViolation } from "../open-analyzer.ts";
 
 /** By field: whether a value is right, and what is expected. */
@@ -27,7 +27,7 @@ export const listWith = ([isRight, expected]: Field): Field => [
 
 /** @param what begins a sentence: `Rule 2` @throws AnalyzerError */
 export function checkFields(what: string, given: unknown, fields: Fields): void {
-  if (!isObject(given)) throw new AnalyzerError(`${what} is not an object.`);
+  if (!isJsonObject(given)) throw new AnalyzerError(`${what} is not an object.`);
   for (const [name, [isRight, expected]] of Object.entries(fields))
     if (!isRight(given[name])) throw new AnalyzerError(`${what}: "${name}" must be ${expected}.`);
   const stray = Object.keys(given).find((name) => !Object.hasOwn(fields, name));
@@ -54,7 +54,7 @@ export function checkedRules<R extends DescribedRule>(given: unknown, more: Fiel
     throw new AnalyzerError('It has no list of "rules", or an empty one.');
   const seen = new Set<string>();
   for (const [index, rule] of given.entries()) {
-    checkFields(`Rule ${JSON.stringify(objectOf(rule).id ?? index + 1)}`, rule, { ...described, ...more });
+    checkFields(`Rule ${JSON.stringify(asObject(rule).id ?? index + 1)}`, rule, { ...described, ...more });
     if (seen.has(rule.id)) throw new AnalyzerError(`It has two rules "${rule.id}".`);
     seen.add(rule.id);
   }

@@ -1,8 +1,10 @@
 /**
  * @module Snapshots as values of CEL. The library has no unknown values, so reading one is noticed here.
  */
+
+import { asArray, asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import type { ResourceChange } from "../analyzer.ts";
-import { isObject, listOf, objectOf, sensitiveValue } from "../json.ts";
+import { sensitiveValue } from "../input/redact.ts";
 import type { CelInput } from "./cel-library.ts";
 
 /** Called with the name of an unknown or sensitive value when an expression reads it: neither may pass for a harmless one. */
@@ -12,9 +14,9 @@ type OnUnknown = (name: string) => void;
 export function celValue(json: unknown, unknown?: unknown, onUnknown?: OnUnknown): CelInput {
   if (typeof json === "number") return Number.isSafeInteger(json) ? BigInt(json) : json;
   if (Array.isArray(json))
-    return json.map((item, index) => celValue(item, listOf(unknown)[index], onUnknown));
-  if (!isObject(json)) return (json ?? null) as CelInput;
-  const mask = objectOf(unknown);
+    return json.map((item, index) => celValue(item, asArray(unknown)[index], onUnknown));
+  if (!isJsonObject(json)) return (json ?? null) as CelInput;
+  const mask = asObject(unknown);
   const entries = new Map(
     Object.keys({ ...json, ...mask }).map((name) => [name, celValue(json[name], mask[name], onUnknown)]),
   );
@@ -32,7 +34,7 @@ export function celInstance(resource: ResourceChange, onUnknown: OnUnknown) {
   const { change, conn3x } = resource;
   const { before, after, ...rest } = change;
   const isWritten = (name: string) => conn3x.written === null || name in conn3x.written || name === "ssh";
-  const mask = Object.entries(objectOf(change.after_unknown)).map(([name, inner]) => [
+  const mask = Object.entries(asObject(change.after_unknown)).map(([name, inner]) => [
     name,
     isWritten(name) && inner,
   ]);

@@ -7,9 +7,9 @@
 import { providerSchema } from "../../core/index.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { kinds } from "../../resources/index.ts";
+import { asArray, asObject } from "../../values/json/json-tree.ts";
 import type { RuleDescription, Violation } from "../analyzer.ts";
 import { computeInTime } from "../in-time.ts";
-import { listOf, objectOf } from "../json.ts";
 import {
   AnalyzerError,
   type OpenAnalyzer,
@@ -41,7 +41,7 @@ const isType = (value: unknown): boolean =>
 const fields: Fields = {
   scope: optional(oneOf("resource", "removal", "deployment")),
   types: optional([
-    (value) => listOf(value).length > 0 && listOf(value).every(isType),
+    (value) => asArray(value).length > 0 && asArray(value).every(isType),
     "a list of one or more resource types such as conn3x_file",
   ]),
   match: optional(text),
@@ -56,7 +56,7 @@ const fields: Fields = {
 export async function openCel(source: string): Promise<OpenAnalyzer> {
   const [{ parse }, { compileCel }] = await Promise.all([import("yaml"), import("./cel-library.ts")]);
   const document = parsing("It is not YAML", () => parse(source, { logLevel: "error" }));
-  const policies = checkedRules<Policy>(objectOf(document).rules, fields);
+  const policies = checkedRules<Policy>(asObject(document).rules, fields);
   policies.forEach(checkPresenceTests);
   const rules = policies.map((policy) => ruleOf(policy, checkOf(policy, compileCel)));
   return {

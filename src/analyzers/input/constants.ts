@@ -5,8 +5,9 @@
  */
 import { providerSchema } from "../../core/index.ts";
 import { isSecretName } from "../../diagnostics/concealed.ts";
+import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import type { Json, JsonObject } from "../analyzer.ts";
-import { isObject, objectOf, sensitiveValue } from "../json.ts";
+import { sensitiveValue } from "./redact.ts";
 
 /** @param secrets the texts that are sensitive somewhere in the plan */
 export function maskConstants(configuration: JsonObject, secrets: ReadonlySet<string>): Json {
@@ -21,7 +22,7 @@ export function maskConstants(configuration: JsonObject, secrets: ReadonlySet<st
         return value(inner, isSecret || isDeclaredSecret(json));
       if (name === "expressions")
         return mapMembers(inner, (one, argument) =>
-          part(one, [], isSecretArgument(objectOf(json), argument)),
+          part(one, [], isSecretArgument(asObject(json), argument)),
         );
       const isNamed = isSecretName(name) && path.at(-1) !== "module_calls";
       return part(inner, [...path, name], isSecret || isNamed || isDeclaredSecret(json));
@@ -31,18 +32,19 @@ export function maskConstants(configuration: JsonObject, secrets: ReadonlySet<st
 
 /** @param declaration of a variable, an output or an attribute */
 const isDeclaredSecret = (declaration: unknown): boolean =>
-  ["sensitive", "ephemeral", "writeOnly"].some((flag) => objectOf(declaration)[flag] === true);
+  ["sensitive", "ephemeral", "writeOnly"].some((flag) => asObject(declaration)[flag] === true);
 
 /** Of a resource, provider or module call. What a module declares is not known if another engine fetches it. */
 function isSecretArgument({ mode, type, source, module }: JsonObject, name: string): boolean {
   if (isSecretName(name)) return true;
-  if (source !== undefined) return !isObject(module) || isDeclaredSecret(objectOf(module.variables)[name]);
+  if (source !== undefined)
+    return !isJsonObject(module) || isDeclaredSecret(asObject(module.variables)[name]);
   const schemas = mode === "data" ? providerSchema.dataSources : providerSchema.resources;
   return isDeclaredSecret(schemas.get(String(type))?.attributes[name]);
 }
 
 function mapMembers(json: Json, map: (inner: Json, name: string) => Json): Json {
   if (Array.isArray(json)) return json.map((item) => map(item, ""));
-  if (!isObject(json)) return json;
+  if (!isJsonObject(json)) return json;
   return Object.fromEntries(Object.entries(json).map(([name, inner = null]) => [name, map(inner, name)]));
 }

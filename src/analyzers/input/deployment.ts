@@ -31,10 +31,9 @@ import {
 } from "../../engine/json/index.ts";
 import { type UrnOf, urnsIn } from "../../values/urn.ts";
 import type { ResourceChange, Snapshot } from "../analyzer.ts";
-import { sensitiveValue } from "../json.ts";
 import { secretsIn } from "../secret-patterns.ts";
 import { maskConstants } from "./constants.ts";
-import { Redactor } from "./redact.ts";
+import { Redactor, sensitiveValue } from "./redact.ts";
 
 /** What a plan is made from. */
 export interface PlanSource {

@@ -9,7 +9,13 @@ import { within } from "../../values/path.ts";
 import { textsOf } from "../../values/secrets/texts.ts";
 import { isNull, isUnknown, stringValue, type Value } from "../../values/value.ts";
 import { rebuild } from "../../values/walk.ts";
-import { sensitiveValue } from "../json.ts";
+
+/** The string that replaces a sensitive value in a snapshot. */
+export const sensitiveValue = "(sensitive value)";
+
+/** Returns a string from a snapshot, or undefined if the value is sensitive, unknown or not a string. */
+export const textOf = (json: unknown): string | undefined =>
+  typeof json === "string" && json !== sensitiveValue ? json : undefined;
 
 const placeholder = withMark(stringValue(sensitiveValue), "sensitive");
 

@@ -1,7 +1,7 @@
 /**
  * @module The rule `cron-without-mailto`.
  */
-import { isObject, objectOf } from "../json.ts";
+import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { contentOf, isSet, isWanted, settingOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
 
@@ -21,8 +21,8 @@ export const cronWithoutMailto: ShippedRule = {
   *analyzeResource(resource) {
     const { environment, enabled } = resource.change.after ?? {};
     if (isWanted(resource, "cron") && enabled !== false && !isSet(resource, "crontab")) {
-      const unknown = objectOf(objectOf(resource.change.after_unknown).environment);
-      const isMissing = isObject(environment) && (environment.MAILTO ?? unknown.MAILTO) === undefined;
+      const unknown = asObject(asObject(resource.change.after_unknown).environment);
+      const isMissing = isJsonObject(environment) && (environment.MAILTO ?? unknown.MAILTO) === undefined;
       if (isMissing || !isSet(resource, "environment"))
         yield { message: 'Its output goes to a mailbox on the host. Add environment = { MAILTO = "…" }.' };
     }

@@ -2,9 +2,9 @@
  * @module The rule `database-restart`.
  */
 import { groupBy } from "../../values/group-by.ts";
+import { asArray } from "../../values/json/json-tree.ts";
 import type { ResourceChange } from "../analyzer.ts";
 import { listWith, optional, text } from "../forms/answers.ts";
-import { listOf } from "../json.ts";
 import { contentOf, hostOf, isWanted, serviceName, settingOf } from "./instance.ts";
 import type { ShippedRule } from "./rule.ts";
 
@@ -22,7 +22,7 @@ export const databaseRestart: ShippedRule = {
     'The rule knows the usual services; name others in the `analyzer` block: `databases = ["ledger"]`.',
   settings: { databases: optional(listWith(text)) },
   *analyze({ resource_changes, conn3x }, settings) {
-    const named = listOf(settings.databases).map((name) => serviceName(String(name)));
+    const named = asArray(settings.databases).map((name) => serviceName(String(name)));
     const isDatabase = (name: string) => knownDatabase.test(name) || named.includes(name);
     const installed = groupBy(
       resource_changes.filter((one) => isWanted(one, "package") && one.conn3x.effect === "new"),
@@ -56,7 +56,7 @@ export const databaseRestart: ShippedRule = {
 };
 
 const installs = ({ change: { after } }: ResourceChange, service: string): boolean =>
-  [after?.name, ...listOf(after?.names)].some((name) => productOf(String(name)) === productOf(service));
+  [after?.name, ...asArray(after?.names)].some((name) => productOf(String(name)) === productOf(service));
 
 /** What the names of a service and of its package have in common: `mysql` of `mysqld` and `mysql-server`. */
 const productOf = (name: string): string => name.replace(/(?:db?)?(?:-?[\d.]+)?(?:-server|-org)?$/, "");

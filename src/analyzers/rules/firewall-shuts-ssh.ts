@@ -2,8 +2,8 @@
  * @module The rule `firewall-shuts-ssh`.
  */
 import { decidingRule, type Rule, ruleOf } from "../../resources/index.ts";
+import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange } from "../analyzer.ts";
-import { objectOf } from "../json.ts";
 import { byMachine, isSet, isWanted, loginOf, settingOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
 
@@ -45,7 +45,7 @@ const isKnown = (step: ResourceChange): boolean =>
 function sshPorts(resources: readonly ResourceChange[], defaults: JsonObject): readonly number[] {
   const configured = resources
     .filter((resource) => isWanted(resource, "sshd"))
-    .flatMap(({ change }) => Object.entries(objectOf(change.after?.settings)))
+    .flatMap(({ change }) => Object.entries(asObject(change.after?.settings)))
     .flatMap(([name, value]) => (name.toLowerCase() === "port" ? (String(value).match(/\d+/g) ?? []) : []));
   const { port } = loginOf(resources[0]!);
   return configured.length > 0

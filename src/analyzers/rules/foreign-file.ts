@@ -2,8 +2,9 @@
  * @module The rule `foreign-file`.
  */
 
+import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { optional } from "../forms/answers.ts";
-import { isObject, objectOf, textOf } from "../json.ts";
+import { textOf } from "../input/redact.ts";
 import { fileKinds, isWanted, settingOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
 
@@ -49,7 +50,7 @@ export const foreignFile: ShippedRule = {
   settings: {
     foreign_paths: optional([
       (value) =>
-        isObject(value) &&
+        isJsonObject(value) &&
         Object.entries(value).every(([path, tool]) => path.startsWith("/") && typeof tool === "string"),
       "a map from absolute paths to names of tools",
     ]),
@@ -64,7 +65,7 @@ export const foreignFile: ShippedRule = {
     const { before, after } = resource.change;
     const [, known, instead = "Leave it to one of the two."] =
       generated.find(([pattern]) => pattern.test(path)) ?? [];
-    const named = Object.entries(objectOf(settings.foreign_paths)).find(([around]) =>
+    const named = Object.entries(asObject(settings.foreign_paths)).find(([around]) =>
       `${path}/`.startsWith(around.replace(/\/?$/, "/")),
     );
     // A notice that was copied into our own content says nothing about the host.

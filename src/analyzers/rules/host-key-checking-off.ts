@@ -1,7 +1,7 @@
 /**
  * @module The rule `host-key-checking-off`.
  */
-import { listOf, objectOf } from "../json.ts";
+import { asArray, asObject } from "../../values/json/json-tree.ts";
 import { contentOf, isWanted, kindOf, loginOf, settingOf } from "./instance.ts";
 import type { ShippedRule } from "./rule.ts";
 
@@ -33,8 +33,8 @@ export const hostKeyCheckingOff: ShippedRule = {
           message: `Any key is accepted for the host. ${advice}`,
         };
       if (
-        listOf(login.bastion)
-          .map(objectOf)
+        asArray(login.bastion)
+          .map(asObject)
           .some((hop) => hop.host_key_checking === "off" && !hop.host_key)
       )
         yield {

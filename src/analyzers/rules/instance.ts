@@ -2,8 +2,9 @@
  * @module The questions that rules ask of an instance.
  */
 import { groupBy } from "../../values/group-by.ts";
+import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange, Snapshot } from "../analyzer.ts";
-import { objectOf, textOf } from "../json.ts";
+import { textOf } from "../input/redact.ts";
 
 /** `file` for `conn3x_file`; empty for another provider's. */
 export const kindOf = ({ type }: ResourceChange): string => /^conn3x_(.*)/.exec(type)?.[1] ?? "";
@@ -16,7 +17,7 @@ export const isWanted = (resource: ResourceChange, ...kinds: readonly string[]):
 
 /** Whether the configuration gives the setting a value, known or not. */
 export const isSet = ({ change, conn3x: { written } }: ResourceChange, name: string): boolean =>
-  (written === null ? name in { ...change.after, ...objectOf(change.after_unknown) } : name in written) &&
+  (written === null ? name in { ...change.after, ...asObject(change.after_unknown) } : name in written) &&
   change.after?.[name] !== null;
 
 /** The value of a text that the configuration sets. */
@@ -32,7 +33,7 @@ export const contentOf = (resource: ResourceChange, name: string): string =>
   knownTextOf(resource, name).replace(/^([^\n"'#]*)(?<!\S)#.*/gm, "$1");
 
 export const loginOf = ({ change }: ResourceChange): JsonObject =>
-  objectOf((change.after ?? change.before)?.ssh);
+  asObject((change.after ?? change.before)?.ssh);
 
 /** Outside of circuits a host has no name but its address. */
 export const hostOf = (resource: ResourceChange): string | undefined =>

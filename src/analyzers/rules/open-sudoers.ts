@@ -1,7 +1,7 @@
 /**
  * @module The rule `open-sudoers`.
  */
-import { listOf } from "../json.ts";
+import { asArray } from "../../values/json/json-tree.ts";
 import { contentOf, fileKinds, isWanted, settingOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
 
@@ -37,8 +37,8 @@ export const openSudoers: ShippedRule = {
       /^\/etc\/sudoers(?:$|\.d\/)/.test(settingOf(resource, "path") ?? "");
     if (!isFile && !isWanted(resource, "sudoers")) return;
     const { users, commands, nopasswd } = resource.change.after ?? {};
-    for (const command of listOf(commands))
-      for (const message of problemsOf(String(command), listOf(users).includes("ALL"), nopasswd === true))
+    for (const command of asArray(commands))
+      for (const message of problemsOf(String(command), asArray(users).includes("ALL"), nopasswd === true))
         yield { path: ["commands"], message };
     for (const name of ["content", "line"])
       for (const line of contentOf(resource, name).replaceAll("\\\n", " ").split("\n"))

@@ -1,7 +1,7 @@
 /**
  * @module The rule `unguarded-command`.
  */
-import { isObject, objectOf } from "../json.ts";
+import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { isSet, isWanted } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
 
@@ -20,8 +20,8 @@ export const unguardedCommand: ShippedRule = {
     if (!isWanted(resource, "command")) return;
     const { after, after_unknown } = resource.change;
     const isEmpty = (name: string) =>
-      isObject(after?.[name]) &&
-      Object.keys({ ...after[name], ...objectOf(objectOf(after_unknown)[name]) }).length === 0;
+      isJsonObject(after?.[name]) &&
+      Object.keys({ ...after[name], ...asObject(asObject(after_unknown)[name]) }).length === 0;
     if (!["creates", "unless", "only_if", "triggers"].some((name) => isSet(resource, name) && !isEmpty(name)))
       yield { message: "Only the state knows whether it has run. Add creates, unless, only_if or triggers." };
   },

@@ -1,8 +1,10 @@
 /**
  * @module The rule `unpinned-package`.
  */
+
+import { asArray } from "../../values/json/json-tree.ts";
 import { listWith, optional, text } from "../forms/answers.ts";
-import { listOf, textOf } from "../json.ts";
+import { textOf } from "../input/redact.ts";
 import { isSet, isWanted, settingOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
 
@@ -24,7 +26,7 @@ export const unpinnedPackage: ShippedRule = {
       (isSet(resource, "version") && settingOf(resource, "version") !== "*")
     )
       return;
-    const patterns = listOf(settings.pinned_packages).map(String);
+    const patterns = asArray(settings.pinned_packages).map(String);
     const setting = isSet(resource, "name") ? "name" : "names";
     const names = [resource.change.after?.[setting]].flat().flatMap((name) => textOf(name) ?? []);
     const unpinned = names.filter((name) =>

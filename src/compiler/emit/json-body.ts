@@ -4,15 +4,16 @@
  * Source: HCL JSON Syntax Specification, "Structural Elements"; OpenTofu's "JSON Configuration Syntax".
  */
 import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
+import type { Json } from "../../values/json/json-tree.ts";
 import { attributeForm } from "../json/forms.ts";
-import { expressionJson, type Json, sourceJson, staticJson } from "./json-expression.ts";
+import { expressionJson, sourceJson, staticJson } from "./json-expression.ts";
 
 /** Collects blocks under their types and labels. */
 export class BlockTree {
-  readonly #members = new Map<string, Json[] | BlockTree>();
+  readonly #members = new Map<string, Json<number>[] | BlockTree>();
 
   /** @param path type and labels */
-  add(path: readonly string[], content: Json): void {
+  add(path: readonly string[], content: Json<number>): void {
     const [name = "", ...rest] = path;
     const present = this.#members.get(name);
     if (rest.length === 0) {
@@ -25,7 +26,7 @@ export class BlockTree {
     below.add(rest, content);
   }
 
-  toJson(): { readonly [name: string]: Json } {
+  toJson(): { readonly [name: string]: Json<number> } {
     return Object.fromEntries(
       [...this.#members].map(([name, member]) => [
         name,
@@ -36,13 +37,13 @@ export class BlockTree {
 }
 
 /** A block's content. @param origin `main.circuit.hcl:12`, for a block that the compiler made */
-export function blockJson(block: Block, origin?: string): Json {
+export function blockJson(block: Block, origin?: string): Json<number> {
   const comment = origin === undefined ? {} : { "//": origin };
   return { ...comment, ...bodyJson(block.body, block.type) };
 }
 
-function bodyJson(body: Body, type: string): { readonly [name: string]: Json } {
-  const members: Record<string, Json> = {};
+function bodyJson(body: Body, type: string): { readonly [name: string]: Json<number> } {
+  const members: Record<string, Json<number>> = {};
   const blocks = new BlockTree();
   for (const item of body.items) {
     if (item.kind === "attribute") members[item.name] = attributeJson(item, type);
@@ -51,7 +52,7 @@ function bodyJson(body: Body, type: string): { readonly [name: string]: Json } {
   return { ...members, ...blocks.toJson() };
 }
 
-function attributeJson({ name, expression }: Attribute, type: string): Json {
+function attributeJson({ name, expression }: Attribute, type: string): Json<number> {
   switch (attributeForm(type, name)) {
     case "reference":
       return sourceJson(expression);

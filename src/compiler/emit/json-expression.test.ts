@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
-import { expressionJson, type Json, sourceJson, staticJson } from "./json-expression.ts";
+import type { Json } from "../../values/json/json-tree.ts";
+import { expressionJson, sourceJson, staticJson } from "./json-expression.ts";
 
 const parse = (text: string) => {
   const { expression, diagnostics } = parseExpression(new SourceFile("x.tf", text));
@@ -10,7 +11,7 @@ const parse = (text: string) => {
 };
 
 describe("expressions in JSON", () => {
-  it.each<[string, Json]>([
+  it.each<[string, Json<number>]>([
     ["null", null],
     ["true", true],
     ["12", 12],

@@ -5,12 +5,11 @@
  */
 import { printExpression } from "../../lang/hcl/print/print.ts";
 import type { Expression, ObjectExpression, Template, TemplatePart } from "../../lang/hcl/tree.ts";
+import type { Json } from "../../values/json/json-tree.ts";
 import { literalKey, literalString } from "../hosts/literal.ts";
 
-export type Json = string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };
-
 /** An expression that is evaluated: every string of the result is a template. */
-export function expressionJson(expression: Expression): Json {
+export function expressionJson(expression: Expression): Json<number> {
   switch (expression.kind) {
     case "keyword":
       return expression.value;
@@ -30,7 +29,7 @@ export function expressionJson(expression: Expression): Json {
 }
 
 /** An expression that is read before anything is evaluated: strings are not templates. */
-export function staticJson(expression: Expression): Json {
+export function staticJson(expression: Expression): Json<number> {
   const text = literalString(expression);
   if (text !== undefined) return text;
   if (expression.kind === "tuple") return expression.items.map(staticJson);
@@ -39,7 +38,7 @@ export function staticJson(expression: Expression): Json {
 }
 
 /** An expression whose text is wanted: a reference, a type. A list of them is a list of texts. */
-export function sourceJson(expression: Expression): Json {
+export function sourceJson(expression: Expression): Json<number> {
   if (expression.kind === "tuple") return expression.items.map(sourceJson);
   if (expression.kind === "object") return objectJson(expression, (key) => key, sourceJson);
   return literalString(expression) ?? printExpression(expression);
@@ -48,8 +47,8 @@ export function sourceJson(expression: Expression): Json {
 function objectJson(
   { items }: ObjectExpression,
   literal: (key: string) => string,
-  value: (expression: Expression) => Json,
-): Json {
+  value: (expression: Expression) => Json<number>,
+): Json<number> {
   return Object.fromEntries(
     items.map((item) => {
       const key = literalKey(item.key);

@@ -5,7 +5,7 @@
  * codec ignores the other's members. A successful apply returns only the persistent part. After an interrupted run, the
  * embedded engine recovers both parts from its journal and passes them to the next refresh and plan.
  */
-import { isStringArray } from "../../values/json/json-text.ts";
+import { isStringArray } from "../../values/json/json-tree.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import {
   decodePrivate,

@@ -6,8 +6,9 @@
  */
 import { fieldsOf } from "../../revision/proposal.ts";
 import { valuesEqual } from "../../values/equal.ts";
-import { fromJson, type Json, jsonText, parseJson, toJson } from "../../values/json/json.ts";
-import { isJsonObject, isStringArray, type JsonObject } from "../../values/json/json-text.ts";
+import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
+import type { Json } from "../../values/json/json-tree.ts";
+import { asObject, isJsonObject, isStringArray, type JsonObject } from "../../values/json/json-tree.ts";
 import { memoizeByText } from "../../values/memoize.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
@@ -81,7 +82,7 @@ export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): Privat
   const json = decodePrivateField(bytes);
   if (json === undefined) return noPrivateData;
   const applied = new Map<string, Value>();
-  for (const [name, inner] of Object.entries(isJsonObject(json.applied) ? json.applied : {})) {
+  for (const [name, inner] of Object.entries(asObject(json.applied))) {
     const attribute = schema.attributes[name];
     const value = attribute === undefined ? undefined : fromJson(inner, attribute.type);
     if (value !== undefined && "value" in value) applied.set(name, value.value);
@@ -104,9 +105,7 @@ export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): Privat
 
 const textsIn = (json: Json | undefined): ReadonlyMap<string, string> =>
   new Map(
-    Object.entries(isJsonObject(json) ? json : {}).filter(
-      (entry): entry is [string, string] => typeof entry[1] === "string",
-    ),
+    Object.entries(asObject(json)).filter((entry): entry is [string, string] => typeof entry[1] === "string"),
   );
 
 /** Whether the private data can be read. */

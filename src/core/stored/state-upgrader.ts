@@ -5,7 +5,8 @@
 import { fieldsOf } from "../../revision/proposal.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
-import { type JsonObject, newJsonObject, nextJson } from "../../values/json/json-text.ts";
+import { newJsonObject, nextJson } from "../../values/json/json-text.ts";
+import type { JsonObject } from "../../values/json/json-tree.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";

@@ -2,8 +2,9 @@
  * @module Stored objects, of whatever version, as values of today's schema.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { fromJson, type Json, parseJson } from "../../values/json/json.ts";
-import { isJsonObject } from "../../values/json/json-text.ts";
+import { fromJson, parseJson } from "../../values/json/json.ts";
+import type { Json } from "../../values/json/json-tree.ts";
+import { isJsonObject } from "../../values/json/json-tree.ts";
 import { formatPath } from "../../values/path.ts";
 import {
   attributesOf,

@@ -5,8 +5,15 @@
  */
 
 import { BigFloat } from "../../values/big-float.ts";
-import { arrayAt, fieldOf, textAt } from "../../values/json/json-accessors.ts";
-import { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../values/json/json-text.ts";
+import {
+  arrayAt,
+  fieldOf,
+  isJsonArray,
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  textAt,
+} from "../../values/json/json-tree.ts";
 import { withMark } from "../../values/marks.ts";
 import { dynamicType, mapOf, type Type } from "../../values/type.ts";
 import {

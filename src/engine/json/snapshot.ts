@@ -3,11 +3,11 @@
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 
-export type Json = null | boolean | number | string | readonly Json[] | JsonObject;
+import type * as tree from "../../values/json/json-tree.ts";
 
-export interface JsonObject {
-  readonly [name: string]: Json | undefined;
-}
+/** Analyzers receive a snapshot as `JSON.parse` returns it, so its numbers are doubles. */
+export type Json = tree.Json<number>;
+export type JsonObject = tree.JsonObject<number>;
 
 /** A plan as `conn3x show -json` prints it. Analyzers get `"(sensitive value)"` for what is sensitive. */
 export interface Snapshot {

@@ -7,7 +7,7 @@
 import { formatAddress, parseAddress, withoutModuleKeys } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { parseJson } from "../../values/json/json.ts";
-import { isJsonArray, isJsonObject } from "../../values/json/json-text.ts";
+import { asArray, isJsonObject } from "../../values/json/json-tree.ts";
 import { compareText } from "../../values/set-order.ts";
 
 /** Of a `check` block, or of the conditions of a variable, an output or a resource's instance, in one instance of a module. */
@@ -78,16 +78,18 @@ function configurationAddress({ kind, address }: Checkable): string {
 /** Reads what {@link checkResultsText}, or another engine, has written. What this version does not know is left out. */
 export function readCheckResults(text: string): readonly ConfiguredCheck[] {
   const stored = parseJson(text);
-  const checks = (isJsonArray(stored) ? stored : []).filter(isJsonObject);
+  const checks = asArray(stored).filter((item) => isJsonObject(item));
   return checks.flatMap(({ object_kind, config_addr, status, objects }) => {
     const kind = checkKinds.find((one) => one === object_kind);
     if (kind === undefined) return [];
-    const instances = (isJsonArray(objects) ? objects : []).filter(isJsonObject).map((object) => ({
-      kind,
-      address: String(object.object_addr),
-      status: knownStatus(object.status),
-      messages: isJsonArray(object.failure_messages) ? object.failure_messages.map(String) : [],
-    }));
+    const instances = asArray(objects)
+      .filter((item) => isJsonObject(item))
+      .map((object) => ({
+        kind,
+        address: String(object.object_addr),
+        status: knownStatus(object.status),
+        messages: asArray(object.failure_messages).map(String),
+      }));
     return [{ kind, address: String(config_addr), status: knownStatus(status), instances }];
   });
 }

@@ -6,8 +6,9 @@
 
 import { BigFloat } from "../../values/big-float.ts";
 import { isConversionError } from "../../values/convert.ts";
-import { fromJson, type Json, parseJson, typeFromJson } from "../../values/json/json.ts";
-import { isJsonArray, isJsonObject } from "../../values/json/json-text.ts";
+import { fromJson, parseJson, typeFromJson } from "../../values/json/json.ts";
+import type { Json } from "../../values/json/json-tree.ts";
+import { isJsonArray, isJsonObject } from "../../values/json/json-tree.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { memoizeByText } from "../../values/memoize.ts";
 import type { Path, PathStep } from "../../values/path.ts";

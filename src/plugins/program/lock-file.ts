@@ -5,7 +5,8 @@ import { resolve } from "node:path";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
-import { isJsonObject, isListOf, readJsonFile } from "../json-file.ts";
+import { isJsonObject, isStringArray } from "../../values/json/json-tree.ts";
+import { readJsonFile } from "../json-file.ts";
 import { PluginError } from "./plugin-error.ts";
 
 export const lockFile = "conn3x.lock.json";
@@ -34,13 +35,8 @@ export function readPins(directory: string): Pins {
   if (!("json" in read)) throw new PluginError({ ...read, detail: `${read.detail} ${repair}` });
   const { json } = read;
   if (json === undefined) return {};
-  if (
-    isJsonObject(json) &&
-    json.format === 1 &&
-    isJsonObject(json.programs) &&
-    Object.values(json.programs).every(isPin)
-  )
-    return json.programs as Pins;
+  const programs: unknown = isJsonObject(json) && json.format === 1 ? json.programs : undefined;
+  if (isPins(programs)) return programs;
   throw new PluginError(
     errorDiagnostic(
       "invalid-plugin-lock-file",
@@ -52,10 +48,12 @@ export function readPins(directory: string): Pins {
 
 const repair = "Restore it, or remove it and run conn3x init.";
 
+const isPins = (json: unknown): json is Pins => isJsonObject(json) && Object.values(json).every(isPin);
+
 const isPin = (json: unknown): boolean =>
   isJsonObject(json) &&
   typeof json.version === "string" &&
-  isListOf(json.environment ?? [], /^\w+$/) &&
+  isStringArray(json.environment ?? [], /^\w+$/) &&
   isJsonObject(json.checksums) &&
   Object.values(json.checksums).every((checksum) => /^sha256:[0-9a-f]{64}$/.test(String(checksum)));
 

@@ -3,7 +3,8 @@
  */
 import { quoted } from "../../diagnostics/quoted.ts";
 import { fromJson } from "../../values/json/json.ts";
-import { isJsonObject, type Json, tryParseJson } from "../../values/json/json-text.ts";
+import { tryParseJson } from "../../values/json/json-text.ts";
+import { isJsonObject, type Json } from "../../values/json/json-tree.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain.ts";
 import type { AttributeSchema } from "../../values/schema/schema.ts";
 import type { Type } from "../../values/type.ts";

@@ -2,7 +2,8 @@
  * @module Write-only attributes of a kind that is a program. Its facts have the fingerprint of each under the attribute's name.
  */
 import { createHash } from "node:crypto";
-import { isJsonObject, tryParseJson } from "../../values/json/json-text.ts";
+import { tryParseJson } from "../../values/json/json-text.ts";
+import { isJsonObject } from "../../values/json/json-tree.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type BlockSchema, bool } from "../../values/schema/schema.ts";
 import { writeOnlySettings } from "../../values/schema/write-only.ts";

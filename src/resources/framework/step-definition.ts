@@ -11,7 +11,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Changing } from "../../revision/decide.ts";
 import type { Contents } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import type { JsonObject } from "../../values/json/json-text.ts";
+import type { JsonObject } from "../../values/json/json-tree.ts";
 import type { Plain } from "../../values/plain.ts";
 import type { DerivedPath, Show } from "../../values/schema/schema.ts";
 import type { HostLook, LocalFiles, Need, Start } from "./kind.ts";

@@ -4,8 +4,9 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import { isJsonObject, readJsonFile } from "../../plugins/json-file.ts";
+import { readJsonFile } from "../../plugins/json-file.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
+import { isJsonObject } from "../../values/json/json-tree.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { LifeCase } from "../testing/life-case.ts";
 

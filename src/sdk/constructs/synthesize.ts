@@ -3,7 +3,8 @@
  * TypeScript and HCL cannot disagree about that.
  */
 import type { IConstruct } from "constructs";
-import { attributeForm, BlockTree, expressionJson, type Json, sourceJson } from "../../compiler/index.ts";
+import { attributeForm, BlockTree, expressionJson, sourceJson } from "../../compiler/index.ts";
+import type { Json } from "../../values/json/json-tree.ts";
 import { Element } from "./element.ts";
 import { expressions, hasPlaceholder } from "./placeholder.ts";
 import { treeOf } from "./source.ts";
@@ -31,22 +32,23 @@ export function synthesize(root: IConstruct): Record<string, unknown> {
  * One block whose body is an array, which keeps the order between steps and modules (HCL JSON Syntax Specification,
  * "Structural Elements").
  */
-function circuitJson(circuit: Element): Json {
+function circuitJson(circuit: Element): Json<number> {
   const members = Element.ownedBy(circuit).map((member) => ({
     [member.blockType]: { [member.name]: elementJson(member) },
   }));
   return [[elementJson(circuit), ...members]];
 }
 
-const elementJson = (element: Element): Json => bodyJson(element.blockType, element.toBody(), element);
+const elementJson = (element: Element): Json<number> =>
+  bodyJson(element.blockType, element.toBody(), element);
 
-function bodyJson(type: string, body: object, scope: Element): Json {
+function bodyJson(type: string, body: object, scope: Element): Json<number> {
   if (Array.isArray(body)) return body.map((one) => bodyJson(type, one, scope));
   const given = Object.entries(body).filter(([, value]) => value !== undefined);
   return Object.fromEntries(given.map(([name, value]) => [name, memberJson(type, name, value, scope)]));
 }
 
-function memberJson(type: string, name: string, value: unknown, scope: Element): Json {
+function memberJson(type: string, name: string, value: unknown, scope: Element): Json<number> {
   const isBlockOfReferences =
     name === "moved" ? type === "circuit" : name === "lifecycle" && type !== "locals";
   if (isBlockOfReferences) return bodyJson(name, Object(value), scope);
@@ -60,7 +62,7 @@ function memberJson(type: string, name: string, value: unknown, scope: Element):
   }
 }
 
-function addressJson(value: unknown, scope: IConstruct): Json {
+function addressJson(value: unknown, scope: IConstruct): Json<number> {
   if (Array.isArray(value)) return value.map((one) => addressJson(one, scope));
   if (value instanceof Element) return value.addressFrom(scope);
   const object = Object(value);
@@ -68,7 +70,7 @@ function addressJson(value: unknown, scope: IConstruct): Json {
 }
 
 /** Here an engine would take an expression for literal text. */
-function constantJson(name: string, value: unknown, scope: IConstruct): Json {
+function constantJson(name: string, value: unknown, scope: IConstruct): Json<number> {
   const text = JSON.stringify(value);
   if (!hasPlaceholder(text)) return JSON.parse(text);
   throw new SynthesisError(

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Json, type JsonObject, jsonText, parseJson, parseJsonParts } from "./json-text.ts";
+import { jsonText, parseJson, parseJsonParts } from "./json-text.ts";
+import type { Json, JsonObject } from "./json-tree.ts";
 
 const text = (json: Json) => jsonText(json);
 

@@ -7,13 +7,7 @@ import { BigFloat } from "../big-float.ts";
 import { compareText } from "../set-order.ts";
 import { JsonScanner } from "./json-scanner.ts";
 import { JsonSyntaxError } from "./json-syntax-error.ts";
-
-export type Json = null | boolean | string | BigFloat | readonly Json[] | JsonObject;
-
-/** Made by {@link newJsonObject} when it was parsed. */
-export interface JsonObject {
-  readonly [key: string]: Json;
-}
+import { isJsonArray, type Json, type JsonObject } from "./json-tree.ts";
 
 /**
  * An object in which every key is an ordinary one, `__proto__` too. Not `Object.create(null)`, which V8 keeps as a hash
@@ -23,17 +17,6 @@ export const newJsonObject = (): Record<string, Json> => Reflect.construct(Empty
 
 function EmptyObject(): void {}
 EmptyObject.prototype = Object.create(null);
-
-export function isJsonObject(json: Json | undefined): json is JsonObject {
-  return typeof json === "object" && json !== null && !Array.isArray(json) && !(json instanceof BigFloat);
-}
-
-export function isJsonArray(json: Json | undefined): json is readonly Json[] {
-  return Array.isArray(json);
-}
-
-export const isStringArray = (json: unknown): json is readonly string[] =>
-  Array.isArray(json) && json.every((entry) => typeof entry === "string");
 
 /**
  * The tree of a JSON text. Of equal keys the last one counts.

@@ -23,9 +23,10 @@ import {
 import { friendlyConstraint } from "../type-text.ts";
 import { boolValue, nullValue, numberValue, stringValue, Unknown, type Value } from "../value.ts";
 import { isElements, isEntries } from "../walk.ts";
-import { isJsonArray, isJsonObject, type Json, type JsonObject, newJsonObject } from "./json-text.ts";
+import { newJsonObject } from "./json-text.ts";
+import { isJsonArray, isJsonObject, type Json, type JsonObject } from "./json-tree.ts";
 
-export { type Json, jsonText, parseJson } from "./json-text.ts";
+export { jsonText, parseJson } from "./json-text.ts";
 
 /**
  * The JSON form of a value that has the type `type`, or fits it where that is dynamic. Marks are left out.

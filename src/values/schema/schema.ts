@@ -9,7 +9,7 @@
  * ```
  */
 
-import type { JsonObject } from "../json/json-text.ts";
+import type { JsonObject } from "../json/json-tree.ts";
 import { memoize } from "../memoize.ts";
 import type { Plain } from "../plain.ts";
 import { objectOfType } from "../plain-type.ts";

@@ -6,13 +6,11 @@ import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
+import type { Json, JsonObject } from "../../../src/values/json/json-tree.ts";
 import { openSite, type Site } from "../../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 import { type Engine, findEngines } from "../engine.ts";
 import { openWorkspace, type Workspace } from "../workspace.ts";
-
-type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
-type JsonObject = { readonly [name: string]: Json };
 
 let program: Program;
 let site: Site;
@@ -181,7 +179,7 @@ for (const engine of findEngines()) {
       expect(asked[1]).toEqual(asked[0]);
       const destroyed = await plans("-destroy");
       // Nothing is checked where all ends: what is configured is there all the same, as unknown.
-      const { checks } = destroyed[0] as JsonObject;
+      const { checks } = destroyed[0] as JsonObject<number>;
       expect(JSON.stringify(checks)).toMatch(/"unknown"/);
       expect(destroyed[1]).toEqual(destroyed[0]);
     });
@@ -213,7 +211,7 @@ for (const engine of findEngines()) {
           .split("\n")
           .map(parse)
           .filter(({ type, diagnostic }) => type === "diagnostic" && !isOverride(diagnostic))
-          .map(({ diagnostic }) => Object.keys(diagnostic as JsonObject).sort());
+          .map(({ diagnostic }) => Object.keys(diagnostic as JsonObject<number>).sort());
       expect(members(ours.stdout)[0]).toEqual(expect.arrayContaining(members(real.stdout)[0] ?? []));
       await write(false);
     });
@@ -224,7 +222,7 @@ for (const engine of findEngines()) {
   });
 }
 
-const parse = (text: string): JsonObject => JSON.parse(text);
+const parse = (text: string): JsonObject<number> => JSON.parse(text);
 
 /** What ours has besides, on purpose. */
 const additions = new Set(["urn", "conn3x"]);
@@ -237,7 +235,7 @@ const notTerraforms = (name: string, within: readonly string[]): boolean =>
   name === "forget" || (name === "type" && within.at(-2) === "variables");
 
 /** A plan or state as far as it is to be equal. */
-function comparable(json: JsonObject, engine: Engine): Json {
+function comparable(json: JsonObject<number>, engine: Engine): Json<number> {
   return map(json, (name, value, within) => {
     if (additions.has(name) || own.has(name)) return undefined;
     if (engine.name === "terraform" && notTerraforms(name, within)) return undefined;
@@ -245,7 +243,9 @@ function comparable(json: JsonObject, engine: Engine): Json {
     if (name === "sha256" && value === true) return undefined;
     // These come in one order or another.
     if (name === "references" || name === "relevant_attributes")
-      return [...(value as readonly Json[])].sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
+      return [...(value as readonly Json<number>[])].sort((a, b) =>
+        JSON.stringify(a) < JSON.stringify(b) ? -1 : 1,
+      );
     if (within[0] === "prior_state") {
       // Theirs has what the outputs will be, as far as that is known, and what instances will wait for.
       if (name === "outputs" || name === "depends_on") return undefined;
@@ -258,14 +258,14 @@ function comparable(json: JsonObject, engine: Engine): Json {
 
 /** Goes through all members; those that become undefined are left out. */
 function map(
-  json: Json,
-  change: (name: string, value: Json, within: readonly string[]) => Json | undefined,
+  json: Json<number>,
+  change: (name: string, value: Json<number>, within: readonly string[]) => Json<number> | undefined,
   within: readonly string[] = [],
-): Json {
-  if (Array.isArray(json)) return json.map((item: Json) => map(item, change, within));
+): Json<number> {
+  if (Array.isArray(json)) return json.map((item: Json<number>) => map(item, change, within));
   if (json === null || typeof json !== "object") return json;
   return Object.fromEntries(
-    Object.entries(json as JsonObject)
+    Object.entries(json as JsonObject<number>)
       .sort()
       .flatMap(([name, value]) => {
         const changed = change(name, value, within);
@@ -294,11 +294,11 @@ const kindsOf = (shapes: readonly string[]): readonly string[] =>
     .map((text) => text.replace(/"(add|change)":\d+/g, '"$1":0'))
     .sort();
 
-const isOverride = (diagnostic: Json | undefined): boolean =>
+const isOverride = (diagnostic: Json<number> | undefined): boolean =>
   JSON.stringify(diagnostic ?? null).includes("Provider development overrides");
 
 /** Values that say what a line is about stay; of the others only their type does. */
-const shape = (line: JsonObject, engine: Engine): Json =>
+const shape = (line: JsonObject<number>, engine: Engine): Json<number> =>
   map(line, (name, value, within) => {
     if (lineAdditions.has(name)) return undefined;
     if (engine.name === "terraform" && notTerraforms(name, within)) return undefined;

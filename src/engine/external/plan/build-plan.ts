@@ -10,8 +10,15 @@ import { differences } from "../../../revision/compare.ts";
 import type { Decision, PropertyChange, Reason } from "../../../revision/decision.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
 import { typeFromJson } from "../../../values/json/json.ts";
-import { arrayAt, fieldOf, keyAt, objectAt, textAt } from "../../../values/json/json-accessors.ts";
-import { isJsonArray, type Json, type Json as JsonValue } from "../../../values/json/json-text.ts";
+import {
+  arrayAt,
+  fieldOf,
+  isJsonArray,
+  type Json,
+  keyAt,
+  objectAt,
+  textAt,
+} from "../../../values/json/json-tree.ts";
 import { markPaths, unmarkDeep, withMark } from "../../../values/marks.ts";
 import { at, within } from "../../../values/path.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
@@ -234,7 +241,7 @@ function sideOf(from: PlanValue, type: string, { schema }: PlanSource): Value {
   return markPaths(marked, withFollowing(resource, unmarkDeep(marked).paths));
 }
 
-const pathsOf = (json: Json): readonly (readonly JsonValue[])[] =>
+const pathsOf = (json: Json): readonly (readonly Json[])[] =>
   arrayAt(objectAt(json, "change"), "replace_paths").filter(isJsonArray);
 
 function outputChange(name: string, change: Json, plan: Json): OutputChange {

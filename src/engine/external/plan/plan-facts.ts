@@ -5,8 +5,9 @@
  */
 
 import type { Configuration } from "../../../compiler/index.ts";
-import { arrayAt, fieldOf, numberAt, objectAt, textAt } from "../../../values/json/json-accessors.ts";
-import type { Json, JsonObject, WantedJson } from "../../../values/json/json-text.ts";
+import type { WantedJson } from "../../../values/json/json-text.ts";
+import type { Json, JsonObject } from "../../../values/json/json-tree.ts";
+import { arrayAt, fieldOf, numberAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { withMark } from "../../../values/marks.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { planValue, storedResources } from "../../json/plan-values.ts";

@@ -2,8 +2,8 @@
  * @module The action of a change in an engine's JSON plan.
  */
 
-import { objectAt } from "../../../values/json/json-accessors.ts";
-import type { Json } from "../../../values/json/json-text.ts";
+import type { Json } from "../../../values/json/json-tree.ts";
+import { objectAt } from "../../../values/json/json-tree.ts";
 import type { PlannedAction } from "./decision.ts";
 import { actionsIn } from "./plan-facts.ts";
 

@@ -9,8 +9,8 @@
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { instanceAddress, withoutModuleKeys } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { arrayAt, keyAt, textAt } from "../../../values/json/json-accessors.ts";
-import type { Json } from "../../../values/json/json-text.ts";
+import type { Json } from "../../../values/json/json-tree.ts";
+import { arrayAt, keyAt, textAt } from "../../../values/json/json-tree.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { Subject } from "../../evaluate/resources/subject.ts";

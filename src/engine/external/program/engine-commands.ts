@@ -4,8 +4,7 @@
  */
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { arrayAt } from "../../../values/json/json-accessors.ts";
-import { isJsonObject } from "../../../values/json/json-text.ts";
+import { arrayAt, isJsonObject } from "../../../values/json/json-tree.ts";
 import { subjectsOf } from "../plan/subjects.ts";
 import { takeInJournal } from "../state/external-state.ts";
 import { complaintErrors } from "./complaint.ts";

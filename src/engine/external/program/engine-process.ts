@@ -8,7 +8,8 @@ import type { Readable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 import { systemErrorText } from "../../../diagnostics/system-error.ts";
 import { startProgram } from "../../../platform/process/start.ts";
-import { type Json, parseJsonParts, type WantedJson } from "../../../values/json/json-text.ts";
+import { parseJsonParts, type WantedJson } from "../../../values/json/json-text.ts";
+import type { Json } from "../../../values/json/json-tree.ts";
 import type { EngineProgram } from "./program.ts";
 
 export interface EngineCommand {

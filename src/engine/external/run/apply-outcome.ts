@@ -4,8 +4,8 @@
 import { failureReason } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { fromJson, typeFromJson } from "../../../values/json/json.ts";
-import { fieldOf } from "../../../values/json/json-accessors.ts";
-import type { JsonObject } from "../../../values/json/json-text.ts";
+import type { JsonObject } from "../../../values/json/json-tree.ts";
+import { fieldOf } from "../../../values/json/json-tree.ts";
 import { withMark } from "../../../values/marks.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue, type Value } from "../../../values/value.ts";

@@ -6,7 +6,7 @@ import type { Configuration } from "../../../compiler/index.ts";
 import { keepObject, plansAdoption, providerSchema, removesObject } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { writeFileSync } from "../../../platform/files/write.ts";
-import type { Json } from "../../../values/json/json-text.ts";
+import type { Json } from "../../../values/json/json-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { schemaMarks } from "../../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue } from "../../../values/value.ts";

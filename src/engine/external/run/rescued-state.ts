@@ -9,8 +9,9 @@ import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import { instanceAddress, resourceAddress } from "../../../values/address.ts";
-import { type Json, jsonText } from "../../../values/json/json.ts";
-import { arrayAt, keyAt, objectAt, textAt } from "../../../values/json/json-accessors.ts";
+import { jsonText } from "../../../values/json/json.ts";
+import type { Json } from "../../../values/json/json-tree.ts";
+import { arrayAt, keyAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 
 /** The message that the state comes with. */

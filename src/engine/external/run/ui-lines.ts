@@ -3,8 +3,9 @@
  * Source: https://opentofu.org/docs/internals/machine-readable-ui/
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { keyAt, objectAt, textAt } from "../../../values/json/json-accessors.ts";
-import { type Json, type JsonObject, parseJson } from "../../../values/json/json-text.ts";
+import { parseJson } from "../../../values/json/json-text.ts";
+import type { Json, JsonObject } from "../../../values/json/json-tree.ts";
+import { keyAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { type Event, type EventSink, now } from "../../event.ts";
 import type { Subjects } from "../plan/subjects.ts";
 import type { ReadDiagnostic } from "../program/diagnostics.ts";

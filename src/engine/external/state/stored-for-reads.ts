@@ -4,8 +4,9 @@
  */
 import type { InstanceKey } from "../../../values/address.ts";
 import { jsonText } from "../../../values/json/json.ts";
-import { arrayAt, keyAt, numberAt, objectAt, textAt } from "../../../values/json/json-accessors.ts";
-import { type Json, parseJson } from "../../../values/json/json-text.ts";
+import { parseJson } from "../../../values/json/json-text.ts";
+import type { Json } from "../../../values/json/json-tree.ts";
+import { arrayAt, keyAt, numberAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { isOurType } from "../plan/subjects.ts";
 
 export interface StoredForRead {

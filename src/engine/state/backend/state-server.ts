@@ -8,6 +8,7 @@ import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
+import { isJsonObject } from "../../../values/json/json-tree.ts";
 import { wholeText } from "../encoded.ts";
 import { forceUnlockFile, type Lock, type Locked, type LockTerms, lockState } from "../lock.ts";
 import { type LockInfo, lockedProblem, lockInfo } from "../lock-info.ts";
@@ -156,6 +157,6 @@ function content(text: string): string {
 
 /** The members of objects sorted by name. */
 const inOrder = (_name: string, value: unknown): unknown =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
+  isJsonObject(value)
     ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
     : value;

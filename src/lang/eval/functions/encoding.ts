@@ -4,7 +4,8 @@
 import { constants, crc32, deflateRawSync, gunzipSync } from "node:zlib";
 import { BigFloat } from "../../../values/big-float.ts";
 import { toJson } from "../../../values/json/json.ts";
-import { isJsonArray, type Json, jsonText, parseJson } from "../../../values/json/json-text.ts";
+import { jsonText, parseJson } from "../../../values/json/json-text.ts";
+import { isJsonArray, type Json } from "../../../values/json/json-tree.ts";
 import { dynamicType, listOf, objectOf, stringType } from "../../../values/type.ts";
 import {
   boolValue,

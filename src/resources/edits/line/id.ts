@@ -3,7 +3,7 @@
  * other engines print ids without masking secrets.
  */
 import { createHash } from "node:crypto";
-import type { JsonObject } from "../../../values/json/json-text.ts";
+import type { JsonObject } from "../../../values/json/json-tree.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 
 export function lineId({ path, regexp, line }: PlainObject): string {

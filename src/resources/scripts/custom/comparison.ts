@@ -2,13 +2,8 @@
  * @module Compares a wanted state with a present one, as text or as JSON. Numbers keep all of their digits.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import {
-  isJsonArray,
-  isJsonObject,
-  type Json,
-  jsonText,
-  tryParseJson,
-} from "../../../values/json/json-text.ts";
+import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
+import { isJsonArray, isJsonObject, type Json } from "../../../values/json/json-tree.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { oneOf, stringList } from "../../../values/schema/schema.ts";
 import { obstacle } from "../../framework/obstacles.ts";

@@ -8,13 +8,8 @@
  */
 
 import { BigFloat } from "../../../values/big-float.ts";
-import {
-  isJsonArray,
-  isJsonObject,
-  type Json,
-  jsonText,
-  tryParseJson,
-} from "../../../values/json/json-text.ts";
+import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
+import { isJsonArray, isJsonObject, type Json } from "../../../values/json/json-tree.ts";
 import { type Plain, type PlainObject, toPlain } from "../../../values/plain.ts";
 import { dynamic, string } from "../../../values/schema/schema.ts";
 import { numberValue } from "../../../values/value.ts";
