@@ -23,18 +23,19 @@ const layers = parseTable({
   "lang/hcl": "values diagnostics",
   "lang/eval": "values diagnostics platform/files lang/regexp lang/hcl",
   "host/shell": "values",
-  "host/ssh": "values diagnostics platform/files platform/process host/shell",
+  "host/ssh": "values diagnostics platform/files platform/process lang/regexp host/shell",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
   "host/inventory": "values diagnostics platform/files host/ssh host/login",
   revision: "values values/schema diagnostics",
   resources: "values values/schema diagnostics lang/regexp host/shell host/login revision",
   compiler: "values values/schema diagnostics platform/files lang/hcl lang/eval host/login resources",
-  core: "values values/schema diagnostics platform/files host/shell host/ssh host/login revision resources",
+  core: `values values/schema diagnostics platform/files lang/regexp host/shell host/ssh host/login revision
+    resources`,
   plugins: `values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
   provider: `values values/schema diagnostics platform/files platform/v8 platform/grpc host/ssh host/inventory
     revision core plugins`,
-  engine: `values values/schema diagnostics platform/files lang/hcl lang/eval host/ssh host/login host/inventory
+  engine: `values values/schema diagnostics platform/files lang/regexp lang/hcl lang/eval host/ssh host/login host/inventory
     revision compiler core`,
   "engine/json":
     "values values/schema diagnostics platform/files lang/hcl lang/eval revision resources compiler core engine",

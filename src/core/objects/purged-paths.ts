@@ -3,8 +3,10 @@
  * manages. The compiler exempts the paths of one configuration's circuits (`managed`); those of modules and plain resources
  * are only known here.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { endpointText } from "../../host/login/index.ts";
+import { fnmatchRegExp } from "../../lang/regexp/glob.ts";
 import { excludedBy } from "../../resources/framework/local-tree.ts";
 import { badGlob } from "../../resources/framework/regexp.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -88,7 +90,7 @@ const texts = (list: unknown): readonly string[] => (Array.isArray(list) ? list.
 function sparing(directory: string, managed: readonly string[], keep: readonly string[]) {
   const managedPaths = managed.map(plainPath);
   const kept = keep.map((path) => plainPath(path.startsWith("/") ? path : `${directory}/${path}`));
-  const patterns = kept.map(asPattern);
+  const patterns = kept.map(fnmatchRegExp);
   return (path: string): boolean =>
     managedPaths.some((managedPath) => managedPath === path || isBelow(managedPath, path)) ||
     patterns.some((pattern) => upwards(path, directory).some((one) => pattern.test(one))) ||
@@ -100,17 +102,6 @@ function upwards(path: string, directory: string): readonly string[] {
   const above = path.slice(0, path.lastIndexOf("/"));
   return above.length <= directory.length ? [path] : [path, ...upwards(above, directory)];
 }
-
-/** As find(1)'s `-path` has it: `*` and `?` stand for slashes, too. */
-const asPattern = (text: string): RegExp =>
-  new RegExp(
-    `^${text.replace(/\[[^\]]+\]|[\s\S]/g, (part) => {
-      if (part === "*") return "[^]*";
-      if (part === "?") return "[^]";
-      if (part.length > 1) return part.replace(/^\[!/, "[^").replace(/\\/g, "\\\\");
-      return part.replace(/[\\^$.|+()[\]{}/]/, "\\$&");
-    })}$`,
-  );
 
 const isBelow = (path: string, directory: string): boolean => path.startsWith(`${directory}/`);
 

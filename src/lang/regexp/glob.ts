@@ -1,11 +1,79 @@
 /**
- * @module Patterns for relative paths: `*`, `?`, `[…]`, `{a,b}`, and `**` for any number of directories.
+ * @module Translates glob patterns to regular expressions that match a whole string.
+ *
+ * There are four dialects, because each one has to agree with another program. No pattern causes catastrophic backtracking.
+ *
+ * | Function | Follows | Syntax |
+ * |---|---|---|
+ * | {@link wildcardRegExp} | PATTERNS in ssh_config(5) | `*`, `?` |
+ * | {@link fnmatchRegExp} | fnmatch(3) | also `[a-c]`, negated by `!` or `^` |
+ * | {@link hostGlobRegExp} | Ansible's host patterns | also `[a-c]`, negated only by `!` |
+ * | {@link globRegExp} | OpenTofu's `fileset` | also `[a-c]`, negated only by `^`, `{a,b}`, `**` and `\` |
  */
 import { type GoRegExp, goRegExp, type PatternProblem } from "./go-regexp.ts";
 
+/** Translates a pattern in which `*` matches any string and `?` any character. Every other character is literal. */
+export const wildcardRegExp = (pattern: string): RegExp => joinAtStars(pattern.split("").map(translate), "s");
+
+/**
+ * Translates a pattern of fnmatch(3) with `FNM_NOESCAPE`. As in find(1)'s `-path`, wildcards also match slashes.
+ *
+ * @throws SyntaxError if a range is reversed, such as `[3-1]`.
+ */
+export function fnmatchRegExp(pattern: string): RegExp {
+  const tokens = pattern.match(/\[[^\]]+\]|./gs) ?? [];
+  const translateSet = (set: string) => set.replace(/^\[!/, "[^").replaceAll("\\", "\\\\");
+  return joinAtStars(
+    tokens.map((token) => (token.length > 1 ? translateSet(token) : translate(token))),
+    "s",
+  );
+}
+
+/**
+ * Translates a pattern for the names of hosts, groups or steps. A character is a Unicode code point.
+ *
+ * @returns undefined if a range is reversed, such as `[3-1]`.
+ */
+export function hostGlobRegExp(pattern: string): RegExp | undefined {
+  const parts = [...pattern.matchAll(/\[(!?)([^\]]+)\]|./gsu)].map(([token, negation, set]) =>
+    set === undefined
+      ? translate(token)
+      : `[${negation === "!" ? "^" : ""}${set.replace(/[\\^[]/g, "\\$&")}]`,
+  );
+  try {
+    return joinAtStars(parts, "su");
+  } catch {
+    return undefined;
+  }
+}
+
+/** Translates one character outside brackets. A star stays as it is, for {@link joinAtStars}. */
+function translate(character: string): string {
+  if (character === "*") return character;
+  return character === "?" ? "." : literal(character);
+}
+
+/**
+ * Builds a regular expression from parts, each of which is a star or an expression for exactly one character.
+ *
+ * The earliest match of a segment between two stars is always as good as any later one. A lookahead with a backreference acts
+ * as an atomic group, so the later ones are never tried, and the time is at most the product of the two lengths.
+ */
+function joinAtStars(parts: readonly string[], flags: string): RegExp {
+  const segments = [""];
+  for (const part of parts) {
+    if (part === "*") segments.push("");
+    else segments[segments.length - 1] += part;
+  }
+  const [first, ...rest] = segments;
+  const last = rest.pop();
+  const middle = rest.map((segment, index) => `(?=(.*?${segment}))\\${index + 1}`).join("");
+  return new RegExp(`^${first}${middle}${last === undefined ? "" : `.*${last}`}$`, flags);
+}
+
 const brokenPattern: PatternProblem = { problem: "syntax error in pattern" };
 
-/** A regular expression that matches the whole of each path that the pattern stands for. */
+/** Translates a pattern for relative paths. `*` and `?` do not match slashes, and `**` matches any number of directories. */
 export function globRegExp(pattern: string): GoRegExp | PatternProblem {
   let source = "";
   let braces = 0;

@@ -2,6 +2,7 @@
  * @module Which hosts a `-limit` leaves: names of hosts and groups, and patterns such as `web*`, `db?`, `web[1-3]`; `!db1` leaves hosts out, and of
  * the others `&*.example.org` keeps only those that fit as well.
  */
+import { hostGlobRegExp } from "../../../lang/regexp/glob.ts";
 
 /** @param patterns none: every host is left */
 export function isLeft(patterns: readonly string[], name: string, groups: readonly string[] = []): boolean {
@@ -51,17 +52,5 @@ export const namesIn = (pattern: string): string => pattern.slice(kindOf(pattern
 export function matches(pattern: string, name: string): boolean {
   if (!/[*?[]/.test(pattern)) return pattern === name;
   if (hasNumberRange(pattern)) return false;
-  const source = pattern.replace(
-    /\[(!?)([^\]]+)\]|[.+^${}()|[\]\\*?]/g,
-    (part, not?: string, of?: string) => {
-      if (of !== undefined) return `[${not === "!" ? "^" : ""}${of.replace(/[\\^[]/g, "\\$&")}]`;
-      return part === "*" ? ".*" : part === "?" ? "." : `\\${part}`;
-    },
-  );
-  try {
-    return new RegExp(`^${source}$`, "su").test(name);
-  } catch {
-    // A range that is none, such as [3-1], fits nothing.
-    return false;
-  }
+  return hostGlobRegExp(pattern)?.test(name) ?? false;
 }

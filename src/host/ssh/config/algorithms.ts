@@ -2,8 +2,9 @@
  * @module Which algorithms a connection may use: by default those of OpenSSH 9.9 that `ssh2` has, without SHA-1. Lists are
  * written as in ssh_config(5): `a,b`, `+a`, `-a`, `^a`, with patterns.
  */
+
 import { getCiphers, getHashes } from "node:crypto";
-import { glob } from "./patterns.ts";
+import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
 
 /** Kinds of algorithms, by the names of the settings. */
 export type AlgorithmKind =
@@ -109,7 +110,7 @@ export function algorithmsOf(kind: AlgorithmKind, text: string | undefined): rea
   const [, sign = "", list = ""] = /^([-+^]?)(.*)$/s.exec(text.trim())!;
   const all = [...safe, ...names[kind].weak.filter(isHere)];
   const named = unique(
-    list.split(",").flatMap((pattern) => all.filter((name) => glob(pattern.trim()).test(name))),
+    list.split(",").flatMap((pattern) => all.filter((name) => wildcardRegExp(pattern.trim()).test(name))),
   );
   switch (sign) {
     case "+":

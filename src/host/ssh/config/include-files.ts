@@ -1,8 +1,10 @@
 /**
  * @module The files that an `Include` of ssh_config(5) names: patterns of glob(7), those that match nothing left out.
  */
+
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { fnmatchRegExp } from "../../../lang/regexp/glob.ts";
 
 /** @param pattern an absolute path in which `*`, `?` and `[…]` stand for characters of one name */
 export function includedFiles(pattern: string): readonly string[] {
@@ -24,20 +26,10 @@ function ifReadable<T>(read: () => T): T | undefined {
 function matchesIn(directory: string, part: string): string[] {
   if (!/[*?[]/.test(part)) return [join(directory, part)];
   const names = ifReadable(() => readdirSync(directory)) ?? [];
-  const pattern = globOfName(part);
+  const pattern = fnmatchRegExp(part);
   // Names that start with a dot are only meant where the dot is written.
   return names
     .filter((name) => pattern.test(name) && (part.startsWith(".") || !name.startsWith(".")))
     .sort()
     .map((name) => join(directory, name));
-}
-
-function globOfName(part: string): RegExp {
-  const source = part.replace(/\[!?[^\]]+\]|[\s\S]/g, (token) => {
-    if (token === "*") return "[^/]*";
-    if (token === "?") return "[^/]";
-    if (token.length > 1) return token.replace(/^\[!/, "[^").replaceAll("\\", "\\\\");
-    return token.replace(/[.+^${}()|[\]\\]/, "\\$&");
-  });
-  return new RegExp(`^${source}$`, "s");
 }

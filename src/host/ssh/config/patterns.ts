@@ -1,19 +1,11 @@
 /**
  * @module Patterns of host and user names, as ssh_config(5) defines them under PATTERNS.
  */
-
-/** `*` and `?` only. */
-export function glob(pattern: string): RegExp {
-  const source = pattern
-    .replace(/[.+^${}()|[\]\\]/g, "\\$&")
-    .replaceAll("*", ".*")
-    .replaceAll("?", ".");
-  return new RegExp(`^${source}$`, "s");
-}
+import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
 
 /** Most patterns are plain names, and a fleet has a thousand of them. */
 const matches = (pattern: string, name: string): boolean =>
-  /[*?]/.test(pattern) ? glob(pattern).test(name) : pattern === name;
+  /[*?]/.test(pattern) ? wildcardRegExp(pattern).test(name) : pattern === name;
 
 /** Whether one of the patterns matches and none that starts with `!` does. */
 export function matchesPatterns(patterns: readonly string[], name: string): boolean {

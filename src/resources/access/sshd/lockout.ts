@@ -1,18 +1,12 @@
 /**
  * @module Which of sshd's global settings would refuse the run's login. It serves a plan's warning: the trial has the last word.
  */
+import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
 import type { RunLogin } from "../../framework/kind.ts";
 import { type ConfigFiles, globalOptions } from "./config.ts";
 
 /** PATTERNS of ssh_config(5), without the `@HOST` that a user's may have. */
-const matches = (pattern: string, name: string): boolean =>
-  new RegExp(
-    `^${pattern
-      .split("@")[0]!
-      .replace(/[^\w*?]/g, "\\$&")
-      .replace(/\*+/g, ".*")
-      .replaceAll("?", ".")}$`,
-  ).test(name);
+const matches = (pattern: string, name: string): boolean => wildcardRegExp(pattern.split("@")[0]!).test(name);
 
 /** @returns the keywords, in their usual spelling */
 export function refusingKeywords(

@@ -1,7 +1,9 @@
 /**
  * @module The effects of a change on packages that its step does not name, and which of them are allowed.
  */
+
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
 import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { PlannedRemovals, SideEffects } from "../../framework/kind.ts";
@@ -62,9 +64,7 @@ export const mayGo = (object: PlainObject, { named, shown }: PlannedRemovals): r
   shown === undefined ? removable(object, named) : [...new Set([...shown, ...named])];
 
 export const matches = (patterns: readonly string[], name: string): boolean =>
-  patterns.some((pattern) =>
-    new RegExp(`^${pattern.replace(/[.+]/g, "\\$&").replaceAll("*", ".*").replaceAll("?", ".")}$`).test(name),
-  );
+  patterns.some((pattern) => wildcardRegExp(pattern).test(name));
 
 /** @param others whether something else is to change on the host, so that this may turn out otherwise */
 export function checkBesides(
