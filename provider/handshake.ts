@@ -1,5 +1,6 @@
 /**
  * @module How OpenTofu and a provider process find each other: environment variables in, one line on stdout out.
+ * A provider that is already running is announced in `TF_REATTACH_PROVIDERS` instead.
  * Source: the plugin protocol of OpenTofu and go-plugin's documentation of its handshake.
  */
 import type { Certificate } from "../src/platform/grpc/certificate.ts";
@@ -39,4 +40,25 @@ export function readHandshake(environment: NodeJS.ProcessEnv): Handshake | undef
 export function handshakeLine(socketPath: string, certificate: Certificate | undefined): string {
   const encoded = certificate?.der.toString("base64").replace(/=+$/, "") ?? "";
   return `${handshakeVersion}|${protocolVersion}|unix|${socketPath}|grpc|${encoded}\n`;
+}
+
+/** The provider's address, written out with its host, so that OpenTofu and Terraform understand each other's states. */
+export const providerAddress = "registry.opentofu.org/conn3x/conn3x";
+
+/**
+ * The value of `TF_REATTACH_PROVIDERS` that leads to a socket served by `serve` without TLS.
+ *
+ * @param pid the process that serves, whose end shows OpenTofu that the provider is gone
+ */
+export function reattachVariable(socketPath: string, pid = process.pid): string {
+  return JSON.stringify({
+    [providerAddress]: {
+      Protocol: "grpc",
+      ProtocolVersion: protocolVersion,
+      Pid: pid,
+      // Says that the provider is not OpenTofu's to end.
+      Test: true,
+      Addr: { Network: "unix", String: socketPath },
+    },
+  });
 }

@@ -2,7 +2,7 @@
  * @module The program `terraform-provider-conn3x`, which OpenTofu and Terraform start.
  */
 import { version } from "../src/core/index.ts";
-import { keepHeapSmallWhileWaiting } from "../src/platform/v8/heap.ts";
+import { keepHeapSmallWhileWaiting } from "../src/platform/v8/flags.ts";
 import { runProviderProcess } from "./process.ts";
 
 keepHeapSmallWhileWaiting();

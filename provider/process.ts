@@ -7,9 +7,9 @@ import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import { unexpectedTrace } from "../src/diagnostics/unexpected-error.ts";
 import { type Certificate, selfSignedCertificate } from "../src/platform/grpc/certificate.ts";
 import { createSocketDirectory, type SocketDirectory } from "../src/platform/grpc/socket.ts";
-import { createFaults } from "./faults.ts";
 import { type Handshake, handshakeLine, protocolVersion, readHandshake } from "./handshake.ts";
 import { createLog } from "./log.ts";
+import { createFaults } from "./rpc/rpc.ts";
 import { type Serving, serve } from "./serve.ts";
 
 export interface ProviderProcess {

@@ -11,13 +11,12 @@ import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
 import type { Provider } from "../src/core/index.ts";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import type { Certificate } from "../src/platform/grpc/certificate.ts";
-import { createFaults, type Faults } from "./faults.ts";
 import type { Log } from "./log.ts";
 import { loggingDefects } from "./logged-defects.ts";
 import { addPluginServices, method } from "./plugin-services.ts";
 import * as providerCalls from "./rpc/provider-calls.ts";
 import * as resourceCalls from "./rpc/resource-calls.ts";
-import { type AnyRpc, answer, type Context } from "./rpc/rpc.ts";
+import { type AnyRpc, answer, type Context, createFaults, type Faults } from "./rpc/rpc.ts";
 
 export interface ServeOptions {
   /** Called on a connection's first call that needs one; closed when the connection ends. */

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { loadConfiguration } from "../../src/compiler/source/load.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { startRun } from "../../src/engine/run.ts";
-import { keepHeapSmall } from "../../src/platform/v8/heap.ts";
+import { keepHeapSmall } from "../../src/platform/v8/flags.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { simulatedHosts } from "./simulated-hosts.ts";
 

@@ -1,7 +1,7 @@
 /**
  * @module Configurations as data, in the JSON syntax that both engines read (`main.tf.json`).
  */
-import { providerAddress } from "../../provider/reattach.ts";
+import { providerAddress } from "../../provider/handshake.ts";
 import type { Plain, PlainObject } from "../../src/values/plain.ts";
 
 export interface ResourceBlock {

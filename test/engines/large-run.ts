@@ -12,7 +12,7 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import { startExternalRun } from "../../src/engine/external/run/external-run.ts";
 import { planHasChanges } from "../../src/engine/plan.ts";
 import { type Run, startRun } from "../../src/engine/run.ts";
-import { keepHeapSmall } from "../../src/platform/v8/heap.ts";
+import { keepHeapSmall } from "../../src/platform/v8/flags.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { type LocalSessions, localSessions } from "./local-sessions.ts";
 import { peakMemory } from "./peak-memory.ts";

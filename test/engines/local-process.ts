@@ -5,7 +5,7 @@
 import { appendFileSync } from "node:fs";
 import { runProviderProcess } from "../../provider/process.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
-import { keepHeapSmallWhileWaiting } from "../../src/platform/v8/heap.ts";
+import { keepHeapSmallWhileWaiting } from "../../src/platform/v8/flags.ts";
 import { localSessions } from "./local-sessions.ts";
 import { peakMemory } from "./peak-memory.ts";
 

@@ -2,17 +2,39 @@
  * @module Synchronous calls to a plug-in. The functions of a kind are pure and synchronous, and those of a program have to look
  * the same. So a worker thread owns the process, with its connection, output and time limits, and this thread waits for it.
  */
+
 import { once } from "node:events";
 import { runInNewContext } from "node:vm";
+import type { MessagePort } from "node:worker_threads";
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { PemCertificate } from "../../platform/grpc/certificate.ts";
 import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
 import type { Launch } from "./launch.ts";
 import type { Send } from "./method.ts";
 import { PluginError, pluginError } from "./plugin-error.ts";
-import type { Reply, ThreadData, ThreadRequest } from "./thread-messages.ts";
 
 /** The bundle of `thread.ts` as text, since the provider has to be a single file. */
 declare const pluginThreadSource: string;
+
+/** The data that the worker thread starts with. */
+export interface ThreadData {
+  readonly launch: Launch;
+  readonly certificate: PemCertificate;
+  /** Carries a {@link Reply} with the process id, then one with the answer for each {@link ThreadRequest}. Closing it ends the plug-in. */
+  readonly port: MessagePort;
+  /** Shared memory: the number of calls that have been answered. */
+  readonly answered: Int32Array;
+}
+
+export interface ThreadRequest {
+  readonly path: string;
+  readonly request: Uint8Array;
+}
+
+export type Reply<T> =
+  | { readonly value: T }
+  | { readonly fault: Diagnostic; readonly status: string | undefined };
 
 export interface BlockingPlugin {
   readonly pid: number;

@@ -3,9 +3,9 @@
  */
 import { workerData } from "node:worker_threads";
 import { defect } from "../../diagnostics/defect.ts";
+import type { Reply, ThreadData, ThreadRequest } from "./blocking-plugin.ts";
 import { PluginError } from "./plugin-error.ts";
 import { startPluginWith } from "./plugin-process.ts";
-import type { Reply, ThreadData, ThreadRequest } from "./thread-messages.ts";
 
 const { launch, certificate, port, answered } = workerData as ThreadData;
 const started = startPluginWith(launch, certificate);

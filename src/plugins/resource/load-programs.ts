@@ -1,13 +1,14 @@
 /**
  * @module Starts the programs that provide kinds, side by side, and adds their kinds.
  */
+import { createHash } from "node:crypto";
 import { defect } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PluginContext } from "../permission.ts";
 import type { PluginSet } from "../plugin-set.ts";
 import { startBlockingPlugin } from "../program/blocking-plugin.ts";
+import type { Send } from "../program/method.ts";
 import { pinnedProgram } from "../program/pinned.ts";
-import { cachingAnswers } from "./answer-cache.ts";
 import { programKind } from "./program-kind.ts";
 
 /** @returns what went wrong */
@@ -30,4 +31,28 @@ export async function loadPrograms(
   } catch (error) {
     return [defect(error)];
   }
+}
+
+/** Bytes after which the cache starts anew. */
+const capacity = 16 * 2 ** 20;
+/** About what an entry takes besides its answer. */
+const entryBytes = 300;
+
+/** Caches a plug-in's responses. Its methods are pure, hosts share queries, and the core repeats some requests. */
+export function cachingAnswers(send: Send): Send {
+  const answers = new Map<string, Uint8Array>();
+  let size = 0;
+  return (path, request) => {
+    const key = path + createHash("sha256").update(request).digest("base64");
+    const known = answers.get(key);
+    if (known !== undefined) return known;
+    if (size > capacity) {
+      answers.clear();
+      size = 0;
+    }
+    const answer = send(path, request);
+    answers.set(key, answer);
+    size += answer.length + entryBytes;
+    return answer;
+  };
 }

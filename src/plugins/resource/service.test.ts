@@ -4,7 +4,7 @@ import type { DescMessage } from "@bufbuild/protobuf";
 import protobuf from "protobufjs";
 import { expect, test, vi } from "vitest";
 import type { Codec } from "../../platform/grpc/protobuf.ts";
-import { cachingAnswers } from "./answer-cache.ts";
+import { cachingAnswers } from "./load-programs.ts";
 import { service } from "./service.ts";
 import { protoFile } from "./testing/fake-kind.ts";
 

@@ -2,8 +2,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { reattachVariable } from "../../../provider/handshake.ts";
 import { createLog } from "../../../provider/log.ts";
-import { reattachVariable } from "../../../provider/reattach.ts";
 import { type Serving, serve } from "../../../provider/serve.ts";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { createMemoryProvider } from "../../../provider/testing/memory-provider.ts";

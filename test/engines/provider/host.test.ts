@@ -5,8 +5,8 @@
 import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { reattachVariable } from "../../../provider/handshake.ts";
 import { createLog } from "../../../provider/log.ts";
-import { reattachVariable } from "../../../provider/reattach.ts";
 import { serve } from "../../../provider/serve.ts";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";

@@ -81,7 +81,7 @@ test("the cache of a run with other flags and many collections is accepted, and 
   const statements = 20_000;
   bundle(
     file,
-    `require("../../../src/platform/v8/heap.ts").keepHeapSmallWhileWaiting();
+    `require("../../../src/platform/v8/flags.ts").keepHeapSmallWhileWaiting();
     require("../../../src/platform/v8/flags.ts").optimizeLater();
     ${"exports.a++;".repeat(statements)}`,
   );

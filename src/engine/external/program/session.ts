@@ -7,7 +7,7 @@ import { type Configuration, isOverride } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { SessionPool } from "../../../host/ssh/index.ts";
 import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
-import { keepHeapSmallWhileWaiting } from "../../../platform/v8/heap.ts";
+import { keepHeapSmallWhileWaiting } from "../../../platform/v8/flags.ts";
 import { hasSettingsBlock } from "../../state/backend/state-restrictions.ts";
 import { type Attached, attachProvider } from "../provider/attach.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";

@@ -3,8 +3,8 @@
  * of the engine's commands to the next, and knows what it decided.
  */
 import { refusingContradictions } from "../../../../provider/contradictions.ts";
+import { reattachVariable } from "../../../../provider/handshake.ts";
 import { createLog } from "../../../../provider/log.ts";
-import { reattachVariable } from "../../../../provider/reattach.ts";
 import { serve } from "../../../../provider/serve.ts";
 import {
   createHeldObjects,
