@@ -14,20 +14,36 @@ import {
   type Diagnostic as WireDiagnostic,
 } from "./tfplugin6.generated.ts";
 
+type SentListener = (sent: Pick<Diagnostic, "code" | "summary" | "detail">) => void;
+
+const sentListeners = new Set<SentListener>();
+
+/**
+ * Calls the listener with the code and the exact text of each diagnostic that this process sends to an engine.
+ *
+ * @returns a function that removes the listener
+ */
+export function onDiagnosticSent(listener: SentListener): () => void {
+  sentListeners.add(listener);
+  return () => void sentListeners.delete(listener);
+}
+
 /**
  * Core adds the resource's address and the source range itself, so they are not sent. Values of the configuration are
  * not either: core knows which of them are sensitive, and shows the others beside the location.
  */
 export function toWireDiagnostics(diagnostics: readonly Diagnostic[]): WireDiagnostic[] {
-  return diagnostics.map(({ severity, summary, detail, withoutValues, attribute }) =>
-    create(DiagnosticSchema, {
+  return diagnostics.map(({ severity, code, summary, detail, withoutValues, attribute }) => {
+    const sent = create(DiagnosticSchema, {
       severity: severity === "error" ? Severity.ERROR : Severity.WARNING,
       summary: escapeCiCommands(summary),
       // Engines print the detail as it is, and it can contain output of a host.
       detail: escapeCiCommands(withoutValues ?? detail),
       attribute: attribute === undefined || attribute.length === 0 ? undefined : toWirePath(attribute),
-    }),
-  );
+    });
+    for (const listener of sentListeners) listener({ code, summary: sent.summary, detail: sent.detail });
+    return sent;
+  });
 }
 
 export const toWirePath = (path: Path): AttributePath =>

@@ -8,15 +8,19 @@ test("a framed, coloured error becomes its summary and its detail", () => {
   const stderr =
     "\u001b[31m╷\u001b[0m\n\u001b[31m│\u001b[0m \u001b[1m\u001b[31mError: \u001b[0mInvalid target address\n│ \n│ No matching objects found.\n│ Use another.\n╵\n";
   expect(complaintErrors(stderr, otherwise)).toEqual([
-    errorDiagnostic("test-problem", "Invalid target address", "No matching objects found.\nUse another."),
+    errorDiagnostic(
+      "engine-diagnostic",
+      "Invalid target address",
+      "No matching objects found.\nUse another.",
+    ),
   ]);
 });
 
 test("each of several errors is one", () => {
   const stderr = "╷\n│ Error: One\n│ \n│ first\n╵\n╷\n│ Error: Two\n╵\n";
   expect(complaintErrors(stderr, otherwise)).toEqual([
-    errorDiagnostic("test-problem", "One", "first"),
-    errorDiagnostic("test-problem", "Two", ""),
+    errorDiagnostic("engine-diagnostic", "One", "first"),
+    errorDiagnostic("engine-diagnostic", "Two", ""),
   ]);
 });
 

@@ -14,20 +14,26 @@ import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
 import { settingRange } from "../../evaluate/resources/setting-range.ts";
 import { concerned } from "../../plan/instance-reporter.ts";
 import { addressParts, resourceOf, type Subjects } from "../plan/subjects.ts";
+import type { FindCode } from "../provider/diagnostic-codes.ts";
 import { complaintWords } from "./complaint.ts";
 
 export type ReadDiagnostic = (json: Json) => Diagnostic;
 
+/** What the attached provider recorded about the diagnostics that it sent to the engine. */
+export interface ProviderDiagnostics {
+  /** Whether a diagnostic is about a whole host: it then names no instance of it. */
+  readonly isOfHost?: (diagnostic: Diagnostic) => boolean;
+  readonly findCode?: FindCode;
+}
+
 /**
  * Locations in compiled files become those in the circuits: an instance's diagnostic points to the step or handler that the
  * instance is of.
- *
- * @param isOfHost whether a diagnostic is about a whole host: it then names no instance of it
  */
 export function diagnosticReader(
   configuration: Configuration,
   subjects: Subjects,
-  isOfHost: (diagnostic: Diagnostic) => boolean = () => false,
+  { isOfHost, findCode }: ProviderDiagnostics = {},
 ): ReadDiagnostic {
   const all = [...configurationsOf(configuration)];
   const declared = new Map(
@@ -44,15 +50,14 @@ export function diagnosticReader(
     const resource = parts && declared.get(withoutModuleKeys(resourceOf(parts)));
     const setting = resource && settingIn(json, resource);
     const configured = setting?.range ?? resource?.range;
+    const summary = textAt(json, "summary") ?? "The engine reported a problem";
+    const detail = textAt(json, "detail") ?? "";
     const diagnostic: Diagnostic = {
       severity: textAt(json, "severity") === "warning" ? "warning" : "error",
-      code: "engine-diagnostic",
-      ...complaintWords(
-        textAt(json, "summary") ?? "The engine reported a problem",
-        textAt(json, "detail") ?? "",
-      ),
+      code: findCode?.(summary, detail) ?? "engine-diagnostic",
+      ...complaintWords(summary, detail),
     };
-    if (host !== undefined && isOfHost(diagnostic)) return { ...diagnostic, host };
+    if (host !== undefined && isOfHost?.(diagnostic)) return { ...diagnostic, host };
     // What is wrong with a host is not where one of its steps is.
     const range = isAboutWholeHost(diagnostic)
       ? undefined

@@ -45,7 +45,9 @@ export async function validateWithEngine(options: SessionOptions): Promise<reado
     const { stdout, stderr, status } = await session.engine.ask(["validate", "-json"]);
     const json = parsedPart(stdout);
     if (!isJsonObject(json)) return ownWords(session, "validate", { status, stderr });
-    const read = diagnosticReader(configuration, subjectsOf(configuration));
+    const read = diagnosticReader(configuration, subjectsOf(configuration), {
+      findCode: session.attached.findCode,
+    });
     return arrayAt(json, "diagnostics").map(read).filter(isNews);
   } finally {
     await session.close();
@@ -127,7 +129,7 @@ export const ownWords = (
   complaintErrors(
     stderr,
     errorDiagnostic(
-      isStopped() ? "interrupted" : "engine-failed",
+      isStopped() ? "run-interrupted" : "engine-failed",
       isStopped() ? "Stopped before it was done" : `${program.product} failed`,
       `${program.path} ${command} ended with status ${status}.`,
     ),

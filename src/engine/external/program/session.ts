@@ -109,6 +109,7 @@ export async function openSession(options: SessionOptions, use: SessionUse): Pro
       configuration,
       environment: attached.environment,
       isOfHost: attached.log.isOfRead,
+      findCode: attached.findCode,
       signal,
       hurry,
     });

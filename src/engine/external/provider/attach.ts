@@ -17,6 +17,7 @@ import { createSocketDirectory } from "../../../platform/grpc/socket.ts";
 import { type ImportSource, withImportLogins } from "../state/import-logins.ts";
 import type { StoredForRead } from "../state/stored-for-reads.ts";
 import type { ReadLogins } from "../state/stored-logins.ts";
+import { type FindCode, recordDiagnosticCodes } from "./diagnostic-codes.ts";
 import { withPrefetch } from "./prefetch.ts";
 import { createProviderLog, type ProviderLog } from "./provider-log.ts";
 
@@ -24,6 +25,7 @@ export interface Attached {
   /** Variables for the engine's environment. */
   readonly environment: NodeJS.ProcessEnv;
   readonly log: ProviderLog;
+  readonly findCode: FindCode;
   /**
    * Does the work with a provider that asks no host anything, to which no host answers, and whose decisions are not
    * remembered: for finding out what there is.
@@ -85,9 +87,11 @@ export async function attachProvider(
       socketPath: socket.path,
       log: createLog(process.env, (line) => process.stderr.write(line)),
     });
+    const codes = recordDiagnosticCodes();
     return {
       environment: { TF_REATTACH_PROVIDERS: withOthers(reattachVariable(socket.path)) },
       log,
+      findCode: codes.find,
       async withoutHosts(work) {
         hosts = false;
         try {
@@ -101,6 +105,7 @@ export async function attachProvider(
       },
       async close() {
         await serving.close();
+        codes.stop();
         removeSocket();
       },
     };

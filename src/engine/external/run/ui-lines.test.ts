@@ -14,13 +14,19 @@ resource "conn3x_file" "web__a" {
 }
 `);
 
+const sentCodes = new Map([
+  ["Host does not answer", "host-unreachable"],
+  ["Host refused the login", "login-refused"],
+]);
+
 function read(...lines: readonly unknown[]) {
   const events: Event[] = [];
   const subjects = subjectsOf(configuration);
   const isOfHost = ({ summary }: { readonly summary: string }) => summary === "Host does not answer";
+  const findCode = (summary: string) => sentCodes.get(summary);
   const ui = readUiLines({
     subjects,
-    read: diagnosticReader(configuration, subjects, isOfHost),
+    read: diagnosticReader(configuration, subjects, { isOfHost, findCode }),
     events: (event) => events.push(event),
   });
   for (const line of lines) ui.add(typeof line === "string" ? line : JSON.stringify(line));

@@ -1,0 +1,40 @@
+import { expect, onTestFinished, test } from "vitest";
+import { toWireDiagnostics } from "../../../../provider/wire/diagnostics.ts";
+import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { configurationOf } from "../../testing/configuration.ts";
+import { subjectsOf } from "../plan/subjects.ts";
+import { diagnosticReader } from "../program/diagnostics.ts";
+import { recordDiagnosticCodes } from "./diagnostic-codes.ts";
+
+function startReader() {
+  const configuration = configurationOf("");
+  const codes = recordDiagnosticCodes();
+  onTestFinished(codes.stop);
+  return {
+    codes,
+    read: diagnosticReader(configuration, subjectsOf(configuration), { findCode: codes.find }),
+  };
+}
+
+test("restores the code of a provider's diagnostic from the text that was sent", () => {
+  const { read } = startReader();
+  const problem = errorDiagnostic("invalid-value", "Invalid value", "The value 7 is too large.");
+  const [sent] = toWireDiagnostics([{ ...problem, withoutValues: "The value is too large." }]);
+  expect(read({ severity: "error", summary: sent!.summary, detail: sent!.detail }).code).toBe(
+    "invalid-value",
+  );
+});
+
+test("gives the engine's own diagnostics a fixed code, even if the provider used the same summary", () => {
+  const { read } = startReader();
+  toWireDiagnostics([errorDiagnostic("invalid-value", "Invalid value", "From the provider.")]);
+  const own = read({ severity: "error", summary: "Invalid value", detail: "From the engine." });
+  expect(own.code).toBe("engine-diagnostic");
+});
+
+test("records nothing after it is stopped", () => {
+  const { codes } = startReader();
+  codes.stop();
+  toWireDiagnostics([errorDiagnostic("invalid-value", "Invalid value", "Late.")]);
+  expect(codes.find("Invalid value", "Late.")).toBeUndefined();
+});

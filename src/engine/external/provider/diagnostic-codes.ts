@@ -1,0 +1,27 @@
+/**
+ * @module Restores the codes of our provider's diagnostics after they have passed through an external engine.
+ *
+ * The plug-in protocol has no field for a code, and a code in the text would be visible to users of plain OpenTofu. The attached
+ * provider runs in this process, so each diagnostic is recorded when it is sent and looked up when the engine repeats it.
+ */
+import { onDiagnosticSent } from "../../../../provider/wire/diagnostics.ts";
+
+/** Returns the code of the diagnostic that the provider sent with this text, or undefined for the engine's own diagnostics. */
+export type FindCode = (summary: string, detail: string) => string | undefined;
+
+export interface DiagnosticCodes {
+  readonly find: FindCode;
+  /** Stops recording. Recorded codes can still be found. */
+  stop(): void;
+}
+
+const textKey = (summary: string, detail: string): string => JSON.stringify([summary, detail.trim()]);
+
+/** Starts to record the code of every diagnostic that a provider in this process sends. */
+export function recordDiagnosticCodes(): DiagnosticCodes {
+  const codes = new Map<string, string>();
+  const stop = onDiagnosticSent(({ code, summary, detail }) => {
+    codes.set(textKey(summary, detail), code);
+  });
+  return { find: (summary, detail) => codes.get(textKey(summary, detail)), stop };
+}
