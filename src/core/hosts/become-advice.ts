@@ -1,17 +1,20 @@
 /**
  * @module Suggests `become` when a host denies something to a user who logged in without it.
  */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { isSearchDenied } from "../../host/shell/failure-reasons.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { isNull } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { configuredLogin, type ProviderLogins } from "./configured-login.ts";
 
-/** The words of the C library, of systemd and polkit, and of our own walk along a path; not OpenSSH's for a login. */
+/** The words of the C library, of systemd and of polkit; not OpenSSH's for a login. */
 const denied =
-  /Permission denied(?! \([a-z,-]+\)|, please)|Access denied|Interactive authentication required|may not search/;
+  /Permission denied(?! \([a-z,-]+\)|, please)|Access denied|Interactive authentication required/;
 
-const isDenial = ({ severity, detail }: Diagnostic): boolean => severity === "error" && denied.test(detail);
+const isDenial = ({ severity, detail }: Diagnostic): boolean =>
+  severity === "error" && (denied.test(detail) || isSearchDenied(detail));
 
 export function withBecomeAdvice(
   logins: ProviderLogins,

@@ -6,6 +6,7 @@
  */
 
 import { hostOf } from "../../host/login/index.ts";
+import { reasonPhrases } from "../../host/shell/failure-reasons.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import {
@@ -157,7 +158,7 @@ async function askAll(
 function whyUnreadable(error: unknown): string | undefined {
   if (isAnswerError(error)) return withoutEnd(error.message);
   return error instanceof HostError && error.code === "timeout"
-    ? `could not be looked at in time: ${withoutEnd(error.message)}`
+    ? `${reasonPhrases.queryFailed} in time: ${withoutEnd(error.message)}`
     : undefined;
 }
 
@@ -179,7 +180,7 @@ async function askTogether(
   } catch (error) {
     const complaint = answer.stderr.toString("utf8").trim();
     if (!isAnswerError(error) || complaint === "") throw error;
-    throw new AnswerError(`could not be looked at: ${complaint.split("\n", 1)[0]}`, { cause: error });
+    throw new AnswerError(`${reasonPhrases.queryFailed}: ${complaint.split("\n", 1)[0]}`, { cause: error });
   }
 }
 

@@ -4,7 +4,7 @@
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import { isUnsafePath } from "../../host/shell/walk/go.ts";
+import { isUnsafePath } from "../../host/shell/failure-reasons.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { PlanContext, StepKind } from "./kind.ts";

@@ -85,6 +85,7 @@ c3x_read_link() {
   c3x_links_followed=$((c3x_links_followed + 1)) c3x_reason='leads through too many levels of symbolic links'
   [ $c3x_links_followed -le 40 ] || return 1
   c3x_cd_physical "$1" || return 1
+  # ../failure-reasons.ts classifies the following three reasons by their wording.
   c3x_reason="leads through the symbolic link $1/$2, which is not followed"
   if [ -n "$c3x_shared" ]; then c3x_reason="$c3x_reason, because others than root can change it"; return 1; fi
   c3x_u=$(c3x_stat %u "./$2") || return 1

@@ -17,10 +17,6 @@ export const walk: Script = sentOnce(
   lines([raw(goLibrary), raw(ancestorsLibrary), raw(newDirectoryLibrary), squattedParentCheck]),
 );
 
-/** Whether a text has a `c3x_reason` for a path that is refused because others could redirect it. */
-export const isUnsafePath = (why: string): boolean =>
-  /, which is not followed, because |cannot be reached safely: /.test(why);
-
 /**
  * Goes to the directory that holds the path, whose name there is `./$c3x_name`. Where that must not be, `c3x_refuse` is called:
  * a function of the script's own, with the reason, that ends it.

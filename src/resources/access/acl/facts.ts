@@ -2,6 +2,7 @@
  * @module The access control lists of files, with one getfacl(1) for all; and whether a whole tree has an entry.
  */
 
+import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
 import { type Script, script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
@@ -126,7 +127,8 @@ ${numeric.startsWith("default:") ? script`` : compare("f")}`,
     };
   },
   parse({ status, stdout, stderr }, facts) {
-    if (status !== 0) throw new AnswerError(`could not be looked at: ${stderr.toString("utf8").trim()}`);
+    if (status !== 0)
+      throw new AnswerError(`${reasonPhrases.queryFailed}: ${stderr.toString("utf8").trim()}`);
     return { ...facts, differsBelow: stdout.length > 0 };
   },
 };

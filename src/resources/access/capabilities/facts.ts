@@ -2,6 +2,7 @@
  * @module The capabilities of files, with one getcap(8) for all.
  */
 
+import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
 import { script } from "../../../host/shell/script.ts";
 import { pathId } from "../../framework/paths/settings.ts";
 import type { FactQuery } from "../../framework/reading.ts";
@@ -34,7 +35,8 @@ if c3x_has getcap && [ $# -gt 0 ]; then c3x_section set; getcap -v "$@" 2>/dev/n
     return paths.map((_, i) => {
       const file = files[i] ?? "";
       const line = file === "" || !hasTools ? file : lines.next().value;
-      if (!line?.startsWith(file)) return { state: "unreadable", why: "could not be looked at by getcap" };
+      if (!line?.startsWith(file))
+        return { state: "unreadable", why: `${reasonPhrases.queryFailed} by getcap` };
       return {
         state: "present",
         facts: { isFile: file !== "", hasTools, sets: parseCapabilities(line.slice(file.length)) },

@@ -3,6 +3,7 @@
  */
 
 import { nearest } from "../../../diagnostics/nearest.ts";
+import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { AnswerError, type FactQuery, type Found } from "../reading.ts";
@@ -59,7 +60,7 @@ function parseNeeds(stdout: Buffer, subjects: readonly PlainObject[]): readonly 
   return subjects.map((subject) => found.get(subject) ?? unknown);
 }
 
-const unknown: Found<NeedFacts> = { state: "unreadable", why: "could not be looked at" };
+const unknown: Found<NeedFacts> = { state: "unreadable", why: reasonPhrases.queryFailed };
 
 /** What is kept for the superuser counts as well: too much is better than an error that is none. */
 function space(line: string): Found<NeedFacts> {

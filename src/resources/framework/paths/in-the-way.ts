@@ -1,7 +1,9 @@
 /**
  * @module Diagnostics about something else that is where an object is to be.
  */
+
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { isInspectionFailure } from "../../../host/shell/failure-reasons.ts";
 import { at } from "../../../values/path.ts";
 
 /**
@@ -23,7 +25,7 @@ export const inTheWay = (problem: string): Diagnostic =>
  * @param problem what is there, or why that is not known: `/srv/web is a directory`
  */
 export function refusedFor(problem: string): string {
-  const todo = /could not be looked at|may not search/.test(problem)
+  const todo = isInspectionFailure(problem)
     ? "Nothing was changed there."
     : "Remove it or choose another path.";
   return `On the host, ${problem}. ${todo}`;

@@ -8,6 +8,7 @@
  * itself: see `path-survey.ts`.
  */
 
+import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
@@ -199,7 +200,8 @@ function foundOf(
 ): Found<PathFacts | DanglingLink> {
   if (kind === "a") return { state: "absent" };
   if (kind === "x") return { state: "present", facts: { kind: "dangling", link: true } };
-  if (kind === "u") return { state: "unreadable", why: "is below a directory that the user may not search" };
+  if (kind === "u")
+    return { state: "unreadable", why: `is below a directory that the user ${reasonPhrases.searchDenied}` };
   if (facts === undefined) throw new AnswerError(`the answer about paths has an unknown kind "${kind}"`);
   return { state: "present", facts: sha256 === undefined ? facts : { ...facts, sha256 } };
 }

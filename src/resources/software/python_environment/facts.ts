@@ -3,6 +3,7 @@
  * them: each installed project has a `NAME-VERSION.dist-info` (PyPA, "Recording installed projects").
  */
 
+import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
 import { script } from "../../../host/shell/script.ts";
 import { type ResolvedDirectory, setting } from "../../framework/paths/settings.ts";
 import type { FactQuery, Found } from "../../framework/reading.ts";
@@ -75,7 +76,7 @@ export const environmentFacts: FactQuery<EnvironmentFacts, EnvironmentSubject> =
 
 function foundOf(record: Sections): Found<EnvironmentFacts> {
   if (record.has("hidden"))
-    return { state: "unreadable", why: "is in a directory that the user may not search" };
+    return { state: "unreadable", why: `is in a directory that the user ${reasonPhrases.searchDenied}` };
   const projects = record.all("project").flatMap((file) => {
     const [, name, version] =
       /^([A-Za-z0-9][\w.-]*?)-(\d[\w.!+]*)(?:-py[\d.]+)?\.(?:dist|egg)-info$/.exec(file) ?? [];

@@ -1,8 +1,9 @@
 /**
  * @module Whether a directory that is yet to be filled will be refused for the path to it, so that a plan can tell.
  */
+import { isUnsafePath } from "../../../host/shell/failure-reasons.ts";
 import { type Script, script } from "../../../host/shell/script.ts";
-import { isUnsafePath, walk } from "../../../host/shell/walk/go.ts";
+import { walk } from "../../../host/shell/walk/go.ts";
 import type { Found } from "../../framework/reading.ts";
 import type { Sections } from "../../framework/sections.ts";
 
