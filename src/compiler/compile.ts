@@ -23,7 +23,6 @@ import type { KindRegistry } from "./declare/declaration.ts";
 import { fileAndLine, withoutRepeats } from "./declare/labels.ts";
 import { buildAt } from "./lower/build.ts";
 import { type LoweredCircuit, lowerCircuit } from "./lower/circuit.ts";
-import { unknownCircuit } from "./lower/dependencies.ts";
 import { circuitLogins, withCircuitLogins } from "./lower/provider-logins.ts";
 import type { Backend, Configuration, Lost, NamedExpression } from "./model.ts";
 import { gapsIn } from "./source/gaps.ts";
@@ -171,7 +170,7 @@ function ofUnderstood({ unclear }: ParsedSources, gaps: readonly SourceRange[], 
 const ofKnownCircuits =
   (report: Report): Report =>
   (diagnostic) => {
-    if (!diagnostic.summary.startsWith(unknownCircuit)) report(diagnostic);
+    if (diagnostic.code !== "unknown-circuit") report(diagnostic);
   };
 
 /** A local value that needs itself has no value. */

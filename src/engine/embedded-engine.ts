@@ -198,7 +198,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
 
 async function runConsole({ project, diagnostics, report, prompt }: ConsoleRequest): Promise<boolean> {
   // Expressions can be evaluated without a configuration.
-  const found = diagnostics.filter(({ summary }) => summary !== "No configuration here");
+  const found = diagnostics.filter(({ code }) => code !== "no-configuration");
   const { file: state, problem } = await peekState(await projectBackend(project));
   report(problem === undefined ? found : [...found, problem]);
   if (hasErrors(found) || state === undefined) return false;

@@ -36,7 +36,7 @@ type CompileOption = FlagSpec<"check"> | ValueSpec<"format" | "out">;
 export async function runCompile({ terminal, options }: Context<CompileOption>): Promise<ExitCode> {
   const configuration = await loadConfiguration(".", { kinds, mayBeEmpty: true });
   // Of a compiled file that was changed by hand the writing says what it means here.
-  terminal.report(configuration.diagnostics.filter(({ summary }) => !/ was changed by hand$/.test(summary)));
+  terminal.report(configuration.diagnostics.filter(({ code }) => code !== "generated-file-modified"));
   if (hasErrors(configuration.diagnostics)) return 1;
   const ofHosts = problemsWithHosts(configuration);
   terminal.report(ofHosts);

@@ -49,7 +49,7 @@ describe("createReporter", () => {
 describe("foldWarnings", () => {
   it("tells of each other host what is the matter there", () => {
     const settings = (host: string, detail: string) =>
-      warningDiagnostic("test-problem", "Login settings cannot be used", detail, { host });
+      warningDiagnostic("invalid-login-settings", "Login settings cannot be used", detail, { host });
     const [folded, ...more] = foldWarnings([
       settings("c", "192.0.2.3: ./ssh_config line 3: no such keyword.\nMore about it."),
       settings("b", "192.0.2.2: the key /k cannot be read.\nMore about it."),

@@ -72,9 +72,9 @@ export function foldWarnings(diagnostics: readonly Diagnostic[]): Diagnostic[] {
 }
 
 /** What warnings of several hosts have in common that become one; undefined where each stands for itself. */
-function sharedByHosts({ severity, summary, detail, host, range }: Diagnostic): string | undefined {
+function sharedByHosts({ severity, code, summary, detail, host, range }: Diagnostic): string | undefined {
   if (severity !== "warning" || host === undefined) return undefined;
-  if (isAboutWholeHost({ summary })) return summary;
+  if (isAboutWholeHost({ code })) return summary;
   return JSON.stringify([summary, detail, range?.file.name, range?.start]);
 }
 

@@ -100,7 +100,7 @@ export function calledCircuit(
           { range },
         )
       : errorDiagnostic(
-          "unknown-circuit",
+          "unknown-module-circuit",
           `Module "${name}" has no circuit ${quoted(chosen)}`,
           `Nothing in its directory declares it. ${suggestion(chosen, names)}`,
           { range: choice!.expression },

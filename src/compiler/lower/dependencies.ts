@@ -14,9 +14,6 @@ import { mayHave } from "../source/gaps.ts";
 import { memberOrder } from "./member-order.ts";
 import { byName, type Earlier } from "./scope.ts";
 
-/** How the summary of an error about an unknown circuit starts. */
-export const unknownCircuit = "Unknown circuit ";
-
 export type Circuits = ReadonlyMap<string, CircuitDeclaration>;
 
 /**
@@ -83,7 +80,7 @@ function dependency(
     return other === undefined
       ? fail(
           "unknown-circuit",
-          `${unknownCircuit}${quoted(name)}`,
+          `Unknown circuit ${quoted(name)}`,
           `There is no circuit of that name. ${suggestion(name, [...circuits.keys()])}`,
         )
       : finalAddresses(other, circuits);

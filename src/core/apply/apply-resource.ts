@@ -33,7 +33,7 @@ export async function applyResource(context: Context, request: ApplyRequest): Pr
 }
 
 const stoppedDiagnostic = errorDiagnostic(
-  "interrupted",
+  "run-interrupted",
   "Stopped",
   "The run was asked to stop before this instance was begun.",
 );

@@ -80,7 +80,7 @@ const waited = ({ login }: Session, runner: Runner, purposes: string, seconds: n
 
 const stopped = ({ login }: Session, runner: Runner, purposes: string): Diagnostic =>
   errorDiagnostic(
-    "interrupted",
+    "run-interrupted",
     "Stopped",
     `${login.host}: the run was asked to stop while it waited for ${whose[runner].it} (${purposes}).`,
   );

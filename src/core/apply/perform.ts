@@ -15,7 +15,7 @@ import { renewLogins } from "../access/renew-logins.ts";
 import { runTrial } from "../access/trial.ts";
 import { Failure } from "../context.ts";
 import { writtenUnless } from "../hosts/ask-host.ts";
-import { operationFailed } from "../hosts/failure-reason.ts";
+import { operationError } from "../hosts/failure-reason.ts";
 import { isNotPermitted, notPermitted } from "../hosts/not-permitted.ts";
 import { withSmallContents } from "../series/chain.ts";
 import { concurrentGroups, isChained, isConcurrent, requestsOf } from "../series/operation-groups.ts";
@@ -253,11 +253,9 @@ function failed(
   shown: readonly string[],
   advice: string | undefined,
 ): Failure {
-  const detail = [
-    `${login.host}: could not ${purpose}: status ${status}${shown.length === 0 ? "." : ", and it said:"}`,
-    ...shown,
+  const hints = [
     ...(advice === undefined ? [] : [advice]),
     ...(shown.some(isNotPermitted) ? [notPermitted] : []),
   ];
-  return new Failure(errorDiagnostic("operation-failed", operationFailed, detail.join("\n")));
+  return new Failure(operationError({ host: login.host, purpose, status, output: shown, advice: hints }));
 }

@@ -105,7 +105,7 @@ const mayPass = ({ code }: HostError): boolean =>
 
 const stopped = ({ login }: Session, { purpose }: WaitOperation): Diagnostic =>
   errorDiagnostic(
-    "interrupted",
+    "run-interrupted",
     "Stopped",
     `${login.host}: the run was asked to stop while it waited for ${purpose}.`,
   );

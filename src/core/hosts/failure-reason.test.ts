@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { failureReason, operationFailed } from "./failure-reason.ts";
+import { failureReason, operationError } from "./failure-reason.ts";
+
+const operationFailed = "Operation failed on the host";
 
 test.each([
   [
@@ -15,5 +17,20 @@ test.each([
   [operationFailed, "something else\nweb1: could not be.", operationFailed],
   ["Host does not answer", "web1: no answer.", "Host does not answer"],
 ])("%s: %j", (summary, detail, reason) => {
-  expect(failureReason({ summary, detail })).toBe(reason);
+  const code = summary === operationFailed ? "operation-failed" : "host-unreachable";
+  expect(failureReason({ code, summary, detail })).toBe(reason);
 });
+
+test.each([{ output: [] }, { output: ["  no"] }])(
+  "extracts the reason from an error with the output $output",
+  ({ output }) => {
+    const error = operationError({
+      host: "web1",
+      purpose: "install it",
+      status: 2,
+      output,
+      advice: ["Retry."],
+    });
+    expect(failureReason(error)).toBe("Could not install it: status 2");
+  },
+);

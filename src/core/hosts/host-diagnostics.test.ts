@@ -28,7 +28,7 @@ describe("what is said about a host", () => {
   test("is known to be about the whole host", () => {
     const error = new HostError("login_refused", "web1", "web1 refused");
     expect(isAboutWholeHost(hostWarning(error))).toBe(true);
-    expect(isAboutWholeHost({ summary: "No such package" })).toBe(false);
+    expect(isAboutWholeHost({ code: "unknown-package" })).toBe(false);
   });
 });
 

@@ -60,11 +60,10 @@ export const hostWarning = (error: HostError): Diagnostic =>
     ),
   );
 
-const wholeHosts: ReadonlySet<string> = new Set(Object.values(titles).map(({ summary }) => summary));
+const wholeHosts: ReadonlySet<string> = new Set(Object.values(titles).map(({ code }) => code));
 
 /** Whether a diagnostic is about a host as a whole, and not about one request. */
-export const isAboutWholeHost = ({ summary }: Pick<Diagnostic, "summary">): boolean =>
-  wholeHosts.has(summary);
+export const isAboutWholeHost = ({ code }: Pick<Diagnostic, "code">): boolean => wholeHosts.has(code);
 
 /** Most messages name the host themselves, by its label or as `ADDRESS port PORT`. */
 function withHost({ host, message }: HostError): string {

@@ -262,7 +262,7 @@ const done = (state: Value): ApplyResponse => ({ state, private: new Uint8Array(
 const failedApply = (state: Value, what: string): ApplyResponse => ({
   state,
   private: none,
-  diagnostics: [errorDiagnostic("operation-failed", "It failed", `${what} failed.`)],
+  diagnostics: [errorDiagnostic("test-failure", "It failed", `${what} failed.`)],
 });
 
 /** The planned object with nothing unknown in it. */

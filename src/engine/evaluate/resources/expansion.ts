@@ -176,7 +176,7 @@ function expandEach(value: Value, range: Expression): Expanded {
     return refused(
       range,
       "sensitive-for-each",
-      '"for_each" is sensitive',
+      `"${eachName(range)}" is sensitive`,
       "Its keys become part of addresses, which are shown to everybody. Use nonsensitive() on what may be shown; values inside a map may stay sensitive.",
     );
   }
@@ -184,14 +184,14 @@ function expandEach(value: Value, range: Expression): Expanded {
     return refused(
       range,
       "invalid-for-each",
-      '"for_each" is null',
+      `"${eachName(range)}" is null`,
       "It must be a map or a set of strings; an empty one makes no instances.",
     );
   if (isUnknown(value))
     return refused(
       range,
       "for-each-not-yet-known",
-      'The keys of "for_each" are not known yet',
+      `The keys of "${eachName(range)}" are not known yet`,
       `It ${notKnownYet}`,
     );
   if (type.kind === "map" || type.kind === "object") {
@@ -203,7 +203,7 @@ function expandEach(value: Value, range: Expression): Expanded {
   return refused(
     range,
     "invalid-for-each",
-    '"for_each" is not a map or a set',
+    `"${eachName(range)}" is not a map or a set`,
     `It is ${friendlyName(type)}.${advice}`,
   );
 }
@@ -215,7 +215,7 @@ function expandSet(elements: readonly Value[], range: Expression): Expanded {
       return refused(
         range,
         "for-each-not-yet-known",
-        'The keys of "for_each" are not known yet',
+        `The keys of "${eachName(range)}" are not known yet`,
         `It ${notKnownYet}`,
       );
     if (isMarked(element, "ephemeral")) return ephemeral("for_each", range);
@@ -223,14 +223,14 @@ function expandSet(elements: readonly Value[], range: Expression): Expanded {
       return refused(
         range,
         "sensitive-for-each",
-        '"for_each" is sensitive',
+        `"${eachName(range)}" is sensitive`,
         "An element of the set is sensitive, and it would become a key.",
       );
     if (typeof element.data !== "string") {
       return refused(
         range,
         "invalid-for-each",
-        '"for_each" is not a set of strings',
+        `"${eachName(range)}" is not a set of strings`,
         `It holds ${element.data === null ? "a null" : friendlyName(element.type)}.`,
       );
     }
@@ -239,10 +239,13 @@ function expandSet(elements: readonly Value[], range: Expression): Expanded {
   return { expansion: { kind: "each", entries }, diagnostics: [] };
 }
 
+/** The `for_each` of a compiled step comes from the `hosts` of its circuit, which is the name that the user wrote. */
+const eachName = (range: Expression): string => (isOfHosts(range) ? "hosts" : "for_each");
+
 const refused = (range: Expression, code: string, summary: string, detail: string): Expanded => ({
   expansion: undefined,
   diagnostics: [
-    errorDiagnostic(code, isOfHosts(range) ? summary.replace('"for_each"', '"hosts"') : summary, detail, {
+    errorDiagnostic(code, summary, detail, {
       range,
     }),
   ],

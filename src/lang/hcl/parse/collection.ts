@@ -151,7 +151,7 @@ function parseFor(p: Parser, opener: number, start: number, parseExpression: Par
     height = Math.max(height, p.height);
     return expression;
   };
-  const names = parseForNames(p, "a for expression");
+  const names = parseForNames(p, "a for expression", "for NAME in COLLECTION : …");
   const collection = part();
   if (!p.failed && !accept(p, Kind.Colon)) {
     failInBrackets(p, opener, "invalid-for-expression", 'Missing ":" in a for expression', forms);

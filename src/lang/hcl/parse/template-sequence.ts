@@ -118,7 +118,7 @@ function parseDirective(p: Parser, parseExpression: ParseExpression): Content | 
 }
 
 function parseFor(p: Parser, parseExpression: ParseExpression): Content {
-  const names = parseForNames(p, "a template's for directive");
+  const names = parseForNames(p, "a template's for directive", "%{ for NAME in COLLECTION }");
   const collection = p.failed ? placeholder(p) : parseExpression(p);
   return { kind: "for", ...names, collection };
 }
@@ -127,8 +127,9 @@ function parseFor(p: Parser, parseExpression: ParseExpression): Content {
 export function parseForNames(
   p: Parser,
   what: string,
+  syntax: string,
 ): { readonly keyName: string | undefined; readonly valueName: string } {
-  const explanation = `It is written ${what.includes("directive") ? "%{ for NAME in COLLECTION }" : "for NAME in COLLECTION : …"}, with "KEY, NAME" for both key and value.`;
+  const explanation = `It is written ${syntax}, with "KEY, NAME" for both key and value.`;
   const name = (): string => {
     if (peek(p) !== Kind.Identifier) {
       failHere(

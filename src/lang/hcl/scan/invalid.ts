@@ -26,7 +26,7 @@ const characters: Readonly<Record<string, Explanation>> = {
     detail: 'Text is written in double quotes: "text".',
   },
   "`": {
-    code: "backquotes",
+    code: "backquoted-string",
     summary: "Backquotes",
     detail:
       'Text is written in double quotes, and text of several lines as a heredoc that begins with "<<EOT" and ends with a line "EOT".',
