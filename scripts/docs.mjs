@@ -1,6 +1,7 @@
 /** `npm run docs`: writes docs/reference and the types of `conn3x/constructs` from the definitions of kinds, circuits and commands. */
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { diagnosticsPage, findDiagnosticCodes } from "./diagnostic-codes.mjs";
 import { loadReference } from "./reference.mjs";
 
 const root = new URL("..", import.meta.url).pathname;
@@ -10,7 +11,7 @@ const { referencePages, constructKinds, constructCircuits } = await loadReferenc
   "construct-kinds",
   "construct-circuits",
 );
-const pages = referencePages();
+const pages = new Map([...referencePages(), ["diagnostics.md", diagnosticsPage(findDiagnosticCodes())]]);
 await rm(target, { recursive: true, force: true });
 for (const [path, text] of pages) {
   await mkdir(dirname(join(target, path)), { recursive: true });

@@ -51,7 +51,7 @@ function indexPage(all: readonly KindReference[]): string {
     "Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block; the circuit's `ssh` block has the same settings. [The circuit language](../language.md) describes everything around them.",
     "[`host.facts`](facts.md) are what is found on a host: no step is needed for them.",
     "[Data sources](data.md) read files, output and facts from hosts. [Functions of the provider](functions.md) read hosts from Ansible inventories and `ssh_config` files.",
-    "[Rules](rules.md) are what `conn3x lint` and the shipped analyzers check.",
+    "[Rules](rules.md) are what `conn3x lint` and the shipped analyzers check. [Diagnostic codes](diagnostics.md) identify errors and warnings in `-json` output.",
     "## Commands",
     table(
       ["command", "what it does"],

@@ -21,7 +21,8 @@ const written = (): string[] =>
   );
 
 test("what is written is up to date: npm run docs", () => {
-  expect(written().sort()).toEqual([...pages.keys()].sort());
+  // The list of diagnostics is generated from the source text, and test/repo/diagnostic-codes.test.ts checks it.
+  expect(written().sort()).toEqual([...pages.keys(), "diagnostics.md"].sort());
   for (const [path, text] of pages) expect(readFileSync(join(root, path), "utf8"), path).toBe(text);
 });
 
@@ -41,7 +42,7 @@ test("every link leads to a page", () => {
   for (const [path, text] of pages) {
     for (const [, target = ""] of text.matchAll(/\]\(([^)#]+)\)/g)) {
       const file = normalize(join(dirname(path), target));
-      const known = file.startsWith("..") ? existsSync(join(root, file)) : pages.has(file);
+      const known = pages.has(file) || existsSync(join(root, file));
       expect(known, `${path} → ${target}`).toBe(true);
     }
   }

@@ -1,0 +1,34 @@
+/** The members of an ESTree node that the repository tests read. */
+export interface SyntaxNode {
+  readonly type: string;
+  readonly start: number;
+  readonly end: number;
+  readonly name?: string;
+  readonly value?: unknown;
+  readonly operator?: string;
+  readonly left?: SyntaxNode;
+  readonly right?: SyntaxNode;
+  readonly object?: SyntaxNode;
+  readonly property?: SyntaxNode;
+  readonly callee?: SyntaxNode;
+  readonly arguments?: readonly SyntaxNode[];
+  readonly discriminant?: SyntaxNode;
+}
+
+export interface ParsedSource {
+  /** Relative to the repository. */
+  readonly path: string;
+  readonly text: string;
+  readonly nodes: readonly SyntaxNode[];
+}
+
+export interface CodeUse {
+  readonly path: string;
+  /** The literal's value, or the source text of any other expression. */
+  readonly code: string;
+  readonly summaries: readonly string[];
+}
+
+export function parseSources(pattern: RegExp): readonly ParsedSource[];
+export function findDiagnosticCodes(): readonly CodeUse[];
+export function diagnosticsPage(uses: readonly CodeUse[]): string;

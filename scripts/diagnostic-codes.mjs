@@ -1,0 +1,176 @@
+/** Finds the diagnostic codes in the sources, for docs/reference/diagnostics.md and for the tests of the codes. */
+import { readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { parseAst } from "vitest/node";
+
+const root = join(import.meta.dirname, "..");
+
+/** Parses the product's source files that mention a pattern. Tests and their helpers are excluded. */
+export function parseSources(pattern) {
+  return ["src", "provider"]
+    .flatMap((folder) =>
+      readdirSync(join(root, folder), { recursive: true }).map((name) => join(folder, name)),
+    )
+    .filter((path) => path.endsWith(".ts") && !/\.(test|test-d|generated|d)\.ts$|\/testing\//.test(path))
+    .sort()
+    .map((path) => ({ path, text: readFileSync(join(root, path), "utf8") }))
+    .filter(({ text }) => pattern.test(text))
+    .map(({ path, text }) => ({ path, text, nodes: flatten(parseAst(text, { lang: "ts" }), []) }));
+}
+
+/** Appends a syntax node and all its descendants to `nodes`, and sets the `parent` of each descendant. */
+function flatten(node, nodes) {
+  nodes.push(node);
+  for (const [key, value] of Object.entries(node)) {
+    if (key === "parent" || typeof value !== "object") continue;
+    for (const child of [value].flat()) {
+      if (typeof child?.type !== "string") continue;
+      child.parent = node;
+      flatten(child, nodes);
+    }
+  }
+  return nodes;
+}
+
+/** Returns the name under which a function is called: its own, or that of its variable, method or class. */
+function functionName({ id, key, parent }) {
+  if (parent.kind === "constructor") return parent.parent.parent.id?.name;
+  return (id ?? key ?? parent.id ?? parent.key)?.name;
+}
+
+/** Returns the position of `code` by function name, for the functions that take a code directly before a summary. */
+function codePositions({ nodes }) {
+  return new Map(
+    nodes.flatMap((node) => {
+      const names = (node.params ?? []).map((parameter) => (parameter.parameter ?? parameter).name);
+      const position = names.findIndex((name, i) => name === "code" && names[i + 1] === "summary");
+      const name = position === -1 ? undefined : functionName(node);
+      return name === undefined ? [] : [[name, position]];
+    }),
+  );
+}
+
+const branches = (node) =>
+  node.type === "ConditionalExpression"
+    ? [...branches(node.consequent), ...branches(node.alternate)]
+    : [node];
+
+/** Returns the `[code, summary]` expressions of a file's calls and object literals. */
+function codeExpressions(source, positionsByFile, sharedPositions) {
+  const positions = new Map(positionsByFile.get(source.path));
+  const memberPosition = (name) => positions.get(name) ?? sharedPositions.get(name);
+  for (const node of source.nodes) {
+    if (node.type === "ImportSpecifier") {
+      const origin = join(dirname(source.path), node.parent.source.value);
+      // An index file re-exports functions of other files.
+      const exported = origin.endsWith("index.ts") ? sharedPositions : positionsByFile.get(origin);
+      if (exported?.has(node.imported.name)) positions.set(node.local.name, exported.get(node.imported.name));
+    }
+    // An alias that selects the severity: `const diagnostic = isFatal ? errorDiagnostic : warningDiagnostic`.
+    if (node.type === "VariableDeclarator" && node.init && positions.has(branches(node.init)[0].name))
+      positions.set(node.id.name, positions.get(branches(node.init)[0].name));
+  }
+  return source.nodes.flatMap((node) => {
+    if (node.type === "ObjectExpression") {
+      const value = (name) => node.properties.find(({ key }) => key?.name === name)?.value;
+      return value("code") && value("summary") ? [[value("code"), value("summary")]] : [];
+    }
+    if (node.type !== "CallExpression" && node.type !== "NewExpression") return [];
+    const [{ name, property }] = branches(node.callee);
+    const position = property === undefined ? positions.get(name) : memberPosition(property.name);
+    // A detail always follows the summary. Calls with fewer arguments are to other functions of the same name.
+    if (position === undefined || node.arguments.length < position + (property === undefined ? 2 : 3))
+      return [];
+    return [node.arguments.slice(position, position + 2)];
+  });
+}
+
+/** Returns the alternatives of an expression, following a constant that the file declares only once. */
+function alternatives(node, { nodes }) {
+  if (node.type !== "Identifier") return branches(node);
+  const declared = nodes.filter(({ type, id }) => type === "VariableDeclarator" && id.name === node.name);
+  if (declared.length !== 1 || !declared[0].init) return [node];
+  // A local variable named `code` may hold something else, such as source text.
+  const isTopLevel = /^(Program|ExportNamedDeclaration)$/.test(declared[0].parent.parent.type);
+  return isTopLevel || node.name !== "code" ? branches(declared[0].init) : [node];
+}
+
+/** Returns the text of a string or template, with an ellipsis for each interpolated value. */
+function literalText(node) {
+  if (node.type === "TemplateLiteral") return node.quasis.map(({ value }) => value.cooked).join("…");
+  return typeof node.value === "string" ? node.value : undefined;
+}
+
+/** Returns every place where a diagnostic gets its code. Places that only pass on another diagnostic's code are omitted. */
+export function findDiagnosticCodes() {
+  const sources = parseSources(/summary|Diagnostic|[oO]bstacle|"[a-z0-9]+(-[a-z0-9]+)+",/);
+  const positionsByFile = new Map(sources.map((source) => [source.path, codePositions(source)]));
+  const sharedPositions = new Map([...positionsByFile.values()].flatMap((positions) => [...positions]));
+  return sources.flatMap((source) =>
+    codeExpressions(source, positionsByFile, sharedPositions).flatMap(([code, summary]) => {
+      const codes = alternatives(code, source);
+      const summaries = alternatives(summary, source).map(literalText);
+      return codes.flatMap((node, i) => {
+        if ((node.property ?? node).name === "code") return [];
+        const own = codes.length === summaries.length ? [summaries[i]] : summaries;
+        return {
+          path: source.path,
+          code: node.type === "Literal" ? String(node.value) : source.text.slice(node.start, node.end),
+          summaries: own.filter((text) => text !== undefined),
+        };
+      });
+    }),
+  );
+}
+
+/** The codes of diagnostics whose text comes from another program or from a file. */
+const externalCodes = {
+  "analyzer-finding": "A finding of an analyzer. Its summary ends with the ID of the rule.",
+  "command-warning": "A command on a host succeeded and printed a warning.",
+  "engine-diagnostic": "An error or warning of OpenTofu, Terraform or another provider.",
+  "plugin-diagnostic": "A plug-in program reported a problem with the settings of a step.",
+  "plugin-error": "A plug-in program reported that a request failed.",
+  "saved-diagnostic": "A diagnostic from a plan that was saved before codes were introduced.",
+};
+
+/** Renders docs/reference/diagnostics.md from the result of `findDiagnosticCodes`. */
+export function diagnosticsPage(uses) {
+  const own = uses.filter(({ code }) => !Object.hasOwn(externalCodes, code));
+  const rows = [...new Set(own.map(({ code }) => code))].sort().map((code) => {
+    const summaries = new Set(own.filter((use) => use.code === code).flatMap((use) => use.summaries));
+    return `| \`${code}\` | ${[...summaries]
+      .sort()
+      .join("; ")
+      .replace(/[|<*_]/g, "\\$&")} |`;
+  });
+  return `<!-- Generated by \`npm run docs\` from the source code. Do not edit. -->
+
+# Diagnostic codes
+
+Every error and warning has a code, which \`-json\` output contains as the member \`code\`. Match on the code in scripts: codes are
+stable, but the wording of a summary or detail can change in any release.
+
+\`\`\`sh
+conn3x validate -json | jq '.diagnostics[] | select(.code == "unused-handler")'
+\`\`\`
+
+The diagnostics of the Conn3x provider keep their codes with \`-engine\`. When you run \`tofu\` or \`terraform\` directly, the output has no
+codes, because the provider protocol has no field for them.
+
+## Diagnostics from other sources
+
+| Code | Source |
+| --- | --- |
+${Object.entries(externalCodes)
+  .map(([code, meaning]) => `| \`${code}\` | ${meaning} |`)
+  .join("\n")}
+
+## Diagnostics of Conn3x
+
+An ellipsis stands for a name or value.
+
+| Code | Summaries |
+| --- | --- |
+${rows.join("\n")}
+`;
+}

@@ -1,0 +1,81 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import {
+  diagnosticsPage,
+  findDiagnosticCodes,
+  parseSources,
+  type SyntaxNode,
+} from "../../scripts/diagnostic-codes.mjs";
+
+describe("diagnostic codes", () => {
+  const uses = findDiagnosticCodes();
+  const codes = new Set(uses.map(({ code }) => code));
+
+  test("are literals of at least two lower-case words joined by hyphens", () => {
+    expect(uses.filter(({ code }) => !/^[a-z][a-z0-9]*(-[a-z0-9]+)+$/.test(code))).toEqual([]);
+  });
+
+  // Users match on codes. If the difference removes a code, that is a breaking change and belongs in the changelog.
+  test("match the published list, which npm run docs regenerates", () => {
+    const published = readFileSync(new URL("../../docs/reference/diagnostics.md", import.meta.url), "utf8");
+    expect(diagnosticsPage(uses)).toBe(published);
+  });
+
+  test("exist wherever the source compares a code with a literal", () => {
+    const comparison = /\bcode [!=]== "([a-z0-9]+(?:-[a-z0-9]+)+)"/g;
+    const compared = parseSources(new RegExp(comparison.source)).flatMap(({ text }) =>
+      [...text.matchAll(comparison)].map(([, code]) => code!),
+    );
+    expect(compared).toContain("no-configuration");
+    expect(compared.filter((code) => !codes.has(code))).toEqual([]);
+  });
+});
+
+/** The source files that may search a summary or detail, each with the reason. */
+const allowedMatches: Readonly<Record<string, string>> = {
+  "src/core/hosts/become-advice.ts": "It searches for messages of the C library, systemd and polkit.",
+  "src/engine/external/plan/located-errors.ts":
+    "It searches the engine's error for a string from compiled HCL.",
+  "src/engine/external/program/complaint.ts": "It splits the engine's summaries into lines.",
+  "src/engine/external/program/engine-commands.ts": "It drops a warning of the engine, which has no code.",
+  "src/engine/external/run/ui-lines.ts": "It drops messages of the engine, which have no codes.",
+  "src/engine/plan/left-out.ts": "It uses the summary as a key to remove duplicates.",
+  "src/resources/containers/container/engine.ts":
+    "It searches for a constant that its own host script prints.",
+};
+
+const searchMethods = new Set([
+  "includes",
+  "startsWith",
+  "endsWith",
+  "match",
+  "matchAll",
+  "search",
+  "indexOf",
+]);
+const lookupMethods = new Set(["test", "exec", "has"]);
+
+const isMessage = (node: SyntaxNode | undefined): boolean =>
+  ["summary", "detail"].includes((node?.property ?? node)?.name ?? "");
+
+const isWording = (node: SyntaxNode | undefined): boolean =>
+  node?.type === "TemplateLiteral" || (typeof node?.value === "string" && node.value !== "");
+
+/** Returns whether a node compares a summary or detail with a string, or searches in it. */
+function matchesOnMessage(node: SyntaxNode): boolean {
+  const { operator, left, right, callee } = node;
+  if (operator === "===" || operator === "!==")
+    return (isMessage(left) && isWording(right)) || (isMessage(right) && isWording(left));
+  const method = callee?.property?.name ?? "";
+  if (searchMethods.has(method)) return isMessage(callee?.object) || isMessage(node.arguments?.[0]);
+  return lookupMethods.has(method) ? isMessage(node.arguments?.[0]) : isMessage(node.discriminant);
+}
+
+test("no source file matches on the text of our own diagnostics", () => {
+  const matches = parseSources(/\b(summary|detail)\b/)
+    .filter(({ path }) => !(path in allowedMatches))
+    .flatMap(({ path, text, nodes }) =>
+      nodes.filter(matchesOnMessage).map(({ start, end }) => `${path}: ${text.slice(start, end)}`),
+    );
+  expect(matches).toEqual([]);
+});
