@@ -3,8 +3,8 @@
  * behind.
  */
 import type { Provider } from "../src/core/index.ts";
+import { unexpectedTrace } from "../src/diagnostics/defect.ts";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
-import { unexpectedTrace } from "../src/diagnostics/unexpected-error.ts";
 import { type Certificate, selfSignedCertificate } from "../src/platform/grpc/certificate.ts";
 import { createSocketDirectory, type SocketDirectory } from "../src/platform/grpc/socket.ts";
 import { type Handshake, handshakeLine, protocolVersion, readHandshake } from "./handshake.ts";

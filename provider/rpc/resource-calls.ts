@@ -3,8 +3,8 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { at } from "../../src/values/path.ts";
+import { writeOnlySettings } from "../../src/values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../src/values/schema/schema.ts";
-import { writeOnlySettings } from "../../src/values/schema/write-only.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { getPath } from "../../src/values/walk.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";

@@ -3,10 +3,9 @@
  */
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import type { Provider } from "../../src/core/index.ts";
-import { defect } from "../../src/diagnostics/defect.ts";
+import { defect, PlainError, unexpectedTrace } from "../../src/diagnostics/defect.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
-import { PlainError, unexpectedTrace } from "../../src/diagnostics/unexpected-error.ts";
 import { createMethod, type Method, type MethodSchema } from "../../src/platform/grpc/protobuf.ts";
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import type { Type } from "../../src/values/type.ts";

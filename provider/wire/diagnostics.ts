@@ -2,8 +2,8 @@
  * @module Diagnostics and paths on the wire.
  */
 import { create } from "@bufbuild/protobuf";
-import { escapeCiCommands } from "../../src/diagnostics/ci-commands.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
+import { escapeCiCommands } from "../../src/diagnostics/visible.ts";
 import type { Path, PathStep } from "../../src/values/path.ts";
 import {
   type AttributePath,

@@ -3,10 +3,9 @@
  * network. Pure.
  */
 
-import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { inFileOrder } from "../diagnostics/file-order.ts";
+import type { Report } from "../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors, inFileOrder } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
-import type { Report } from "../diagnostics/report.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { touching } from "../diagnostics/touching.ts";
 import { calledSide } from "./calls/called-side.ts";

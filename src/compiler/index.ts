@@ -23,7 +23,7 @@ export type {
   Variable,
 } from "./model.ts";
 export { loadConfiguration } from "./source/load.ts";
-export { checkReadyMade, readyMadeDirectory, readyMadeNames } from "./source/ready-made.ts";
+export { checkReadyMade, readyMadeDirectory, readyMadeNames } from "./source/module-source.ts";
 
 // Output for OpenTofu and Terraform, as HCL or JSON files.
 export { emitHcl, providerSource } from "./emit/hcl.ts";
@@ -45,7 +45,7 @@ export { literalKey, literalString } from "./hosts/literal.ts";
 export { expressionsOf } from "./lower/expressions.ts";
 export { expressionsIn } from "./lower/expressions.ts";
 export { rewriteBody, rewriteExpression, visitExpression } from "./lower/rewrite.ts";
-export { byOwnKeyRoot, onHostRoot } from "./host-instances.ts";
+export { byOwnKeyRoot, onHostRoot } from "./lower/step-instances.ts";
 export { hostsLocalName, givenHostsLocalName, isHostsLocalName, splitResourceName } from "./names.ts";
 
 // The JSON syntax, for programs that write configurations.
@@ -56,7 +56,7 @@ export { resourceName } from "./names.ts";
 
 // JSON with positions, for files with values.
 export { setTwice } from "./json/body.ts";
-export { nativeText } from "./json/native-text.ts";
+export { nativeText } from "./json/tree.ts";
 export { parseJson } from "./json/parse.ts";
 export { requiredVersionProblem } from "./source/required-version.ts";
 export { isOverride } from "./source/source-set.ts";

@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
 import type { SourceRange } from "../diagnostics/source.ts";
-import { isIdentifier } from "../values/identifier.ts";
+import { isIdentifier } from "../values/strings.ts";
 
 /** Name of the resource that a step or handler becomes, and of the call that a module becomes: `web__config`. */
 export const resourceName = (circuit: string, member: string): string => `${circuit}__${member}`;

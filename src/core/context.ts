@@ -12,7 +12,7 @@ import type { Value } from "../values/value.ts";
 import type { FirstWrites } from "./apply/first-writes.ts";
 import type { Renewals } from "./apply/renewals.ts";
 import type { RunObjects } from "./apply/run-objects.ts";
-import type { Turns } from "./apply/turns.ts";
+import type { Turns } from "./concurrency.ts";
 import { configuredLogin, type ProviderLogins } from "./hosts/configured-login.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";

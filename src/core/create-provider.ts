@@ -3,8 +3,8 @@
  */
 
 import { setMaxListeners } from "node:events";
+import { PlainError } from "../diagnostics/defect.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { PlainError } from "../diagnostics/unexpected-error.ts";
 import { providerBlock } from "../host/login/index.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../platform/files/boundary.ts";
@@ -18,10 +18,10 @@ import { applyResource } from "./apply/apply-resource.ts";
 import { createFirstWrites } from "./apply/first-writes.ts";
 import { createRenewals } from "./apply/renewals.ts";
 import { createRunObjects } from "./apply/run-objects.ts";
-import { createTurns } from "./apply/turns.ts";
+import { createTurns } from "./concurrency.ts";
 import { type Context, configuredWith } from "./context.ts";
-import { withBecomeAdvice } from "./hosts/become-advice.ts";
 import { createSecrets } from "./hosts/conceal.ts";
+import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { importResource } from "./import/import-resource.ts";
 import { recordPlannedMembers } from "./members/track-members.ts";
 import { plainObject } from "./objects.ts";

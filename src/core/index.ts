@@ -29,18 +29,18 @@ export { createPlannedChanges } from "./plan/planned-changes.ts";
 
 // Helpers with which engines interpret its responses and stored objects.
 export { hostChanged } from "./apply/as-planned.ts";
-export { failureReason } from "./hosts/failure-reason.ts";
+export { failureReason } from "./hosts/host-diagnostics.ts";
 export { hostError, isAboutWholeHost } from "./hosts/host-diagnostics.ts";
 export type { NoLogin } from "../host/login/index.ts";
 export { configuredLogin, type ProviderLogins } from "./hosts/configured-login.ts";
 export { settingsPutBack } from "./plan/put-back.ts";
-export { isUnreachable } from "./hosts/unreachable.ts";
+export { isUnreachable } from "./hosts/ask-host.ts";
 export { namedTarget } from "./import/import-id.ts";
 export { decodePrivate, lastApplied } from "./stored/private-data.ts";
 export { upgradeState } from "./stored/upgrade-state.ts";
 
 // Conflicts between instances that manage the same object.
-export { contradictions } from "./objects/contradictions.ts";
+export { contradictions } from "./objects/held-objects.ts";
 export { createHeldObjects, type HeldObjects } from "./objects/held-objects.ts";
 export { type Holder, wantedSettings } from "./objects/holder.ts";
 export { identified } from "./objects/same-object.ts";
@@ -48,9 +48,9 @@ export { identified } from "./objects/same-object.ts";
 // Removals and adoptions that involve more than one instance, or that delete data.
 export { memberNames } from "./members/track-members.ts";
 export { adoptionKeys, plansAdoption } from "./objects/adoption.ts";
-export { configuredWithId } from "./objects/configured-with-id.ts";
+export { configuredWithId } from "./objects/object-claims.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss.ts";
-export { hasIdentityError } from "./objects/has-identity-error.ts";
+export { hasIdentityError } from "./objects/data-loss.ts";
 export {
   findRetentions,
   isRespelled,

@@ -3,7 +3,9 @@
  * variable files all values not known to be harmless. It scans instead of parsing, because excerpts often come from files with
  * syntax errors.
  */
-import { isIdentifier } from "../values/identifier.ts";
+import { isIdentifier } from "../values/strings.ts";
+import type { Diagnostic } from "./diagnostic.ts";
+import { createHiddenTexts } from "./hidden-texts.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
 import { type Token, tokensOf } from "./tokens.ts";
 
@@ -214,4 +216,17 @@ function merged(spans: readonly Span[]): readonly Span[] {
     if (span.start >= (found.at(-1)?.end ?? 0)) found.push(span);
   }
   return found;
+}
+
+/** Masks in a message the values that its source excerpt masks. Otherwise `password = hunter2` would be quoted as an unknown reference. */
+export function withoutConcealed(diagnostic: Diagnostic): Diagnostic {
+  const { range, summary, detail } = diagnostic;
+  const texts = range === undefined ? [] : concealedTexts(range);
+  if (texts.length === 0) return diagnostic;
+  const hidden = createHiddenTexts("(sensitive value)", 1);
+  for (const text of texts) {
+    hidden.add(text);
+    hidden.add(`"${text}"`);
+  }
+  return { ...diagnostic, summary: hidden.hide(summary), detail: hidden.hide(detail) };
 }

@@ -2,7 +2,8 @@
  * @module The form in which every layer reports problems: what is wrong, where, and what to do about it.
  */
 import type { Path } from "../values/path.ts";
-import type { SourceRange } from "./source.ts";
+import { quoted } from "./quoted.ts";
+import type { SourceFile, SourceRange } from "./source.ts";
 
 export type Severity = "error" | "warning";
 
@@ -76,3 +77,48 @@ export const withStoredCode = (
   ...stored,
   code: stored.code ?? "saved-diagnostic",
 });
+
+/** Receives a diagnostic. It never throws. */
+export type Report = (diagnostic: Diagnostic) => void;
+
+/** Diagnostics without a location first, then file by file from the top down, those of other files last; a stable order. */
+export function inFileOrder(
+  diagnostics: readonly Diagnostic[],
+  files: readonly SourceFile[],
+): readonly Diagnostic[] {
+  const order = new Map(files.map((file, index) => [file, index]));
+  const fileOf = ({ range }: Diagnostic) =>
+    range === undefined ? -1 : (order.get(range.file) ?? files.length);
+  return [...diagnostics].sort(
+    (a, b) => fileOf(a) - fileOf(b) || (a.range?.start ?? 0) - (b.range?.start ?? 0),
+  );
+}
+
+/** More hosts than this are counted. */
+const mostHosts = 20;
+
+/**
+ * Appends to a diagnostic's detail the other hosts that have the same problem.
+ *
+ * @param detail the detail for one host
+ * @param others the names of the other hosts, in the order of reporting; not empty
+ */
+export function sameOn(detail: string, others: readonly string[]): string {
+  const named = others.slice(0, mostHosts).join(", ");
+  const more = others.length > mostHosts ? ` and ${others.length - mostHosts} more` : "";
+  const count = others.length === 1 ? "1 more host" : `${others.length} more hosts`;
+  return `${detail}\n\nThe same on ${count}: ${named}${more}.`.trimStart();
+}
+
+/**
+ * Returns the error for a part of the language that this version does not support.
+ *
+ * @param where the enclosing block, such as `a circuit`
+ */
+export const notYet = (name: string, where: string, range: SourceRange): Diagnostic =>
+  errorDiagnostic(
+    "unsupported-feature",
+    `${quoted(name)} is not supported by this version`,
+    `${quoted(name)} in ${where} belongs to the language, but this version of Conn3x does not act on it. Remove it.`,
+    { range },
+  );

@@ -3,7 +3,7 @@
  *
  * They are found by scanning the text, not by parsing: diagnostics about files that do not parse show them, too.
  */
-import { identifierPattern } from "../values/identifier.ts";
+import { identifierPattern } from "../values/strings.ts";
 import type { SourceFile } from "./source.ts";
 
 interface OpenBlock {

@@ -3,11 +3,11 @@
  * Source: https://opentofu.org/docs/cli/commands/validate/#json-output-format
  */
 
+import { withoutConcealed } from "./concealed.ts";
 import type { Diagnostic, Severity } from "./diagnostic.ts";
 import { contextOf } from "./render.ts";
 import { showing, startOfLine } from "./snippet.ts";
 import type { Position, SourceRange } from "./source.ts";
-import { withoutConcealed } from "./without-concealed.ts";
 
 export interface ValidateJson {
   readonly format_version: "1.0";

@@ -3,12 +3,12 @@
  */
 import type { Colors } from "picocolors/types";
 import { formatPath } from "../values/path.ts";
+import { withoutConcealed } from "./concealed.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 import { enclosingBlocks } from "./enclosing-blocks.ts";
 import { snippetLines } from "./snippet.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
 import { shortWords, visible, visibleLine, wrap } from "./visible.ts";
-import { withoutConcealed } from "./without-concealed.ts";
 
 export interface RenderOptions {
   readonly colors: Colors;

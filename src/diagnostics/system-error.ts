@@ -3,7 +3,7 @@
  * Source for the meanings: errno(3).
  */
 import { getSystemErrorMap } from "node:util";
-import { unexpectedLocation } from "./unexpected-error.ts";
+import { unexpectedLocation } from "./defect.ts";
 
 const words: Readonly<Record<string, string>> = {
   E2BIG: "it would get more arguments than the system takes",
@@ -66,4 +66,21 @@ export function systemErrorSentence(error: unknown): string {
   const text = `${systemErrorText(error)}.`;
   const todo = systemErrorAdvice(error);
   return todo === "" ? text : `${text} ${todo}`;
+}
+
+/**
+ * `no such file or directory` for `ENOENT: no such file or directory, open '/x'`. What the system did not say is not
+ * shown: other errors may quote what they were given.
+ */
+export function systemReason(error: unknown): string {
+  const { errno, syscall, message } = error as Partial<NodeJS.ErrnoException>;
+  const known = errno === undefined ? undefined : getSystemErrorMap().get(errno);
+  if (known !== undefined) return known[1];
+  return syscall !== undefined && message !== undefined ? message : unexpectedLocation(error);
+}
+
+/** Whether the system lacks something that others may give back: open files, processes, memory. */
+export function isShortage(error: unknown): boolean {
+  const { code, info } = error as { readonly code?: unknown; readonly info?: { readonly code?: unknown } };
+  return [code, info?.code].some((name) => ["EMFILE", "ENFILE", "EAGAIN", "ENOMEM"].includes(String(name)));
 }

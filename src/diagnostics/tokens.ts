@@ -1,7 +1,7 @@
 /**
  * @module A rough scan of a configuration's words, for what must work on text that does not parse.
  */
-import { identifierPattern } from "../values/identifier.ts";
+import { identifierPattern } from "../values/strings.ts";
 
 export interface Token {
   readonly kind: "word" | "string" | "number" | "heredoc" | "comment" | "newline" | "sign";

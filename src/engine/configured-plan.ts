@@ -11,7 +11,7 @@ import { convert, isConversionError } from "../values/convert.ts";
 import { markPaths } from "../values/marks.ts";
 import { at } from "../values/path.ts";
 import { sensitiveIn } from "../values/schema/sensitive-parts.ts";
-import { textsOf } from "../values/secrets/texts.ts";
+import { textsOf } from "../values/secrets/secret-registry.ts";
 import { nullValue, type Value } from "../values/value.ts";
 import { getPath } from "../values/walk.ts";
 import { functionsFor } from "./evaluate/names/functions.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Addresses of resources and instances as people write them: `module.a["x"].conn3x_file.web__config["web1"]`.
  */
-import { identifierPattern } from "./identifier.ts";
+import { identifierPattern } from "./strings.ts";
 
 /** Key of an instance or of a module's instance: of `for_each` (string), of `count` (number), or none. */
 export type InstanceKey = string | number | undefined;
@@ -143,3 +143,25 @@ function keyOf(text: string): string | number | null {
 /** How references name a type: `conn3x_file`, or `data.conn3x_file` for a data source. */
 export const typeAddress = ({ mode, type }: { readonly mode?: "data"; readonly type: string }): string =>
   mode === "data" ? `data.${type}` : type;
+
+/** The key of a step's instance: its host, and its key in the step's own `for_each` if there is one. */
+export interface HostKey {
+  /** Name of the host. */
+  readonly host: string;
+  /** The key in the step's own `for_each`; undefined for a step without one. */
+  readonly own: string | undefined;
+}
+
+/** `web1`, or `web1/curl`. */
+export const hostKeyText = ({ host, own }: HostKey): string => (own === undefined ? host : `${host}/${own}`);
+
+/**
+ * What the text of a key says. Only for what nothing else is left of: instances in a state that are not configured, and
+ * keys within stored values. A host's name has no slash in it.
+ */
+export function storedHostKey(key: string): HostKey {
+  const slash = key.indexOf("/");
+  return slash === -1
+    ? { host: key, own: undefined }
+    : { host: key.slice(0, slash), own: key.slice(slash + 1) };
+}

@@ -7,7 +7,7 @@
 import { BigFloat } from "./big-float.ts";
 import { Unknown, type Value } from "./data.ts";
 import { valuesEqual } from "./equal.ts";
-import { goQuote } from "./go-quote.ts";
+import { goQuote } from "./strings.ts";
 
 /** The order of two strings by their UTF-8 bytes, which is their order by code points. */
 export function compareText(a: string, b: string): number {

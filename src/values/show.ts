@@ -2,8 +2,8 @@
  * @module A value as OpenTofu's console prints it: HCL that evaluates to the value again, as far as there is some.
  */
 import { BigFloat } from "./big-float.ts";
-import { goQuote } from "./go-quote.ts";
 import { compareText, sortedEntries } from "./set-order.ts";
+import { goQuote } from "./strings.ts";
 import type { Type } from "./type.ts";
 import { friendlyName } from "./type-text.ts";
 import { isMarked, Unknown, type Value } from "./value.ts";

@@ -1,8 +1,9 @@
 /**
  * @module Types as people read them: in a message, and as a type expression.
  */
-import { isIdentifier } from "./identifier.ts";
+
 import { compareText } from "./set-order.ts";
+import { isIdentifier } from "./strings.ts";
 import type { Type } from "./type.ts";
 
 /** The name for a sentence, as OpenTofu's messages have it: `list of string`, `object`. `any` is `dynamic`. */

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { keptOnRemoval } from "../../src/core/apply/keeps.ts";
+import { keptOnRemoval } from "../../src/core/objects/removes-object.ts";
 import { noPrivateData } from "../../src/core/stored/private-data.ts";
 import { kinds } from "../../src/resources/index.ts";
 import type { LifeCase } from "../../src/sdk/testing/life-case.ts";

@@ -5,7 +5,7 @@
 import { expect, test } from "vitest";
 import { providerSchema } from "../../src/core/create-provider.ts";
 import { demoStage } from "../../src/sdk/testing/demo-stage.ts";
-import { ownableSettings } from "../../src/values/schema/ownable.ts";
+import { ownableSettings } from "../../src/values/schema/attribute-flags.ts";
 import { ownedCases } from "./kinds.ts";
 import { ownershipSuite } from "./ownership-suite.ts";
 

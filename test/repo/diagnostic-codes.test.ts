@@ -33,7 +33,7 @@ describe("diagnostic codes", () => {
 
 /** The source files that may search a summary or detail, each with the reason. */
 const allowedMatches: Readonly<Record<string, string>> = {
-  "src/core/hosts/become-advice.ts": "It searches for messages of the C library, systemd and polkit.",
+  "src/core/hosts/host-diagnostics.ts": "It searches for messages of the C library, systemd and polkit.",
   "src/engine/external/plan/located-errors.ts":
     "It searches the engine's error for a string from compiled HCL.",
   "src/engine/external/program/complaint.ts": "It splits the engine's summaries into lines.",

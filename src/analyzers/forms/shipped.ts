@@ -1,7 +1,7 @@
 /**
  * @module The analyzers that come with Conn3x.
  */
-import { unexpectedLocation } from "../../diagnostics/unexpected-error.ts";
+import { unexpectedLocation } from "../../diagnostics/defect.ts";
 import { type OpenAnalyzer, runRules } from "../open-analyzer.ts";
 import { cronWithoutMailto } from "../rules/cron-without-mailto.ts";
 import { databaseRestart } from "../rules/database-restart.ts";

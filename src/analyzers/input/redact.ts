@@ -6,7 +6,7 @@ import type { Plan, PlannedChange } from "../../engine/index.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
 import { markPaths, unmarkDeep, withMark } from "../../values/marks.ts";
 import { within } from "../../values/path.ts";
-import { textsOf } from "../../values/secrets/texts.ts";
+import { textsOf } from "../../values/secrets/secret-registry.ts";
 import { isNull, isUnknown, stringValue, type Value } from "../../values/value.ts";
 import { rebuild } from "../../values/walk.ts";
 

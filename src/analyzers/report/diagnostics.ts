@@ -3,7 +3,7 @@
  */
 import { fileAndLine } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { sameOn } from "../../diagnostics/same-on.ts";
+import { sameOn } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { type Analysis, type Finding, openFindings } from "../finding.ts";
 

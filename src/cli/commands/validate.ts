@@ -3,8 +3,7 @@
  */
 
 import { allDirectories, loadConfiguration } from "../../compiler/index.ts";
-import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { inFileOrder } from "../../diagnostics/file-order.ts";
+import { hasErrors, inFileOrder } from "../../diagnostics/diagnostic.ts";
 import { validateJson } from "../../diagnostics/json.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Context, ExitCode } from "../command.ts";

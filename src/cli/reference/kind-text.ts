@@ -4,7 +4,7 @@
 
 import { displayWidth, wrap } from "../../diagnostics/visible.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
-import { whyNotOwnable } from "../../values/schema/ownable.ts";
+import { whyNotOwnable } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
 import { friendlyConstraint } from "../../values/type-text.ts";
 import { firstSentence, handlerBlock, isFacts } from "./kind-page.ts";

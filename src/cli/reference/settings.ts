@@ -1,7 +1,7 @@
 /**
  * @module The settings of a kind as tables: arguments, and attributes to refer to.
  */
-import { whyNotOwnable } from "../../values/schema/ownable.ts";
+import { whyNotOwnable } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { friendlyConstraint } from "../../values/type-text.ts";
 import { code, table } from "./markdown.ts";

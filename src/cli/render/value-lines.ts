@@ -4,8 +4,8 @@
 
 import { isBinary } from "../../diagnostics/visible.ts";
 import { BigFloat } from "../../values/big-float.ts";
-import { isIdentifier } from "../../values/identifier.ts";
 import type { Path, PathStep } from "../../values/path.ts";
+import { isIdentifier } from "../../values/strings.ts";
 import { isMarked, isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 import { type Line, type LineMark, line } from "./line.ts";

@@ -4,7 +4,7 @@
  */
 import { isAboutWholeHost } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { sameOn } from "../../diagnostics/same-on.ts";
+import { sameOn } from "../../diagnostics/diagnostic.ts";
 import { formatPath } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Terminal } from "./terminal.ts";

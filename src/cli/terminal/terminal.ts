@@ -6,11 +6,10 @@ import { createInterface } from "node:readline/promises";
 import { WriteStream } from "node:tty";
 import pico from "picocolors";
 import type { Colors } from "picocolors/types";
-import { escapeCiCommands, escapeCiCommandsInJson } from "../../diagnostics/ci-commands.ts";
 import { traceOf } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
-import { visible } from "../../diagnostics/visible.ts";
+import { escapeCiCommands, escapeCiCommandsInJson, visible } from "../../diagnostics/visible.ts";
 import { type Output, processOutput } from "./output.ts";
 
 /**

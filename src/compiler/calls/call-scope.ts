@@ -2,8 +2,9 @@
  * @module The meaning of names in a `module` block of a circuit. Its `when` is evaluated for each host; its variables and
  * `for_each` once for all of them.
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CallDeclaration, CircuitDeclaration } from "../declare/declaration.ts";
 import { type Builder, buildAt } from "../lower/build.ts";

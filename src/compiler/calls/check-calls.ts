@@ -1,10 +1,11 @@
 /**
  * @module Whether a directory fits the place where it is called: circuits without hosts in a circuit, all others outside.
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute } from "../../lang/hcl/tree.ts";
 import { fileAndLine } from "../declare/labels.ts";

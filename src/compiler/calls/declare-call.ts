@@ -1,8 +1,9 @@
 /**
  * @module Reads a `module` block in a circuit.
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block } from "../../lang/hcl/tree.ts";
 import { checkFlag } from "../check/literal-values.ts";
 import { declareAllowances } from "../declare/allowances.ts";

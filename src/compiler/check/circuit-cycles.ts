@@ -2,8 +2,8 @@
  * @module Cycles among circuits.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { referencePath } from "../declare/reference-list.ts";

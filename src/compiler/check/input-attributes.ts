@@ -2,10 +2,11 @@
  * @module Attributes in a module's input that the type of its variable does not have. Conversion drops them silently, so a misspelt
  * optional one gets its default: a firewall rule with `form` for `from` would be open to everybody.
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import { typeConstraint } from "../../lang/eval/type-constraint.ts";
 import type { Expression, ObjectItem } from "../../lang/hcl/tree.ts";
 import type { Type } from "../../values/type.ts";

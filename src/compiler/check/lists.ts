@@ -2,8 +2,8 @@
  * @module Reports lists and other values where a map or set is needed: the elements of a list have no names.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { isCertainString } from "../hosts/literal.ts";

@@ -3,8 +3,8 @@
  * to the evaluation.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { isNullLiteral, literalString } from "../hosts/literal.ts";
 

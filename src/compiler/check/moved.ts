@@ -3,8 +3,8 @@
  * OpenTofu refuses them, too. Source: https://opentofu.org/docs/language/modules/develop/refactoring/
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import { formatAddress, moduleText } from "../../values/address.ts";
 import { fileAndLine } from "../declare/labels.ts";
 import type { Address, Moved } from "../model.ts";

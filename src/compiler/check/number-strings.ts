@@ -1,11 +1,12 @@
 /**
  * @module Warns about number literals that lose digits when they are converted to a string: `version = 1.10` is "1.1".
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { BigFloat } from "../../values/big-float.ts";
-import { hasRedundantZeros } from "../../values/redundant-zeros.ts";
+import { hasRedundantZeros } from "../../values/strings.ts";
 import type { Type } from "../../values/type.ts";
 
 /**

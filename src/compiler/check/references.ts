@@ -6,8 +6,8 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { nearest, suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { brokenRoot } from "../../lang/hcl/parse/broken.ts";
 import type { AttributeAccess, Expression, Variable } from "../../lang/hcl/tree.ts";
+import { brokenRoot } from "../../lang/hcl/tree.ts";
 import { typeAddress } from "../../values/address.ts";
 import { isGenerated } from "../calls/interface.ts";
 import { expressionsOf, iteratorsIn } from "../lower/expressions.ts";

@@ -2,7 +2,7 @@
  * @module Reports hosts that are sensitive as a whole: a `for_each` shows its keys, so they cannot be used in one.
  */
 
-import type { Report } from "../../diagnostics/report.ts";
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { sensitiveHosts } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { answersOfLocals } from "../hosts/local-answers.ts";

@@ -3,10 +3,10 @@
  * values are valid is checked when they are known.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { nearest, suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
 import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { readDynamic, typeOfBlocks } from "../declare/dynamic-block.ts";

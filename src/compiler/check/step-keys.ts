@@ -7,8 +7,7 @@ import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { AttributeAccess, IndexAccess } from "../../lang/hcl/tree.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
-import { literalKey } from "../hosts/literal.ts";
-import { literalKeys } from "../hosts/literal-keys.ts";
+import { literalKey, literalKeys } from "../hosts/literal.ts";
 
 /** @param node `step.NAME.x` or `step.NAME[x]` */
 export function wrongKey(step: StepDeclaration, node: AttributeAccess | IndexAccess): Diagnostic | undefined {

@@ -2,10 +2,10 @@
  * @module Collects what the files of a directory declare, by type of block. References are not resolved yet.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import { providerBlock } from "../../host/login/index.ts";
 import type { Block, Body } from "../../lang/hcl/tree.ts";
 import { checkSettings } from "../check/settings.ts";

@@ -1,11 +1,12 @@
 /**
  * @module Reads `allow_findings`: the rules of analyzers that a step, handler, module or circuit may break, and why.
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { isBroken } from "../../lang/hcl/parse/broken.ts";
 import type { Attribute } from "../../lang/hcl/tree.ts";
+import { isBroken } from "../../lang/hcl/tree.ts";
 import { literalKey, literalString } from "../hosts/literal.ts";
 import type { Allowance } from "../model.ts";
 

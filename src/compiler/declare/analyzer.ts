@@ -1,8 +1,9 @@
 /**
  * @module `analyzer` blocks.
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { AnalyzerBlock } from "../model.ts";

@@ -3,8 +3,8 @@
  * settings wherever a login is an object.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import { jumpHostSecrets, jumpHostSettingNames, jumpHostWithoutAddress } from "../../host/login/index.ts";
 import type { Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
 import { isNullLiteral, literalKey } from "../hosts/literal.ts";

@@ -2,11 +2,10 @@
  * @module Splits a block's body into the attributes and blocks that are allowed there, and reports all others.
  */
 
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Report } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, notYet } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
-import { notYet } from "../../diagnostics/not-yet.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
 import { isNullLiteral } from "../hosts/literal.ts";

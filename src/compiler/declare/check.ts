@@ -2,8 +2,8 @@
  * @module `check` blocks.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
 import type { Check } from "../model.ts";
 import { readBody } from "./body-reader.ts";

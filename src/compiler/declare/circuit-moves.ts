@@ -2,9 +2,9 @@
  * @module `moved` blocks in a circuit: renamed steps, handlers, modules and hosts, or the circuit itself.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import { mayHave } from "../source/gaps.ts";

@@ -2,8 +2,8 @@
  * @module Reads a `circuit` block.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
 import { declareCall } from "../calls/declare-call.ts";
 import type { Configuration } from "../model.ts";

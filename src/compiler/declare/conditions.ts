@@ -2,8 +2,8 @@
  * @module Blocks that have a condition: `validation`, `assert`, `precondition`, `postcondition`.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { references } from "../../lang/eval/references.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
@@ -54,4 +54,22 @@ export function required(
     );
   }
   return found;
+}
+
+const lifecycleArguments = [
+  "create_before_destroy",
+  "prevent_destroy",
+  "ignore_changes",
+  "replace_triggered_by",
+];
+const lifecycleBlocks = ["precondition", "postcondition"];
+
+/** Reports unknown arguments and blocks in a `lifecycle` block, and checks its conditions. OpenTofu defines their meaning. */
+export function checkLifecycle(block: Block, report: Report): void {
+  const content = readBody(
+    block.body,
+    { where: "lifecycle", attributes: lifecycleArguments, blocks: lifecycleBlocks },
+    report,
+  );
+  for (const condition of content.blocks) declareCondition(condition, `a ${condition.type}`, report);
 }

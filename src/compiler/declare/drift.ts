@@ -2,12 +2,12 @@
  * @module The `drift` block of a step, which becomes a block of its resource.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
-import { ownableSettings, whyNotOwnable } from "../../values/schema/ownable.ts";
+import { ownableSettings, whyNotOwnable } from "../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { checkSettings } from "../check/settings.ts";
 import { literalString } from "../hosts/literal.ts";

@@ -3,8 +3,9 @@
  *
  * Source: OpenTofu's documentation, "dynamic Blocks".
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { iteratorName } from "../lower/expressions.ts";
 import { readBody } from "./body-reader.ts";

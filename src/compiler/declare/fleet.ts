@@ -2,8 +2,8 @@
  * @module How a circuit goes through its hosts: `rollout`, `order`, `on_failure`, `on_host_gone`, `on_unreachable`.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block } from "../../lang/hcl/tree.ts";
 import { checkAmount, checkDuration } from "../check/literal-values.ts";
 import { literalString } from "../hosts/literal.ts";

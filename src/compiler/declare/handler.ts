@@ -2,8 +2,8 @@
  * @module Reads a `handler` block.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
 import { declareAllowances } from "./allowances.ts";
 import { readBody } from "./body-reader.ts";

@@ -2,10 +2,10 @@
  * @module Finds the one kind block of a step or handler.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
 import { templateStep } from "../../resources/index.ts";
 import { factsType } from "../names.ts";

@@ -2,12 +2,12 @@
  * @module Labels of blocks: the names of circuits, steps, handlers, variables, outputs.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block, Label } from "../../lang/hcl/tree.ts";
-import { isIdentifier } from "../../values/identifier.ts";
+import { isIdentifier } from "../../values/strings.ts";
 import { nameProblem } from "../names.ts";
 
 /** The label of a circuit, step or handler, if it is a valid name; anything else is reported. */

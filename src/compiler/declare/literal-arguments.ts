@@ -2,8 +2,8 @@
  * @module Arguments that are needed before anything is evaluated, and so have to be literals.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 

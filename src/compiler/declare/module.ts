@@ -2,18 +2,17 @@
  * @module `module` blocks.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { isGenerated } from "../calls/interface.ts";
 import { checkInputAttributes } from "../check/input-attributes.ts";
 import { literalKind } from "../check/literal-values.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { Configuration, ModuleCall } from "../model.ts";
-import { moduleSource } from "../source/module-source.ts";
-import { readyMadeName } from "../source/ready-made.ts";
+import { moduleSource, readyMadeName } from "../source/module-source.ts";
 import { singleName } from "./labels.ts";
 import { referenceAddresses } from "./resource.ts";
 

@@ -2,8 +2,8 @@
  * @module `moved`, `removed` and `import` blocks.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { readAddress } from "../address.ts";
 import type { Address, Import, Moved, Removed } from "../model.ts";

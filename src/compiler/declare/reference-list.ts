@@ -2,8 +2,8 @@
  * @module Lists of references, such as `depends_on`.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
 
 /** The names of a reference without its indices: `["aws_instance", "web"]`. */

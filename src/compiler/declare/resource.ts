@@ -2,20 +2,20 @@
  * @module Hand-written `resource "conn3x_…"` and `data "conn3x_…"` blocks.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block, Expression, Label } from "../../lang/hcl/tree.ts";
 import { dataSources } from "../../resources/index.ts";
 import { typeAddress } from "../../values/address.ts";
-import { isIdentifier } from "../../values/identifier.ts";
+import { isIdentifier } from "../../values/strings.ts";
 import { checkSettings } from "../check/settings.ts";
 import { outsideAddress, outsideItems } from "../lower/dependencies.ts";
 import type { Resource } from "../model.ts";
 import { onlyOne } from "./body-reader.ts";
+import { checkLifecycle } from "./conditions.ts";
 import type { KindRegistry } from "./declaration.ts";
-import { checkLifecycle } from "./lifecycle.ts";
 import { referenceList, referencePath } from "./reference-list.ts";
 
 const metaArguments: readonly string[] = ["for_each", "count", "depends_on"];

@@ -2,10 +2,10 @@
  * @module `run_on`: the other host that a step runs on, by its name in the circuit or as a login of its own.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { allHosts } from "../calls/interface.ts";
 import { literalKind } from "../check/literal-values.ts";

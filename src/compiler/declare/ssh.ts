@@ -2,8 +2,8 @@
  * @module Reads how a circuit, step or handler logs in: `ssh { … }` or `ssh = …`.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import {
   adviceOf,
   checkJumpHosts,

@@ -2,8 +2,8 @@
  * @module Reads a `step` block.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { checkAttempts, checkDuration, checkFlag } from "../check/literal-values.ts";
 import { literalString } from "../hosts/literal.ts";
@@ -11,10 +11,10 @@ import type { Retries } from "../model.ts";
 import { declareAllowances } from "./allowances.ts";
 import { taskKeywords } from "./ansible-keywords.ts";
 import { type BodyRules, onlyOne, readBody } from "./body-reader.ts";
+import { checkLifecycle } from "./conditions.ts";
 import type { KindRegistry, Notification, StepDeclaration } from "./declaration.ts";
 import { declareKind } from "./kind.ts";
 import { nameLabel } from "./labels.ts";
-import { checkLifecycle } from "./lifecycle.ts";
 import { referenceList } from "./reference-list.ts";
 import { declareSsh } from "./ssh.ts";
 import { declareTags } from "./tags.ts";

@@ -1,11 +1,12 @@
 /**
  * @module Reads `tags`: the names by which `-tags` and `-skip-tags` choose steps.
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
-import { isBroken } from "../../lang/hcl/parse/broken.ts";
 import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
+import { isBroken } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 
 /** The tags of a step or module, each once; none without the argument. Wrong ones are reported and left out. */

@@ -1,8 +1,9 @@
 /**
  * @module Rewrites the block of a `template` step as that of a `file`.
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block } from "../../lang/hcl/tree.ts";
 import { templateStep } from "../../resources/index.ts";
 import { checkSettings } from "../check/settings.ts";

@@ -2,9 +2,9 @@
  * @module `locals` and `output` blocks.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
 import type { NamedExpression, Output } from "../model.ts";
 import { readBody } from "./body-reader.ts";

@@ -4,7 +4,7 @@
 import type { Attribute, Block, Body, Expression, Label } from "../../lang/hcl/tree.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import type { Address, ModuleCall, Moved, NamedExpression, Output, Resource, Variable } from "../model.ts";
-import { compiledSource } from "../source/ready-made.ts";
+import { compiledSource } from "../source/module-source.ts";
 
 /** `resource "TYPE" "NAME" { … }`: `for_each` and `count` first, `depends_on` last. */
 export function resourceBlock(resource: Resource): Block {

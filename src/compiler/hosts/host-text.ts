@@ -2,9 +2,9 @@
  * @module What the text of a circuit shows of its hosts: names, addresses and settings.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import {
   badHostName,
   checkHost,

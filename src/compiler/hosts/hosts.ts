@@ -5,8 +5,8 @@
  * everything else goes through `try`.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import {
   hostNamePattern,
   jumpHostSettingNames,

@@ -60,3 +60,24 @@ export const isNullLiteral = (expression: Expression): boolean =>
   expression.kind === "parentheses"
     ? isNullLiteral(expression.inner)
     : expression.kind === "keyword" && expression.value === null;
+
+/** The keys of `toset(["a", "b"])`, `["a"]` or `{ a = … }`; undefined for other expressions. */
+export function literalKeys(expression: Expression): readonly string[] | undefined {
+  switch (expression.kind) {
+    case "parentheses":
+      return literalKeys(expression.inner);
+    case "call":
+      return expression.name === "toset" && expression.args.length === 1
+        ? literalKeys(expression.args[0]!)
+        : undefined;
+    case "tuple":
+      return uniqueIfAllKnown(expression.items.map(literalString));
+    case "object":
+      return uniqueIfAllKnown(expression.items.map(({ key }) => literalKey(key)));
+    default:
+      return undefined;
+  }
+}
+
+const uniqueIfAllKnown = (keys: readonly (string | undefined)[]): readonly string[] | undefined =>
+  keys.every((key) => key !== undefined) ? [...new Set(keys)] : undefined;

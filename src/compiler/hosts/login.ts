@@ -6,7 +6,7 @@
  * What none of them sets is left out, and the provider's defaults apply.
  */
 
-import type { Report } from "../../diagnostics/report.ts";
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import {
   isJumpPathSetting,

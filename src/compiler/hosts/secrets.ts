@@ -5,8 +5,8 @@
  * A module cannot configure the provider: it uses the entries of the circuit that calls it, and can have no secrets of its own.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import {
   entryMember,

@@ -4,12 +4,12 @@
  * Source: HCL JSON Syntax Specification, "Structural Elements".
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { SourceFile, SourceRange } from "../../diagnostics/source.ts";
-import { brokenAt } from "../../lang/hcl/parse/broken.ts";
 import type { Attribute, Block, Body, Label } from "../../lang/hcl/tree.ts";
+import { brokenAt } from "../../lang/hcl/tree.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import { buildAt } from "../lower/build.ts";
 import { jsonExpression } from "./expression.ts";

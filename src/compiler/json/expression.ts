@@ -4,12 +4,11 @@
  * Source: HCL JSON Syntax Specification, "Expressions".
  */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
+import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../diagnostics/source.ts";
 import { parseExpression, parseTemplate } from "../../lang/hcl/parse/parse.ts";
 import type { Expression, ObjectItem, Template } from "../../lang/hcl/tree.ts";
-import { isIdentifier } from "../../values/identifier.ts";
+import { isIdentifier } from "../../values/strings.ts";
 import { buildAt } from "../lower/build.ts";
 import type { AttributeForm } from "./forms.ts";
 import type { JsonNode, JsonString } from "./tree.ts";

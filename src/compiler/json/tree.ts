@@ -2,6 +2,7 @@
  * @module A JSON tree with the position of every node.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { quote } from "../../lang/hcl/print/quote.ts";
 
 export type JsonNode = JsonObject | JsonArray | JsonString | JsonNumber | JsonKeyword;
 
@@ -35,4 +36,20 @@ export interface JsonNumber extends SourceRange {
 export interface JsonKeyword extends SourceRange {
   readonly kind: "keyword";
   readonly value: true | false | null;
+}
+
+/** Returns a JSON value in HCL's native syntax. Numbers keep all their digits, and strings are not templates. */
+export function nativeText(node: JsonNode): string {
+  switch (node.kind) {
+    case "object":
+      return `{${node.members.map(({ key, value }) => `${quote(key.value)}=${nativeText(value)}`).join(",")}}`;
+    case "array":
+      return `[${node.items.map(nativeText).join(",")}]`;
+    case "string":
+      return quote(node.value);
+    case "number":
+      return node.text;
+    case "keyword":
+      return String(node.value);
+  }
 }

@@ -3,7 +3,6 @@
  * about a generated node points to what the user wrote.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { brokenAt } from "../../lang/hcl/parse/broken.ts";
 import type {
   Attribute,
   Block,
@@ -14,6 +13,7 @@ import type {
   Template,
   TemplatePart,
 } from "../../lang/hcl/tree.ts";
+import { brokenAt } from "../../lang/hcl/tree.ts";
 
 const noStrip = { left: false, right: false };
 

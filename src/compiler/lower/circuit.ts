@@ -2,12 +2,12 @@
  * @module Lowers a circuit to a local value with its hosts, a resource for each step and handler, and a call for each module.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
-import { isBroken } from "../../lang/hcl/parse/broken.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
+import { isBroken } from "../../lang/hcl/tree.ts";
 import { calledHosts } from "../calls/called-side.ts";
 import { lowerCall } from "../calls/lower-call.ts";
 import { checkNoLists } from "../check/lists.ts";

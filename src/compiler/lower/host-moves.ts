@@ -1,8 +1,8 @@
 /**
  * @module A renamed host as a move for each instance on it, in the steps, handlers and modules of its circuit.
  */
-import { hostKeyText } from "../../values/host-key.ts";
-import { literalKeys } from "../hosts/literal-keys.ts";
+import { hostKeyText } from "../../values/address.ts";
+import { literalKeys } from "../hosts/literal.ts";
 import type { Address, ModuleCall, Moved, Resource } from "../model.ts";
 
 type RenamedHost = Required<Pick<Moved, "hosts" | "range">>;

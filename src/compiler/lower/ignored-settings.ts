@@ -3,7 +3,7 @@
  * the host's value as if it were configured: without this, a change by hand would look like an edit, and handlers would run.
  */
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
-import { ownableSettings } from "../../values/schema/ownable.ts";
+import { ownableSettings } from "../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { buildAt } from "./build.ts";
 

@@ -7,10 +7,10 @@
  * (of a step that is skipped, or that runs on one host only) do no harm: less is removed.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
-import { allBelow, fillPath } from "../../values/schema/derived-path.ts";
+import { allBelow, fillPath } from "../../values/schema/attribute-flags.ts";
 import type { Occupies } from "../../values/schema/schema.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal.ts";

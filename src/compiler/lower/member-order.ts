@@ -1,8 +1,9 @@
 /**
  * @module The order in which the steps, modules and handlers of a circuit run (C6, C8).
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import {
   type CallDeclaration,
   type CircuitDeclaration,

@@ -2,8 +2,8 @@
  * @module Lowers a step or handler to a resource.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block, Body, Expression } from "../../lang/hcl/tree.ts";
 import { withinCaller } from "../calls/interface.ts";
 import { checkSettings } from "../check/settings.ts";
@@ -18,7 +18,7 @@ import {
 import { checkDrift } from "../declare/drift.ts";
 import { runOnLogin } from "../declare/run-on.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
-import { literalKeys } from "../hosts/literal-keys.ts";
+import { literalKeys } from "../hosts/literal.ts";
 import { hostLogin, type LoginHost, loginBlock } from "../hosts/login.ts";
 import type { CircuitSecrets } from "../hosts/secrets.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";

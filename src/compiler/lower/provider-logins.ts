@@ -2,8 +2,8 @@
  * @module Adds the login secrets of all circuits to the provider's configuration.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { buildAt } from "./build.ts";
 

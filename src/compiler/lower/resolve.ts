@@ -2,9 +2,9 @@
  * @module Replaces `host`, `each`, `step`, `handler` and the modules of its circuit in a step or handler by expressions of plain OpenTofu.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { AttributeAccess, Body, Expression, IndexAccess } from "../../lang/hcl/tree.ts";
 import { wrongKey } from "../check/step-keys.ts";

@@ -6,10 +6,26 @@
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
-import { instancesMeant, onlyInstancesMeant } from "../host-instances.ts";
 import { resourceName } from "../names.ts";
 import type { Builder } from "./build.ts";
 import type { Scope } from "./scope.ts";
+
+/**
+ * The root of `instances on host["conn3x_package.web__tools"]["web1"]`: a map of the instances on a host by their own keys.
+ * HCL has no such name. It occurs only in the meaning of a `Meant` expression, and the embedded engine resolves it.
+ */
+export const onHostRoot = "instances on host";
+
+/** `instances by own key["conn3x_package.web__tools"]`: of a step that is on one host only. */
+export const byOwnKeyRoot = "instances by own key";
+
+/** @param resource its address within the module */
+export const instancesMeant = (resource: string, host: Expression, build: Builder): Expression =>
+  build.index(build.index(build.path(onHostRoot), build.string(resource)), host);
+
+/** @param resource its address within the module */
+export const onlyInstancesMeant = (resource: string, build: Builder): Expression =>
+  build.index(build.path(byOwnKeyRoot), build.string(resource));
 
 /** What resolving references to steps needs. */
 type Viewpoint = Pick<Scope, "circuit" | "hostName">;

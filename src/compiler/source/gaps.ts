@@ -3,8 +3,8 @@
  * the first.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { isBroken } from "../../lang/hcl/parse/broken.ts";
 import type { Block, Body } from "../../lang/hcl/tree.ts";
+import { isBroken } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 
 /** Blocks whose items are independent of each other: a gap among them does not affect the others. */

@@ -13,9 +13,16 @@ import { compileSources } from "../compile.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import type { Configuration } from "../model.ts";
 import { readHeader } from "../outputs/generated.ts";
-import { isLocalSource, moduleSource, sourceOf } from "./module-source.ts";
+import {
+  checkReadyMade,
+  compiledSource,
+  isLocalSource,
+  moduleSource,
+  readyMadeDirectory,
+  readyMadeName,
+  sourceOf,
+} from "./module-source.ts";
 import { parseSources } from "./parse-sources.ts";
-import { checkReadyMade, compiledSource, readyMadeDirectory, readyMadeName } from "./ready-made.ts";
 import { isOverride, sourceForm, sourceNames } from "./source-set.ts";
 
 export interface LoadOptions {

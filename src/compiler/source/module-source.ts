@@ -1,9 +1,18 @@
 /**
- * @module The source of a `module` block.
+ * @module The `source` of a `module` block: a local directory, a remote address, or a ready-made circuit (`conn3x//NAME`).
+ *
+ * Ready-made circuits are read from the installed package and compiled into the caller's directory. They consist only of circuit
+ * files, because templates would not be copied there.
  */
+
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { didYouMean } from "../../diagnostics/nearest.ts";
+import { quoted } from "../../diagnostics/quoted.ts";
+import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
-import { compiledSource } from "./ready-made.ts";
 
 /** The expression of `source` in a `module` block. */
 export function sourceOf(block: Block): Expression | undefined {
@@ -19,3 +28,41 @@ export function moduleSource(block: Block): string | undefined {
 
 /** Whether a source needs no fetching: a directory relative to the calling module (`./`, `../`), or a ready-made circuit. */
 export const isLocalSource = (source: string): boolean => /^\.\.?\//.test(compiledSource(source));
+
+const prefix = "conn3x//";
+
+/** `nginx` for `conn3x//nginx`; undefined for any other source. */
+export const readyMadeName = (source: string): string | undefined =>
+  source.startsWith(prefix) ? source.slice(prefix.length) : undefined;
+
+/** The source as OpenTofu and Terraform get it: for a ready-made circuit, the directory of its compiled files. */
+export function compiledSource(source: string): string {
+  const name = readyMadeName(source);
+  return name === undefined ? source : `./conn3x_circuits/${name}`;
+}
+
+/** Where one is installed, seen from this file or from a bundle in `dist`. */
+export const readyMadeDirectory = (name: string): string =>
+  join(__dirname, __filename.endsWith(".ts") ? "../../.." : "..", "circuits", name);
+
+/** Sorted; empty if the program was copied out of its package. */
+export async function readyMadeNames(): Promise<readonly string[]> {
+  const entries = await readdir(readyMadeDirectory("."), { withFileTypes: true }).catch(() => []);
+  return entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).sort();
+}
+
+/** @returns an error if the package has no circuit of this name */
+export async function checkReadyMade(name: string, range?: SourceRange): Promise<Diagnostic | undefined> {
+  const names = await readyMadeNames();
+  if (names.includes(name)) return undefined;
+  const detail =
+    names.length === 0
+      ? `${readyMadeDirectory(".")} is missing or empty. Install Conn3x again.`
+      : `There is no ${quoted(name)}.${didYouMean(name, names)} conn3x circuits list shows all of them.`;
+  return errorDiagnostic(
+    "unknown-ready-made-circuit",
+    "Unknown ready-made circuit",
+    detail,
+    range && { range },
+  );
+}

@@ -1,8 +1,9 @@
 /**
  * @module Logs in anew after a step has changed what a login gets: groups, shell, keys, sudo rules.
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import { type Access, HostError, type Session } from "../../host/ssh/index.ts";
 import type { RenewLogins } from "../../resources/framework/operation.ts";
 

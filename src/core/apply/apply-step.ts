@@ -10,12 +10,12 @@ import { wasSkipped } from "../../revision/skip.ts";
 import { type PlainObject, plainEntries } from "../../values/plain.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
+import { resultOf, settled } from "../concurrency.ts";
 import { type Context, diagnosticOf, sessionFor } from "../context.ts";
 import { recordAppliedMembers } from "../members/track-members.ts";
 import { plainField, plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { type AnyStep, isOurs } from "../read/ours.ts";
-import { resultOf, settled } from "../settled.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-data.ts";
 import {
   decodePrivate,

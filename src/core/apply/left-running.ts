@@ -1,12 +1,13 @@
 /**
  * @module Before work starts on a host, waits for the same work that an interrupted run or another project left running there.
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Runner, RunRequest, Session } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
+import { pause as standardPause } from "../concurrency.ts";
 import { Failure } from "../context.ts";
-import { pause as standardPause } from "./pause.ts";
 import { requestOf } from "./perform.ts";
 
 export interface LeftRunning {

@@ -2,8 +2,8 @@
  * @module Carries out operations on a host, one after another.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import { type Chain, newChain, type RunRequest, type Session } from "../../host/ssh/index.ts";
 import type {
   CommandAnswer,
@@ -13,13 +13,12 @@ import type {
 } from "../../resources/framework/operation.ts";
 import { renewLogins } from "../access/renew-logins.ts";
 import { runTrial } from "../access/trial.ts";
+import { resultOf } from "../concurrency.ts";
 import { Failure } from "../context.ts";
 import { writtenUnless } from "../hosts/ask-host.ts";
-import { operationError } from "../hosts/failure-reason.ts";
-import { isNotPermitted, notPermitted } from "../hosts/not-permitted.ts";
+import { isNotPermitted, notPermitted, operationError } from "../hosts/host-diagnostics.ts";
 import { withSmallContents } from "../series/chain.ts";
 import { concurrentGroups, isChained, isConcurrent, requestsOf } from "../series/operation-groups.ts";
-import { resultOf } from "../settled.ts";
 import { type Done, mayGoOn } from "./host-safety.ts";
 import { put, putNew, type Queueing } from "./put.ts";
 import { waitFor } from "./wait-for.ts";

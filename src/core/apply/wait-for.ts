@@ -4,9 +4,9 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { CommandAnswer, Question, WaitOperation } from "../../resources/framework/operation.ts";
+import { pause as standardPause } from "../concurrency.ts";
 import { Failure } from "../context.ts";
 import { askHost, writtenUnless } from "../hosts/ask-host.ts";
-import { pause as standardPause } from "./pause.ts";
 
 /** Seconds for one answer where the host may be going away: a connection to a host that vanished reports nothing. */
 const longestAnswer = 20;

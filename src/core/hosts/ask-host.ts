@@ -3,7 +3,15 @@
  * and URLs from here.
  */
 
-import { notWritten, type Session, type Written } from "../../host/ssh/index.ts";
+import { raw } from "../../host/shell/script.ts";
+import {
+  HostError,
+  type Login,
+  notWritten,
+  type Session,
+  type SessionPool,
+  type Written,
+} from "../../host/ssh/index.ts";
 import type { CommandAnswer, Question } from "../../resources/framework/operation.ts";
 import { askUrl } from "./ask-url.ts";
 
@@ -48,3 +56,14 @@ export const withoutAnswer: Written = { output: () => "(not shown: what is in fi
 /** Everything, or nothing if the configuration has sensitive values in it. */
 export const writtenUnless = (isQuiet: boolean, purpose: string): Written =>
   isQuiet ? { ...notWritten, purpose } : { purpose };
+
+/** Probes whether a host cannot be reached at all. A host that refuses the login or presents another key counts as reachable. */
+export async function isUnreachable(sessions: SessionPool, login: Login): Promise<boolean> {
+  try {
+    await sessions.session(login).ask(raw(":"), { purpose: "see whether the host answers" });
+    return false;
+  } catch (error) {
+    if (error instanceof HostError) return error.code === "unreachable";
+    throw error;
+  }
+}

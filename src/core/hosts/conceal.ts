@@ -8,8 +8,7 @@ import { createConcealer, type SessionPool } from "../../host/ssh/index.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at, type Path, within } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
-import { registerSensitiveSettings, secretParts } from "../../values/secrets/secret-registry.ts";
-import { textsOf } from "../../values/secrets/texts.ts";
+import { registerSensitiveSettings, secretParts, textsOf } from "../../values/secrets/secret-registry.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
 

@@ -7,8 +7,12 @@ import {
   errorDiagnostic,
   warningDiagnostic,
 } from "../../diagnostics/diagnostic.ts";
+import { isSearchDenied } from "../../host/shell/failure-reasons.ts";
 import type { HostError, HostErrorCode } from "../../host/ssh/index.ts";
-import { isNotPermitted, notPermitted } from "./not-permitted.ts";
+import { fieldsOf } from "../../revision/proposal.ts";
+import { isNull } from "../../values/value.ts";
+import type { ApplyRequest, ApplyResponse } from "../provider.ts";
+import { configuredLogin, type ProviderLogins } from "./configured-login.ts";
 
 const titles: Readonly<Record<HostErrorCode, DiagnosticTitle>> = {
   unreachable: { code: "host-unreachable", summary: "Host does not answer" },
@@ -76,3 +80,63 @@ const sentences = (...parts: readonly string[]): string =>
     .filter((part) => part !== "")
     .map((part) => (/[.!?:)`]$/.test(part) ? part : `${part}.`))
     .join("\n");
+
+export const isNotPermitted = (words: string): boolean => words.includes("Operation not permitted");
+
+/** Advice for root about an immutable file, since the system's own error gives no reason. See chattr(1). */
+export const notPermitted =
+  "If the acting user is root, the file or its directory may be immutable or append-only: lsattr shows it, chattr -i (or -a) takes it off.";
+
+/** The endings of the detail's first line. */
+const headlineEndings = { withOutput: ", and it said:", withoutOutput: "." } as const;
+
+export interface OperationFailure {
+  readonly host: string;
+  /** What the operation does, as a verb phrase: `restart the service web`. */
+  readonly purpose: string;
+  readonly status: number;
+  /** The lines of the operation's output that are shown. */
+  readonly output: readonly string[];
+  /** Lines that follow the output. */
+  readonly advice: readonly string[];
+}
+
+/** Creates the error for an operation that ended with a non-zero status. */
+export function operationError({ host, purpose, status, output, advice }: OperationFailure): Diagnostic {
+  const ending = output.length === 0 ? headlineEndings.withoutOutput : headlineEndings.withOutput;
+  const detail = [`${host}: could not ${purpose}: status ${status}${ending}`, ...output, ...advice];
+  return errorDiagnostic("operation-failed", "Operation failed on the host", detail.join("\n"));
+}
+
+/** Returns the reason for a failure as one line for a table, without the words that all failed operations share. */
+export function failureReason(diagnostic: Pick<Diagnostic, "code" | "summary" | "detail">): string {
+  const { code, summary, detail } = diagnostic;
+  if (code !== "operation-failed") return summary;
+  const headline = /^\S+: (.+)$/.exec(detail.split("\n", 1)[0]!)?.[1] ?? "";
+  const ending = Object.values(headlineEndings).find((one) => headline.endsWith(one));
+  const reason = ending === undefined ? "" : headline.slice(0, -ending.length);
+  return reason === "" ? summary : `${reason[0]!.toUpperCase()}${reason.slice(1)}`;
+}
+
+/** The words of the C library, of systemd and of polkit; not OpenSSH's for a login. */
+const denied =
+  /Permission denied(?! \([a-z,-]+\)|, please)|Access denied|Interactive authentication required/;
+
+const isDenial = ({ severity, detail }: Diagnostic): boolean =>
+  severity === "error" && (denied.test(detail) || isSearchDenied(detail));
+
+/** Adds the advice to set `become` to permission errors of a user who logged in without it. */
+export function withBecomeAdvice(
+  logins: ProviderLogins,
+  request: ApplyRequest,
+  response: ApplyResponse,
+): ApplyResponse {
+  if (!response.diagnostics.some(isDenial)) return response;
+  const object = isNull(request.planned) ? request.prior : request.planned;
+  const login = configuredLogin(logins, request.login ?? fieldsOf(object)?.get("ssh"));
+  if ("problem" in login || login.become || login.user === "root") return response;
+  const advice =
+    "This was done as the user who logs in. If it takes root, set become = true in the ssh block.";
+  const advised = (one: Diagnostic) => (isDenial(one) ? { ...one, detail: `${one.detail}\n${advice}` } : one);
+  return { ...response, diagnostics: response.diagnostics.map(advised) };
+}

@@ -40,3 +40,7 @@ export function describeDataLoss(change: ObjectChange): string | undefined {
   }
   return isRemoved ? `${loss} if when turns out to be false` : undefined;
 }
+
+/** Returns whether the last refresh of a storage kind's object found another UUID than the recorded one. */
+export const hasIdentityError = (stored: Value): boolean =>
+  typeof fieldsOf(stored)?.get("identity_error")?.data === "string";

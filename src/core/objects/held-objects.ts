@@ -8,11 +8,12 @@ import { at } from "../../values/path.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-key.ts";
 import { getPath } from "../../values/walk.ts";
-import { contradictions } from "./contradictions.ts";
+import { adjustmentConflicts } from "./adjusted-paths.ts";
 import type { Holder } from "./holder.ts";
-import { searchesDirectory } from "./purged-paths.ts";
-import { identitiesOf } from "./same-object.ts";
-import { claimsOf } from "./shared-paths.ts";
+import { throughPlannedLinks } from "./planned-links.ts";
+import { purgeConflicts, searchesDirectory } from "./purged-paths.ts";
+import { conflicts, identitiesOf } from "./same-object.ts";
+import { claimsOf, contentConflicts, pathConflicts } from "./shared-paths.ts";
 
 export interface HeldObjects {
   /**
@@ -85,4 +86,17 @@ function sharing(): (object: Value) => Value {
     const login = ssh === undefined ? undefined : once(logins, valueKey(ssh), ssh);
     return { type: object.type, data: new Map([...kept, ...(login ? [["ssh", login] as const] : [])]) };
   };
+}
+
+/** Reports instances that contradict each other, so that each run would undo one to satisfy the other. */
+export function contradictions(configured: readonly Holder[]): readonly Diagnostic[] {
+  const instances = throughPlannedLinks(configured);
+  const claims = instances.flatMap(claimsOf);
+  return [
+    ...conflicts(instances),
+    ...pathConflicts(claims),
+    ...contentConflicts(claims),
+    ...adjustmentConflicts(claims),
+    ...purgeConflicts(claims),
+  ];
 }

@@ -9,6 +9,7 @@ import { jumpPathOf } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { KeptBecause } from "../../revision/decision.ts";
 import { fieldsOf, sameOnHost } from "../../revision/proposal.ts";
+import { skips } from "../../revision/skip.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
 import { attributesOf } from "../../values/schema/schema.ts";
@@ -214,4 +215,13 @@ function differOutsideId(a: ManagedObject, b: ManagedObject): boolean {
       isWhollyKnown(value) && (!isNull(value) || attribute.standard !== undefined);
     return values.every(isSet) && !sameOnHost(attribute, ...values, undefined);
   });
+}
+
+/** Returns the configuration with the `id` that a plan would give it; undefined if that is unknown or `when` is false. */
+export function configuredWithId(type: string, config: Value): Value | undefined {
+  const id = kinds.get(type)?.id;
+  const fields = fieldsOf(config)!;
+  if (id === undefined || skips(fields) === true) return undefined;
+  if (!id.from.every((name) => isWhollyKnown(fields.get(name)!))) return undefined;
+  return setPath(config, at("id"), () => stringValue(id.of(plainObject(config))));
 }

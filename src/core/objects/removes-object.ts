@@ -4,7 +4,10 @@
 import type { Decision, KeptBecause } from "../../revision/decision.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { skips, wasSkipped } from "../../revision/skip.ts";
+import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
+import type { AnyStep } from "../read/ours.ts";
+import type { PrivateData } from "../stored/private-data.ts";
 
 /** The planned change of one instance, as all engines and the provider know it. */
 export interface ObjectChange {
@@ -42,4 +45,21 @@ export function keepObject(
   // A replacement, or an update whose `when` is unknown, also lists the side effects of the planned object.
   const onlyRemoves = decision.action === "delete" || wasSkipped(fieldsOf(after));
   return { ...(onlyRemoves ? withoutSideEffects : decision), keeps };
+}
+
+/**
+ * Returns why an object stays on its host when its instance is removed, or undefined if it is deleted. By default, an object that
+ * existed before Conn3x is kept.
+ */
+export function keptOnRemoval(
+  kind: AnyStep,
+  prior: PlainObject,
+  { existedBefore, added = [] }: PrivateData,
+): KeptBecause | undefined {
+  // A command that was run, facts that were found: there is nothing to say it of.
+  if (prior.on_remove === undefined) return "no_object";
+  if (prior.on_remove === "keep") return "on_remove";
+  if (prior.on_remove === "delete") return undefined;
+  if (kind.keepsUnlessAsked === true) return "default";
+  return existedBefore === false || added.length > 0 ? undefined : "there_before";
 }

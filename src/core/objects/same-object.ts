@@ -15,8 +15,8 @@ import type { AttributeSchema, ResourceSchema } from "../../values/schema/schema
 import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
+import { aliasKey } from "../read/known-names.ts";
 import { type Holder, isSkipped, named, pointing, wantedSettings } from "./holder.ts";
-import { aliasKey } from "./host-ids.ts";
 
 /** What one instance holds. */
 export type HeldObject = Pick<Holder, "type" | "planned" | "realNames">;

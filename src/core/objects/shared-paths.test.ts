@@ -3,7 +3,7 @@ import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import { contradictions } from "./contradictions.ts";
+import { contradictions } from "./held-objects.ts";
 import type { Holder } from "./holder.ts";
 import { claimsOf, contentConflicts, pathConflicts } from "./shared-paths.ts";
 

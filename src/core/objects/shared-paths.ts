@@ -11,7 +11,7 @@ import { plainPath } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at } from "../../values/path.ts";
 import { type Plain, toPlain } from "../../values/plain.ts";
-import { fillPath, settingsOfPath } from "../../values/schema/derived-path.ts";
+import { fillPath, settingsOfPath } from "../../values/schema/attribute-flags.ts";
 import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
 import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import type { Value } from "../../values/value.ts";

@@ -32,9 +32,7 @@ import { type AnyStep, isOurs } from "../read/ours.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only.ts";
-import { aroundRun } from "./around-run.ts";
-import { lookAt } from "./host-look.ts";
-import { besidesIn, nothingSeen, type PlanOutlook } from "./plan-outlook.ts";
+import { aroundRun, besidesIn, lookAt, nothingSeen, type PlanOutlook } from "./plan-outlook.ts";
 
 /** What was decided, and what by. */
 export interface CheckedPlan extends Outcome {

@@ -2,11 +2,14 @@
  * @module What is seen of a host while planning a change.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { PlannedRemovals, SideEffects } from "../../resources/framework/kind.ts";
+import { hostOf } from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import type { HostLook, PlanContext, PlannedRemovals, SideEffects } from "../../resources/framework/kind.ts";
 import type { Found, RealNames } from "../../resources/framework/reading.ts";
 import type { Decision } from "../../revision/decision.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
+import type { Context } from "../context.ts";
 import type { AnyStep } from "../read/ours.ts";
 
 export interface PlanOutlook {
@@ -40,4 +43,38 @@ export function besidesIn(
 ): Pick<PlanOutlook, "besides"> {
   const besides = found.state === "present" ? kind.besides?.(found.facts, object, going) : undefined;
   return besides === undefined ? {} : { besides };
+}
+
+/** Returns the facts about the whole run that plan checks need. The login is only known after the host has responded. */
+export function aroundRun(
+  { plannedChanges }: Context,
+  session: Session,
+): Pick<PlanContext, "provided" | "login"> {
+  const provided = (type: string) => plannedChanges.provided(hostOf(session), type);
+  const current = session.access.current();
+  if (current === undefined) return { provided };
+  const { become, becomeMethod, becomePassword, becomeUser } = session.login;
+  const usesSudo = become && becomeMethod === "sudo" && current.user !== "root";
+  return {
+    provided,
+    login: {
+      ...current,
+      ...(usesSudo && { sudo: { hasPassword: becomePassword !== undefined, user: becomeUser } }),
+    },
+  };
+}
+
+/**
+ * Runs a plan check that reads another kind's object, such as the service that a handler restarts.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export async function lookAt(
+  { facts, plannedChanges }: Pick<Context, "facts" | "plannedChanges">,
+  session: Session,
+  { kind, object, about, means }: HostLook,
+): Promise<readonly Diagnostic[]> {
+  const found = await facts.read(session, kind, object, "plan_check");
+  // What other instances take away is known by now: they are planned at the same time.
+  return means(found, { named: plannedChanges.takenAway(hostOf(session), about) });
 }

@@ -13,16 +13,14 @@ import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { sshOf } from "../apply/applied.ts";
 import { goingOf, withClaims } from "../apply/claims.ts";
-import { keptOnRemoval } from "../apply/keeps.ts";
 import { type Context, Failure, sessionFor } from "../context.ts";
 import { withRemovableMembers } from "../members/track-members.ts";
+import { keptOnRemoval } from "../objects/removes-object.ts";
 import { plainObject } from "../objects.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { AnyStep } from "../read/ours.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
-import { aroundRun } from "./around-run.ts";
-import { lookAt } from "./host-look.ts";
-import { besidesIn, nothingSeen, type PlanOutlook } from "./plan-outlook.ts";
+import { aroundRun, besidesIn, lookAt, nothingSeen, type PlanOutlook } from "./plan-outlook.ts";
 
 type Removal = Pick<PlanRequest, "prior" | "priorPrivate" | "login" | "forgets" | "mayFollow">;
 

@@ -22,8 +22,7 @@ import {
 import { lookup } from "../../resources/framework/split-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { askHost, withoutAnswer, writtenUnless } from "../hosts/ask-host.ts";
-import { withHostIds } from "../objects/host-ids.ts";
-import { createKnownNames, type KnownNames } from "./known-names.ts";
+import { createKnownNames, type KnownNames, withHostIds } from "./known-names.ts";
 
 export interface FactReader {
   /**

@@ -8,7 +8,7 @@ import type { CommandAnswer } from "../../resources/framework/operation.ts";
 import { resolvedKey } from "../../resources/framework/series.ts";
 import { type After, afterOperations, asFound, readAgain } from "../apply/converge.ts";
 import { performAtOnce } from "../apply/perform.ts";
-import { settled } from "../settled.ts";
+import { settled } from "../concurrency.ts";
 import type { Member } from "./members.ts";
 import { type Write, writesOf } from "./writes.ts";
 

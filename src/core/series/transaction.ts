@@ -15,8 +15,8 @@ import {
 } from "../apply/converge.ts";
 import { outwaitLeftRunning } from "../apply/left-running.ts";
 import { perform } from "../apply/perform.ts";
+import { settled } from "../concurrency.ts";
 import { Failure } from "../context.ts";
-import { settled } from "../settled.ts";
 import type { Member } from "./members.ts";
 import type { Outcome } from "./pipeline.ts";
 

@@ -2,9 +2,8 @@
  * @module Collects diagnostics without duplicates: a faulty expression fails in the same way for every host.
  */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
-import { sameOn } from "../../diagnostics/same-on.ts";
+import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
+import { sameOn } from "../../diagnostics/diagnostic.ts";
 import { formatPath } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import { failingOn, mistakeKey } from "./failing-hosts.ts";

@@ -9,8 +9,7 @@ import { secretForms } from "../../diagnostics/secret-forms.ts";
 import { secretVariants } from "../../diagnostics/secret-variants.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { formatPath, type Path, within } from "../../values/path.ts";
-import { secretParts } from "../../values/secrets/secret-registry.ts";
-import { textsOf } from "../../values/secrets/texts.ts";
+import { secretParts, textsOf } from "../../values/secrets/secret-registry.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 

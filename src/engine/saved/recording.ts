@@ -13,7 +13,7 @@ import type {
   ReadResponse,
 } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../diagnostics/diagnostic.ts";
-import { withoutWriteOnly } from "../../values/schema/write-only.ts";
+import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
 import { decisionText, textDecision, textValue, valueText } from "./decision-text.ts";
 
 /** One answer as it is in a file. Values are base64 of MessagePack that names their types; bytes are base64. */

@@ -4,9 +4,9 @@
  */
 
 import { randomUUID } from "node:crypto";
+import { PlainError } from "../../diagnostics/defect.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { PlainError } from "../../diagnostics/unexpected-error.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { rm } from "../../platform/files/write.ts";
 import { type InstanceKey, instanceAddress, resourceAddress } from "../../values/address.ts";

@@ -10,7 +10,7 @@ import { declareImport, declareMoved, declareRemoved } from "../../compiler/decl
 import { declareOutput } from "../../compiler/declare/values.ts";
 import type { Configuration, Resource, Variable } from "../../compiler/model.ts";
 import { moduleSource } from "../../compiler/source/module-source.ts";
-import type { Report } from "../../diagnostics/report.ts";
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";

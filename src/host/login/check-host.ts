@@ -1,10 +1,9 @@
 /**
  * @module What is wrong with a circuit's host: its address and its settings.
  */
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
 import { nearest } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { Given, GivenEntry } from "./given.ts";
 import {
   badGroup,

@@ -4,6 +4,8 @@
  * When a resource is read or removed, only its stored settings are known. So secrets, which must not be
  * stored, come from the provider's own configuration.
  */
+
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Value } from "../../values/value.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import { isEntries } from "../../values/walk.ts";
@@ -59,3 +61,15 @@ const notKnown: NoLogin = {
   problem: "How the host is logged in to is not known yet: a secret of its login is known only after apply.",
   unknown: true,
 };
+
+/** What a compiled `ssh` block has as its `login` where a module was given a secret. No circuit has such a name. */
+export const refusedEntry = "(secret in a module)";
+
+/** Returns the error for a login secret in a module. Only the root module can configure the provider, so the secret would be stored. */
+export const secretInModule = (location: Pick<Diagnostic, "range" | "attribute">): Diagnostic =>
+  errorDiagnostic(
+    "login-secret-in-module",
+    "A module cannot have login secrets",
+    'A password, passphrase or private_key here would be stored in the state with every step. Set it in a circuit of the root module, and call the module in that circuit: circuit "web" { hosts = …  ssh { … }  module "NAME" { … } }. Or set it in provider "conn3x" { ssh { … } }, or use a key file or an agent.',
+    location,
+  );

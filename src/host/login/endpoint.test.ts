@@ -8,7 +8,8 @@ import {
   unknownValue,
   type Value,
 } from "../../values/value.ts";
-import { isElsewhere } from "./endpoint.ts";
+import { resolveLogin } from "../ssh/login/resolve-login.ts";
+import { hostOf, isElsewhere } from "./endpoint.ts";
 
 const ssh = (address: string | Value, port: number | Value = nullValue(numberType)): Value =>
   objectValue({
@@ -33,4 +34,16 @@ test.each<[string, Value | undefined, Value | undefined, string | undefined, boo
   ["no block at all", undefined, undefined, undefined, false],
 ])("%s", (_, stored, wanted, readAt, expected) => {
   expect(isElsewhere(stored, wanted, readAt)).toBe(expected);
+});
+
+const of = (more: Parameters<typeof resolveLogin>[0]) => hostOf({ login: resolveLogin(more) });
+
+test("one address is one host, whoever logs in, unless the way there is another", () => {
+  expect(of({ address: "a", user: "x" })).toBe(of({ address: "a", user: "y", proxyJump: "none" }));
+  const bastions = [{ address: "gate", user: "x" }];
+  expect(of({ address: "a", bastions })).toBe("a:22 through gate:22");
+  expect(of({ address: "a", bastions: [{ address: "gate", port: 22 }] })).toBe(
+    of({ address: "a", bastions }),
+  );
+  expect(of({ address: "a", proxyJump: "other" })).not.toBe(of({ address: "a", bastions }));
 });

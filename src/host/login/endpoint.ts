@@ -8,6 +8,7 @@ import { at } from "../../values/path.ts";
 import { maskIfSecret } from "../../values/secrets/secret-registry.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
+import type { Session } from "../ssh/index.ts";
 
 /** Address and port of a host: `10.0.1.5:22`. */
 export type Endpoint = string;
@@ -44,4 +45,13 @@ export function isElsewhere(
 function isUnknownAt(ssh: Value, name: string): boolean {
   const value = getPath(ssh, at(name));
   return value !== undefined && isUnknown(value);
+}
+
+/** Identifies the host of a session. It is the same for every user, but one address behind two bastions counts as two hosts. */
+export function hostOf({
+  login: { address, port, bastions = [], proxyJump },
+}: Pick<Session, "login">): string {
+  const jumpHosts = bastions.map((jumpHost) => `${jumpHost.address}:${jumpHost.port ?? 22}`);
+  const jump = proxyJump === undefined || proxyJump.toLowerCase() === "none" ? [] : [proxyJump];
+  return [`${address}:${port}`, ...(jumpHosts.length > 0 ? jumpHosts : jump)].join(" through ");
 }

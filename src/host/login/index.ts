@@ -38,9 +38,9 @@ export { jumpPathOf } from "./jump-path-of.ts";
 // Secrets: the entries of circuit_logins.
 export { circuitLogin, missingEntryAdvice } from "./circuit-logins.ts";
 export { entryMember, entryName, entryNameText } from "./entry-name.ts";
-export { refusedEntry, secretInModule } from "./module-secrets.ts";
+export { refusedEntry, secretInModule } from "./circuit-logins.ts";
 
 // The resolved login: its effective settings, and the host that it reaches.
 export { type Endpoint, endpointOf, endpointText, isElsewhere } from "./endpoint.ts";
-export { hostOf } from "./host-of.ts";
+export { hostOf } from "./endpoint.ts";
 export { loginSettings, type NoLogin } from "./login-settings.ts";

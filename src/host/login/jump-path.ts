@@ -3,10 +3,11 @@
  *
  * All of it comes from the innermost block that sets any of it: settings further out are another path, not a part of it.
  */
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Given, GivenEntry } from "./given.ts";
 import { sshBlock } from "./schema.ts";

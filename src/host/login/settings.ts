@@ -1,11 +1,11 @@
 /**
  * @module The names of a login's settings, by what becomes of them.
  */
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+
+import type { Report } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, notYet } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
-import { notYet } from "../../diagnostics/not-yet.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { sshBlock } from "./schema.ts";
 

@@ -113,3 +113,19 @@ export function withStarted(error: HostError, started: boolean): HostError {
     cause: error.cause ?? error,
   });
 }
+
+/** Longest excerpt. */
+const longestExcerpt = 300;
+
+/** Returns the end of a host's output for a message: on one line, and without control characters. */
+export function printable(text: string): string {
+  const clean = text.replace(/[^\p{L}\p{N}\p{P}\p{S} ]+/gu, " ").trim();
+  return clean.length > longestExcerpt ? `…${lastWords(clean, longestExcerpt)}` : clean;
+}
+
+/**
+ * Returns at most the last `length` characters of a text. A word that the cut goes through is dropped, because it may be the
+ * end of a secret, which could no longer be recognised and masked.
+ */
+export const lastWords = (text: string, length: number): string =>
+  text.length > length ? text.slice(-length - 1).replace(/^\S*\s?/, "") : text;

@@ -2,12 +2,11 @@
  * @module One login's session: facts through a queue, commands and large files on channels of their own.
  */
 
-import { deferred } from "./deferred.ts";
+import { deferred, milliseconds } from "./concurrency.ts";
 import { putError, putJob, putNewJob, putResult } from "./files/put-file.ts";
 import { HostError, SilentHost, TerminalWanted, withStarted } from "./host-error.ts";
 import type { Login } from "./login/login.ts";
 import { createRenewableLink, newServer, type Server } from "./login/renewable-link.ts";
-import { milliseconds } from "./milliseconds.ts";
 import { createReadingTime } from "./reading-time.ts";
 import type { Answer, RunRequest, Session } from "./session.ts";
 import { createAskQueue } from "./shell/ask-queue.ts";

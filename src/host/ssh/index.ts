@@ -21,8 +21,7 @@ export type {
 export { createSessionPool, type SessionPoolOptions } from "./session-pool.ts";
 export type { Answered, Asked, HostEvent, Tracing } from "./trace/host-event.ts";
 export { createConcealer } from "./trace/concealer.ts";
-export { notWritten } from "./trace/not-written.ts";
+export { notWritten } from "./trace/traced-session.ts";
 export { UnusableFile } from "./config/config-lookup.ts";
 export { configuredHosts } from "./config/configured-hosts.ts";
 export { matchesPatterns } from "./config/patterns.ts";
-export { systemReason } from "./system-reason.ts";

@@ -3,9 +3,9 @@
  * once, and a system that lets a process open few files is waited for.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { isShortage } from "../../diagnostics/system-error.ts";
 import { readLoginFile } from "../../platform/files/read-regular.ts";
 import { createGate } from "./gate.ts";
-import { isShortage } from "./system-reason.ts";
 
 /** As many as Node reads at the same time anyway. */
 const reading = createGate(4);

@@ -2,13 +2,14 @@
  * @module The sessions of one run.
  */
 
+import { shortestHidden } from "../../diagnostics/hidden-texts.ts";
+import { secretParts } from "../../values/secrets/secret-registry.ts";
 import { advisedSession } from "./advised-session.ts";
 import { type Ask, createPassphrases } from "./auth/asked-passphrases.ts";
 import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
 import type { Login } from "./login/login.ts";
 import { newServer, type Server } from "./login/renewable-link.ts";
-import { sensitiveStrings } from "./login/sensitive-strings.ts";
 import type { SessionPool } from "./session.ts";
 import { newRun } from "./shell/operation-mark.ts";
 import { createConcealer } from "./trace/concealer.ts";
@@ -153,3 +154,22 @@ function identity(login: Login): string {
   const { host: _label, ...settings } = login;
   return JSON.stringify(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
+
+/** An ssh_config(5) token such as `%h`, or a character that separates shell words, option values or `user@host:port`. */
+const separator = /%.|[\s"'`$\\|&;<>()[\]=,:@]/;
+
+/**
+ * Returns the strings that must be masked in messages about a login. A secret in `proxy_command` or `proxy_jump` is split
+ * before a program sees it, so each of its words is included too.
+ */
+export function sensitiveStrings(login: Login): readonly string[] {
+  const settings = [login, ...(login.bastions ?? [])].flatMap((hop) => Object.values(hop));
+  const parsed = [login.proxyCommand, login.proxyJump];
+  const words = secretParts(parsed.filter(isString)).flatMap((secret) => secret.split(separator));
+  return [
+    ...secretParts(settings.filter(isString)),
+    ...words.filter(({ length }) => length >= shortestHidden),
+  ];
+}
+
+const isString = (value: unknown): value is string => typeof value === "string";

@@ -13,7 +13,7 @@ import type { Type } from "../../values/type.ts";
 import { isNull, isUnknown, type Mark, unknownValue, type Value } from "../../values/value.ts";
 import { isElements, isWhollyKnown } from "../../values/walk.ts";
 import type { Expression, FunctionCall } from "../hcl/tree.ts";
-import { anything, type Evaluator, failed } from "./evaluator.ts";
+import { anything, type Evaluator, failed, tooLarge } from "./evaluator.ts";
 import {
   type EagerFunction,
   type FunctionError,
@@ -22,7 +22,6 @@ import {
   type LazyFunction,
   type Parameter,
 } from "./function-definition.ts";
-import { tooLarge } from "./too-large.ts";
 
 /** An argument and where it was written. */
 interface Argument {

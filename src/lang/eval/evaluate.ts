@@ -12,7 +12,7 @@ import { boolValue, nullValue, numberValue, tupleValue, type Value } from "../..
 import type { Expression, TemplatePart } from "../hcl/tree.ts";
 import { evaluateCall } from "./call.ts";
 import { evaluateConditional } from "./conditional.ts";
-import { type Evaluator, failed, mostItems } from "./evaluator.ts";
+import { type Evaluator, failed, mostItems, tooLarge } from "./evaluator.ts";
 import { evaluateFor } from "./for-expression.ts";
 import type { Outcome } from "./function-definition.ts";
 import { evaluateObject } from "./object-expression.ts";
@@ -20,7 +20,6 @@ import { evaluateBinary, evaluateUnary } from "./operators.ts";
 import type { Scope } from "./scope.ts";
 import { evaluateSplat } from "./splat.ts";
 import { evaluateTemplate } from "./template.ts";
-import { tooLarge } from "./too-large.ts";
 import { evaluateTraversal } from "./traversal.ts";
 
 /** The value of an expression, unknown where there were errors, and its diagnostics. */

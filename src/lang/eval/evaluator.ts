@@ -2,8 +2,8 @@
  * @module What the parts of the evaluator share: the scope, evaluation of sub-expressions, diagnostics.
  */
 
+import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Report } from "../../diagnostics/report.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { withMarks } from "../../values/marks.ts";
 import { dynamicType } from "../../values/type.ts";
@@ -56,4 +56,12 @@ export function withMarksOf(value: Value, ...sources: readonly Value[]): Value {
   const marks = new Set<Mark>();
   for (const source of sources) for (const mark of source.marks ?? []) marks.add(mark);
   return withMarks(value, marks);
+}
+
+/** The message for a RangeError of V8; other errors have one already. */
+export function tooLarge({ message }: RangeError): string {
+  if (/call stack/.test(message)) return "something is nested too deeply";
+  return /^Invalid (?:string|array|count)|[Mm]aximum|too (?:large|big)/.test(message)
+    ? "the result would be too large"
+    : message;
 }

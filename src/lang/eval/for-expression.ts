@@ -4,12 +4,21 @@
 
 import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
+import { sortedEntries } from "../../values/set-order.ts";
 import { boolType, stringType } from "../../values/type.ts";
 import { friendlyName } from "../../values/type-text.ts";
-import { isUnknown, type Mark, objectValue, tupleValue, type Value } from "../../values/value.ts";
+import {
+  isUnknown,
+  type Mark,
+  numberValue,
+  objectValue,
+  stringValue,
+  tupleValue,
+  type Value,
+} from "../../values/value.ts";
+import { isElements, isEntries } from "../../values/walk.ts";
 import type { Expression, For } from "../hcl/tree.ts";
 import { anything, type Evaluator, failed, mostItems, withMarksOf } from "./evaluator.ts";
-import { type Item, itemsOf } from "./iteration.ts";
 import { innerScope } from "./scope.ts";
 
 export function evaluateFor(expression: For, at: Evaluator): Value {
@@ -167,4 +176,20 @@ function duplicate(expression: Expression, key: Value, at: Evaluator): void {
     "Duplicate object key",
     `Two different items produced ${shown} in this 'for' expression. If duplicates are expected, use the ellipsis (...) after the value expression to enable grouping by key.`,
   );
+}
+
+export interface Item {
+  /** Position in a list or tuple, name in a map or object; in a set the element itself. */
+  readonly key: Value;
+  readonly value: Value;
+}
+
+/** Returns the items of a known collection in the language's iteration order, or undefined for any other value. */
+export function itemsOf({ type, data }: Value): readonly Item[] | undefined {
+  if (isElements(data)) {
+    if (type.kind === "set") return data.map((value) => ({ key: value, value }));
+    return data.map((value, index) => ({ key: numberValue(index), value }));
+  }
+  if (!isEntries(data)) return undefined;
+  return sortedEntries(data).map(([name, value]) => ({ key: stringValue(name), value }));
 }

@@ -252,3 +252,19 @@ export interface For extends SourceRange {
   /** `...` after the value: values with equal keys are grouped. */
   readonly grouped: boolean;
 }
+
+/** The variable name of the node that replaces an invalid expression. No identifier contains a space, so it cannot collide. */
+export const brokenRoot = "NOT UNDERSTOOD";
+
+/** The node in place of something wrong that was reported: nothing is known of its value. */
+export const brokenAt = ({ file, start, end }: SourceRange): Expression => ({
+  kind: "variable",
+  name: brokenRoot,
+  file,
+  start,
+  end,
+});
+
+/** Whether the expression is such a node. */
+export const isBroken = (expression: Expression): boolean =>
+  expression.kind === "variable" && expression.name === brokenRoot;

@@ -10,10 +10,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { dirname, join } from "node:path";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { processIdentity } from "./process-identity.ts";
-import { makeRunDirectory } from "./run-directory.ts";
+import { makeRunDirectory, makeShortDirectory } from "./run-directory.ts";
 
 let parent: string;
 beforeEach(() => {
@@ -82,3 +82,26 @@ test.skipIf(process.getuid?.() !== 0)(
     expect(existsSync(theirs)).toBe(true);
   },
 );
+
+const made: string[] = [];
+afterEach(() => {
+  vi.unstubAllEnvs();
+  for (const path of made.splice(0)) rmSync(path, { recursive: true, force: true });
+});
+
+const parentWith = async (runtimeDirectory: string): Promise<string> => {
+  vi.stubEnv("XDG_RUNTIME_DIR", runtimeDirectory);
+  vi.stubEnv("TMPDIR", "/tmp");
+  const { path } = await makeShortDirectory();
+  made.push(path);
+  return dirname(path);
+};
+
+test("it is in the user's directory for such, where there is one and its path is short", async () => {
+  const runtime = mkdtempSync("/tmp/c-");
+  made.push(runtime);
+  expect(await parentWith(runtime)).toBe(runtime);
+  expect(await parentWith(join(runtime, "missing"))).toBe("/tmp");
+  expect(await parentWith(`/${"é".repeat(31)}`)).toBe("/tmp");
+  expect(await parentWith("")).toBe("/tmp");
+});

@@ -100,3 +100,17 @@ async function readOwner(directory: string): Promise<ProcessIdentity | undefined
 
 const isIdentity = (value: unknown): value is ProcessIdentity =>
   typeof value === "object" && value !== null && "pid" in value && typeof value.pid === "number";
+
+/** A control socket's path has at most 104 bytes (macOS; 108 on Linux), and `ssh` adds 17 while it binds. */
+const longestSocketDirectory = 60;
+
+/**
+ * Creates a private directory whose path is short enough for OpenSSH's sockets. It is removed when this process ends at the latest.
+ *
+ * @throws the file system's error if it cannot be created anywhere
+ */
+export function makeShortDirectory(): Promise<RunDirectory> {
+  const { XDG_RUNTIME_DIR: ofUser } = process.env;
+  const candidates = [...(ofUser ? [ofUser] : []), ...temporaryDirectories()];
+  return makeRunDirectory(candidates.filter((path) => Buffer.byteLength(path) <= longestSocketDirectory));
+}

@@ -8,7 +8,7 @@ import { hostResource, onRemove } from "../../resources/framework/settings.ts";
 import { typeFromJson } from "../../values/json/json.ts";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { fillPath, settingsOfPath } from "../../values/schema/derived-path.ts";
+import { fillPath, settingsOfPath } from "../../values/schema/attribute-flags.ts";
 import type { AttributeSchema, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
 import { hasDynamic, type Type } from "../../values/type.ts";
 import { isKindName } from "../plugin-kinds.ts";

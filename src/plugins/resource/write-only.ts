@@ -5,8 +5,8 @@ import { createHash } from "node:crypto";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import { isJsonObject } from "../../values/json/json-tree.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
 import { type BlockSchema, bool } from "../../values/schema/schema.ts";
-import { writeOnlySettings } from "../../values/schema/write-only.ts";
 import type { Attribute as WireAttribute } from "./resource.generated.ts";
 
 export const intactName = (name: string): string => `${name}_intact`;

@@ -2,7 +2,7 @@
  * @module `triggers`: values whose change makes something run again (C7, C9, C13).
  */
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { storedHostKey } from "../../values/host-key.ts";
+import { storedHostKey } from "../../values/address.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
 import { dynamic, stringMap } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";

@@ -3,10 +3,10 @@
  */
 import type { Construct } from "constructs";
 import { type CommonOptions, type Dependency, Element } from "./element.ts";
-import type { Host } from "./host.ts";
+import { expr } from "./expression.ts";
 import type { Input, Inputs } from "./input.ts";
 import type { Definition } from "./kind.ts";
-import type { Ssh } from "./kinds.generated.ts";
+import type { Facts, Ssh } from "./kinds.generated.ts";
 import {
   Handler,
   type HandlerOptions,
@@ -88,3 +88,26 @@ export class Circuit extends Element {
     return this.options;
   }
 }
+
+/** An entry of a circuit's `hosts`. */
+export interface Host extends Ssh {
+  /** Host name or IP address. */
+  address: string;
+  /** For `host.groups`, `-limit` and a rollout's `first`. */
+  groups?: readonly string[];
+  /** Any data about the host, for `host.vars`. */
+  vars?: unknown;
+}
+
+/** The host of each instance of a step or handler. */
+export const host = expr<{
+  name: string;
+  address: string;
+  port: number;
+  groups: readonly string[];
+  vars: unknown;
+  facts: Facts;
+}>`host`;
+
+/** The key and value of each instance of a step or module with `for_each`. */
+export const each = expr<{ key: string; value: unknown }>`each`;

@@ -3,7 +3,7 @@
  */
 import { resolve } from "node:path";
 import type { IConstruct } from "constructs";
-import { isIdentifier } from "../../values/identifier.ts";
+import { isIdentifier } from "../../values/strings.ts";
 import type { Expression, Reference } from "./input.ts";
 import { expressions, placeholderFor, type Render } from "./placeholder.ts";
 import { embeddable, operandOf, requireOperandsBetween, sourceOf } from "./source.ts";

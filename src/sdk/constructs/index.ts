@@ -23,7 +23,7 @@ export type { ReadyMadeCircuits } from "./circuits.generated.ts";
 export type { Dependency } from "./element.ts";
 
 export { expr, localPath } from "./expression.ts";
-export { each, type Host, host } from "./host.ts";
+export { each, type Host, host } from "./circuit.ts";
 export type { Expression, Input, Inputs, Reference, Untyped } from "./input.ts";
 
 export { declareKind, type Definition, type Kind } from "./kind.ts";

@@ -8,7 +8,7 @@ import { parseExpression, parseTemplate } from "../../lang/hcl/parse/parse.ts";
 import { eachPart, noNames } from "../../lang/hcl/parts.ts";
 import { printExpression } from "../../lang/hcl/print/print.ts";
 import type { Expression, TemplatePart } from "../../lang/hcl/tree.ts";
-import { isIdentifier } from "../../values/identifier.ts";
+import { isIdentifier } from "../../values/strings.ts";
 import { expressions, hasPlaceholder, placeholderPattern, rendererOf } from "./placeholder.ts";
 import { SynthesisError, targetOf } from "./target.ts";
 

@@ -2,7 +2,7 @@
  * @module Goes once through a JSON text, value by value, and hands out what is asked for: texts, numbers as they are
  * written, whole values as they stand, and the offsets of each. Source: RFC 8259.
  */
-import { wellFormed } from "../well-formed.ts";
+import { wellFormed } from "../strings.ts";
 import { deepest, type JsonExpected, JsonSyntaxError } from "./json-syntax-error.ts";
 
 export type JsonKind = "object" | "array" | "string" | "number" | "bool" | "null";

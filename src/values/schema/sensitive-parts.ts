@@ -8,8 +8,8 @@ import { memoize } from "../memoize.ts";
 import type { Path } from "../path.ts";
 import type { Value } from "../value.ts";
 import { isElements, isEntries } from "../walk.ts";
+import { writeOnlySettings } from "./attribute-flags.ts";
 import type { BlockSchema } from "./schema.ts";
-import { writeOnlySettings } from "./write-only.ts";
 
 const sensitive: MarkedPath["marks"] = new Set(["sensitive"]);
 

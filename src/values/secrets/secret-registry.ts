@@ -7,10 +7,10 @@
  * ends, also in a program that starts several runs through the API.
  */
 
+import { BigFloat } from "../big-float.ts";
 import type { Value } from "../value.ts";
-import { children } from "../walk.ts";
+import { children, isElements, isEntries } from "../walk.ts";
 import { StringIndex } from "./string-index.ts";
-import { textsOf } from "./texts.ts";
 
 /** Lengths in characters. Shorter strings cannot be masked, and longer ones are files, which are masked line by line. */
 const length = { min: 4, max: 16 * 1024 };
@@ -59,4 +59,12 @@ export const maskIfSecret = (setting: string): string =>
 export function clearSecretRegistry(): void {
   registered.clear();
   index = new StringIndex(length.min);
+}
+
+/** Strings and numbers at any depth, without keys. */
+export function textsOf({ data }: Value): readonly string[] {
+  if (typeof data === "string") return [data];
+  if (data instanceof BigFloat) return [data.toString()];
+  if (isElements(data)) return data.flatMap(textsOf);
+  return isEntries(data) ? [...data.values()].flatMap(textsOf) : [];
 }

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { rsaBits } from "../../../src/host/ssh/auth/rsa-size.ts";
+import { rsaBits } from "../../../src/host/ssh/auth/rsa-signatures.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-rsa-"));
 afterAll(() => rmSync(directory, { recursive: true }));

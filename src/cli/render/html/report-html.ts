@@ -4,9 +4,8 @@
  * Source: https://www.w3.org/TR/CSP3/
  */
 import { createHash } from "node:crypto";
-import { escapeCiCommandsInHtml, escapeCiCommandsInJson } from "../../../diagnostics/ci-commands.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { visible } from "../../../diagnostics/visible.ts";
+import { escapeCiCommandsInHtml, escapeCiCommandsInJson, visible } from "../../../diagnostics/visible.ts";
 import { renderSections } from "../circuits/sections.ts";
 import { type Appendix, diagnosticAppendices, plainStyle, type RunReport } from "../report.ts";
 import circuitStyle from "./page/circuit.css?raw" with { type: "text" };

@@ -5,8 +5,8 @@
 
 import { type Configuration, isLost, type Lost } from "../../../compiler/index.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
-import { brokenRoot } from "../../../lang/hcl/parse/broken.ts";
 import type { Block } from "../../../lang/hcl/tree.ts";
+import { brokenRoot } from "../../../lang/hcl/tree.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { unknownValue } from "../../../values/value.ts";

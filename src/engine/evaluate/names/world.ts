@@ -2,7 +2,7 @@
  * @module What expressions can refer to: variables, locals, outputs of modules, paths, the instance's own `each` and
  * `count`, and resources as far as they are known in the present phase.
  */
-import type { Report } from "../../../diagnostics/report.ts";
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { isMeaningRoot, resolveMeaning } from "../hosts/host-instances.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";

@@ -7,10 +7,9 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
-import type { InstanceKey } from "../../../values/address.ts";
+import type { HostKey, InstanceKey } from "../../../values/address.ts";
 import type { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
-import type { HostKey } from "../../../values/host-key.ts";
 import { at } from "../../../values/path.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { dynamicType, numberType, stringType } from "../../../values/type.ts";

@@ -4,9 +4,9 @@
  */
 
 import type { Condition } from "../../../compiler/index.ts";
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { nearest } from "../../../diagnostics/nearest.ts";
-import type { Report } from "../../../diagnostics/report.ts";
 import type { Attribute, Block, Body, Expression } from "../../../lang/hcl/tree.ts";
 import { formatPath, type Path } from "../../../values/path.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";

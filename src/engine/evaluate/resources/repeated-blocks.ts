@@ -5,11 +5,11 @@
  */
 
 import { readDynamic, typeOfBlocks } from "../../../compiler/index.ts";
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Report } from "../../../diagnostics/report.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
-import { itemsOf } from "../../../lang/eval/iteration.ts";
+import { itemsOf } from "../../../lang/eval/for-expression.ts";
 import { innerScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Block, Body, Expression, For } from "../../../lang/hcl/tree.ts";
 import { withMarks } from "../../../values/marks.ts";

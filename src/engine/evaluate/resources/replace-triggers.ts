@@ -2,8 +2,8 @@
  * @module `replace_triggered_by`: resources, instances and attributes a change of which replaces an instance.
  */
 
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Report } from "../../../diagnostics/report.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
 import { literalSteps, type TraversalStep, traversalOf } from "../names/traversal.ts";

@@ -4,15 +4,16 @@
 
 import { type Resource, splitResourceName } from "../../../compiler/index.ts";
 import {
+  type HostKey,
   type InstanceKey,
   inModule,
   instanceAddress,
   moduleText,
   parseModule,
   resourceNameOf,
+  storedHostKey,
   withKey,
 } from "../../../values/address.ts";
-import { type HostKey, storedHostKey } from "../../../values/host-key.ts";
 import type { EventSubject } from "../../event.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { type Expansion, hostKeyOf } from "./expansion.ts";

@@ -4,7 +4,7 @@
  */
 import type { Configuration } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
-import type { Report } from "../../../diagnostics/report.ts";
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { type Loaded, load } from "../../evaluate/load.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";

@@ -3,8 +3,8 @@
  * every instance of the batch as a target.
  */
 import { setTimeout as delay } from "node:timers/promises";
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Report } from "../../../diagnostics/report.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { readFleet, rolloutsOf } from "../../evaluate/hosts/fleet.ts";

@@ -5,10 +5,9 @@
 import { splitResourceName } from "../../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Action, KeptBecause } from "../../../revision/decision.ts";
-import { type InstanceAddress, parseAddress, withKey } from "../../../values/address.ts";
+import { type InstanceAddress, parseAddress, storedHostKey, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { storedHostKey } from "../../../values/host-key.ts";
-import { isIdentifier } from "../../../values/identifier.ts";
+import { isIdentifier } from "../../../values/strings.ts";
 
 /** An object that ends, and who holds it afterwards: addresses of instances. */
 export interface StayingObject {

@@ -3,10 +3,11 @@
  */
 
 import type { Address, Configuration, Moved, Resource } from "../../../compiler/index.ts";
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Report } from "../../../diagnostics/report.ts";
 import {
   formatAddress,
+  hostKeyText,
   type InstanceAddress,
   type InstanceKey,
   instanceAddress,
@@ -15,8 +16,8 @@ import {
   type ResourceName,
   resourceAddress,
   resourceNameOf,
+  storedHostKey,
 } from "../../../values/address.ts";
-import { hostKeyText, storedHostKey } from "../../../values/host-key.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
 import type { Problems } from "../../evaluate/problems.ts";

@@ -1,7 +1,7 @@
 /**
  * @module The backends that the embedded engine has: their settings, and where the state is that these lead to.
  */
-import type { Report } from "../../../diagnostics/report.ts";
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import type { StateBackend } from "../state-backend.ts";
 import { httpBackend } from "./http-server.ts";
 import { httpSettings, httpSpec } from "./http-settings.ts";

@@ -5,9 +5,9 @@
 
 import { existsSync } from "node:fs";
 import type { Backend, Configuration } from "../../../compiler/index.ts";
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
-import type { Report } from "../../../diagnostics/report.ts";
 import { systemErrorText } from "../../../diagnostics/system-error.ts";
 import { type Access, checkConfiguredPath, isCheckoutUntrusted } from "../../../platform/files/boundary.ts";
 import { defaultStatePath, fileBackend } from "../file-backend.ts";

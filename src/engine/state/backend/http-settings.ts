@@ -3,8 +3,8 @@
  * Source: https://opentofu.org/docs/language/settings/backends/http/
  */
 
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Report } from "../../../diagnostics/report.ts";
 import { boolType, mapOf, numberType, stringType } from "../../../values/type.ts";
 import { badCertificates, type HttpCertificates } from "./http-certificates.ts";
 import { type BackendSpec, type Settings, textOf } from "./settings.ts";

@@ -8,8 +8,8 @@
 import { readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import type { ConnectionOptions } from "node:tls";
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Report } from "../../../diagnostics/report.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 
 export interface PgConnection {

@@ -4,10 +4,10 @@
  */
 
 import type { Backend } from "../../../compiler/index.ts";
+import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
-import type { Report } from "../../../diagnostics/report.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { type Scope, scopeOf } from "../../../lang/eval/scope.ts";
 import type { Body } from "../../../lang/hcl/tree.ts";

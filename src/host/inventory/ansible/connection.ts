@@ -2,7 +2,7 @@
  * @module Ansible's connection variables as login settings, after the documentation of its `ssh` and `sudo` plug-ins.
  */
 import type { Plain, PlainObject } from "../../../values/plain.ts";
-import { shellWords } from "./shell-words.ts";
+import { shellWords } from "./ini.ts";
 
 /** @returns the settings, or why there are none: a predicate whose subject is the variable */
 type Translate = (value: Plain, location: string) => PlainObject | string;

@@ -4,7 +4,6 @@
 import { errorAt } from "../inventory-error.ts";
 import { hasJinja, type Inventory, type Variable } from "./inventory.ts";
 import { pythonLiteral } from "./python-literal.ts";
-import { shellWords } from "./shell-words.ts";
 
 /** @throws InventoryError */
 export function addIniInventory(inventory: Inventory, text: string, file: string): void {
@@ -47,4 +46,25 @@ function assignment(text: string, location: string): [string, Variable] {
     text.slice(0, at),
     { value: pythonLiteral(value), location, unresolved: hasJinja(value) ? "jinja" : undefined },
   ];
+}
+
+/**
+ * Splits a line like Python's `shlex.split`, which Ansible uses for host lines and for `ssh` arguments. It removes the quotes
+ * and stops at an unquoted `#`.
+ *
+ * @throws InventoryError if a quote is not closed
+ */
+export function shellWords(line: string, location: string): readonly string[] {
+  const words: string[] = [];
+  let inWord = false;
+  for (const [token, single, double, escaped, bare] of line.matchAll(
+    /'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|([^\s'"\\#]+)|./gs,
+  )) {
+    if (token === "#") break;
+    const text = single ?? double?.replace(/\\(["\\])/g, "$1") ?? escaped ?? bare;
+    if (text !== undefined) words.push(inWord ? words.pop() + text : text);
+    else if (token.trim() !== "") throw errorAt(location, "a quote is not closed");
+    inWord = text !== undefined;
+  }
+  return words;
 }

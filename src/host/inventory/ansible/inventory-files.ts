@@ -3,9 +3,9 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
+import { systemReason } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../../platform/files/boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
-import { systemReason } from "../../ssh/index.ts";
 import { errorAt } from "../inventory-error.ts";
 import { addIniInventory } from "./ini.ts";
 import { Inventory, type Member, type Variable, type Variables } from "./inventory.ts";

@@ -2,7 +2,7 @@
  * @module Values in INI inventories: Ansible passes each to Python's `ast.literal_eval`, and keeps the text where that fails.
  */
 import type { Plain } from "../../../values/plain.ts";
-import { hasRedundantZeros } from "../../../values/redundant-zeros.ts";
+import { hasRedundantZeros } from "../../../values/strings.ts";
 
 class NoLiteral extends Error {}
 

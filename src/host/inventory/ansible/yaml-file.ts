@@ -5,7 +5,7 @@
  */
 import type { Document, LineCounter, Scalar } from "yaml";
 import type { Plain } from "../../../values/plain.ts";
-import { hasRedundantZeros } from "../../../values/redundant-zeros.ts";
+import { hasRedundantZeros } from "../../../values/strings.ts";
 import { errorAt, type InventoryError } from "../inventory-error.ts";
 import { hasJinja, type Variable, type Variables } from "./inventory.ts";
 import { integer } from "./python-literal.ts";

@@ -4,7 +4,7 @@
 import type { Duplex } from "node:stream";
 import type { GetStreamCallback, ParsedKey } from "ssh2";
 import ssh2, { type OpenSSHAgent } from "ssh2";
-import { PlainError } from "../../../diagnostics/unexpected-error.ts";
+import { PlainError } from "../../../diagnostics/defect.ts";
 import type { ReachedLogin } from "../config/reached-login.ts";
 import { namedPublicKeys } from "./private-key.ts";
 

@@ -2,11 +2,11 @@
  * @module What is offered to a host for logging in, in which order, and the error when all of it is refused.
  */
 import type { AnyAuthMethod, ParsedKey } from "ssh2";
+import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
 import type { ReachedLogin } from "../config/reached-login.ts";
 import type { HostError } from "../host-error.ts";
 import { LockedKey } from "../host-error.ts";
-import { systemReason } from "../system-reason.ts";
 import { agentMayHold, type KnownAgent, knownAgent, oneOf } from "./agent-keys.ts";
 import { keyOffers, mostNotes, type Offer, type Offers, passwordOffers } from "./offer.ts";
 import {

@@ -8,7 +8,7 @@
 import { randomBytes } from "node:crypto";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { Stream } from "../shell/shell-events.ts";
+import type { Stream } from "../shell/marks.ts";
 import type { Environment } from "../shell/shell-lines.ts";
 
 export interface BecomeDialogue {

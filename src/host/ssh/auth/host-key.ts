@@ -4,7 +4,7 @@
 
 import { randomBytes } from "node:crypto";
 import { dirname } from "node:path";
-import { systemErrorAdvice } from "../../../diagnostics/system-error.ts";
+import { systemErrorAdvice, systemReason } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/boundary.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { appendFile } from "../../../platform/files/write.ts";
@@ -13,7 +13,6 @@ import type { ReachedLogin } from "../config/reached-login.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { readText } from "../read-text.ts";
-import { systemReason } from "../system-reason.ts";
 import { certificateKeys } from "./certificate.ts";
 import type { KnownKey } from "./known-hosts.ts";
 import {
@@ -25,7 +24,7 @@ import {
   parseKnownHosts,
 } from "./known-hosts.ts";
 import { type RevokedKey, readRevokedKeys } from "./revoked-keys.ts";
-import { rsaBits } from "./rsa-size.ts";
+import { rsaBits } from "./rsa-signatures.ts";
 
 /** What one connection attempt needs to know about host keys. */
 export interface HostKeyPolicy {

@@ -10,9 +10,8 @@ import type {
   SigningRequestOptions,
 } from "ssh2";
 import type { ReachedLogin } from "../config/reached-login.ts";
-import { printable } from "../printable.ts";
-import { originalOf, signingAs } from "./rsa-signatures.ts";
-import { rsaBits } from "./rsa-size.ts";
+import { printable } from "../host-error.ts";
+import { originalOf, rsaBits, signingAs } from "./rsa-signatures.ts";
 
 /** Most notes that the report of a failed login has. */
 export const mostNotes = 20;

@@ -4,13 +4,13 @@
 import { access } from "node:fs/promises";
 import type { ParsedKey } from "ssh2";
 import ssh2 from "ssh2";
+import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
 import type { ReachedLogin } from "../config/reached-login.ts";
 import { HostError, LockedKey } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-text.ts";
-import { systemReason } from "../system-reason.ts";
 
 /** A key that can sign, and what a message calls it. */
 export interface PrivateKey {

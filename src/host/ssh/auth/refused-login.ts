@@ -1,9 +1,8 @@
 /**
  * @module The error for a failed authentication: which methods were tried, which partly succeeded, and which were not tried.
  */
-import { HostError } from "../host-error.ts";
+import { HostError, printable } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { printable } from "../printable.ts";
 
 export interface Offered {
   /** Labels. */

@@ -3,11 +3,11 @@
  * binary lists (KRL) besides; where the file is one, or cannot be read, no host is logged in to, as with OpenSSH.
  */
 
+import { systemReason } from "../../../diagnostics/system-error.ts";
 import { isTypeOfKey } from "../../shell/ssh-keys.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { readText } from "../read-text.ts";
-import { systemReason } from "../system-reason.ts";
 import { plainKey } from "./certificate.ts";
 
 /** A key that a file revokes. */

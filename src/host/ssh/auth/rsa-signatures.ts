@@ -39,3 +39,27 @@ function bySha2(key: ParsedKey, algorithm: string, hash: RsaHash): ParsedKey {
 /** The key and the hash that stand behind one of {@link signingAs}; undefined for keys as they are. */
 export const originalOf = (key: ParsedKey): { readonly key: ParsedKey; readonly hash: RsaHash } | undefined =>
   originals.get(key);
+
+/**
+ * Returns the size of an RSA key in bits: undefined for a key of another type, and 0 for a malformed key.
+ *
+ * @param key in SSH wire format (RFC 4253, 6.6): type, exponent, modulus
+ */
+export function rsaBits(key: Buffer): number | undefined {
+  const fields = [...fieldsOf(key)];
+  if (fields[0]?.toString("latin1") !== "ssh-rsa") return undefined;
+  const modulus = fields[2] ?? Buffer.alloc(0);
+  const start = modulus.findIndex((byte) => byte !== 0);
+  if (start < 0) return 0;
+  return (modulus.length - start) * 8 - (Math.clz32(modulus[start]!) - 24);
+}
+
+/** Length-prefixed strings, one after another. */
+function* fieldsOf(data: Buffer): Generator<Buffer> {
+  for (let at = 0; at + 4 <= data.length; ) {
+    const end = at + 4 + data.readUInt32BE(at);
+    if (end > data.length) return;
+    yield data.subarray(at + 4, end);
+    at = end;
+  }
+}

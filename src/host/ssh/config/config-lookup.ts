@@ -2,11 +2,11 @@
  * @module What `ssh_config` files say about one host, as ssh(1) would find it: the first value of each keyword counts.
  */
 import { dirname, isAbsolute, join } from "node:path";
+import { systemReason } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../../platform/files/boundary.ts";
 import { canonicalHostName } from "../../shell/known-hosts-name.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-text.ts";
-import { systemReason } from "../system-reason.ts";
 import { BadLine, type ConfigLine, parseConfig } from "./config-lines.ts";
 import { includedFiles } from "./include-files.ts";
 import { matchesPatterns } from "./patterns.ts";

@@ -2,8 +2,8 @@
  * @module The hosts that an `ssh_config` file names.
  */
 import { resolve } from "node:path";
+import { systemReason } from "../../../diagnostics/system-error.ts";
 import { readLoginFileSync } from "../../../platform/files/read-regular.ts";
-import { systemReason } from "../system-reason.ts";
 import {
   baseOf,
   checkConfigPath,

@@ -2,11 +2,12 @@
  * @module Checks the files that an untrusted checkout (`-untrusted`) names in a login. The operator's own `ssh_config` files, the
  * files that they name, and OpenSSH's default files stay usable.
  */
+
+import { systemReason } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath, isCheckoutUntrusted } from "../../../platform/files/boundary.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
-import { systemReason } from "../system-reason.ts";
 import { type ConfigFindings, isOperatorConfig } from "./config-lookup.ts";
 
 /** Keywords of ssh_config(5) whose values are paths that the `ssh2` transport opens. */

@@ -2,9 +2,9 @@
  * @module The long-lived shell that answers our own short scripts: requests are pipelined, answers come in order.
  */
 
+import { milliseconds } from "../concurrency.ts";
 import { ChainBroken, HostError, TerminalWanted, tooMuch, withStarted } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { milliseconds } from "../milliseconds.ts";
 import type { ReadingTime } from "../reading-time.ts";
 import { type Answer, mostBytes } from "../session.ts";
 import { createAnswerCollector } from "./answers.ts";

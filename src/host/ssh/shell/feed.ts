@@ -2,9 +2,10 @@
  * @module What a command on a channel of its own reads: written no faster than it is taken. A script of ours takes it
  * steadily and ends soon after; a command of the user's may take its time.
  */
+
+import { milliseconds } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { milliseconds } from "../milliseconds.ts";
 import type { RunRequest } from "../session.ts";
 import type { Shell } from "./shell.ts";
 

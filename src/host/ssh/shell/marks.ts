@@ -4,6 +4,8 @@
  * A mark is the token, a label and a newline; it may follow other bytes directly, since a command's output need not end
  * with a newline. All bytes between two marks belong to the command, exactly, NUL included.
  */
+
+import type { HostError } from "../host-error.ts";
 import { createBytes } from "./bytes.ts";
 
 export interface MarkReader {
@@ -61,4 +63,24 @@ export function createMarkReader(
     rest: () => Buffer.concat([settled.peek(), tail]),
     size: () => settled.size() + tail.length,
   };
+}
+
+export type Stream = "stdout" | "stderr";
+
+/** The events of a shell once it is up. */
+export interface ShellEvents {
+  /** A mark on one of the streams, with the bytes since the mark before on that stream. */
+  mark(stream: Stream, content: Buffer, label: string): void;
+  /** Bytes that may come, in both streams, before the next mark. */
+  most(): number;
+  /** More than these came. */
+  flooded(): void;
+  /** The host has reported the shell's exit status; output may follow. */
+  exited?(status: number): void;
+  /**
+   * The shell's channel is closed.
+   * @param lost why, when the connection was lost and output with it; `undefined` when the host closed it after all output
+   * @param status the shell's exit status, if the host reported it
+   */
+  ended(lost: HostError | undefined, status: number | undefined): void;
 }

@@ -5,10 +5,9 @@
  * to it. Where the marks never come (the command killed its shell), the exit status stands in.
  */
 
-import { deferred } from "../deferred.ts";
+import { deferred, milliseconds } from "../concurrency.ts";
 import { HostError, SilentHost, tooMuch } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { milliseconds } from "../milliseconds.ts";
 import { type Answer, mostBytes, type RunRequest } from "../session.ts";
 import { createAnswerCollector } from "./answers.ts";
 import { feed } from "./feed.ts";

@@ -3,14 +3,13 @@
  * explains the error.
  */
 import { createBecomeDialogue, needsDialogue } from "../auth/become-dialogue.ts";
-import { deferred } from "../deferred.ts";
+import { deferred, milliseconds } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { milliseconds } from "../milliseconds.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
+import type { ShellEvents, Stream } from "./marks.ts";
 import { createMarkReader } from "./marks.ts";
 import { explainNoShell } from "./no-shell.ts";
-import type { ShellEvents, Stream } from "./shell-events.ts";
 import { bootstrapLine, type Environment } from "./shell-lines.ts";
 
 export interface ShellEntry {

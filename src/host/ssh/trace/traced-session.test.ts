@@ -9,8 +9,7 @@ import { noAccess } from "../testing/no-access.ts";
 import type { Transport } from "../transport/transport.ts";
 import { createConcealer } from "./concealer.ts";
 import type { HostEvent } from "./host-event.ts";
-import { notWritten } from "./not-written.ts";
-import { tracedSession } from "./traced-session.ts";
+import { notWritten, tracedSession } from "./traced-session.ts";
 
 const login = resolveLogin({ address: "192.0.2.1", host: "web1" });
 const answer = (stdout: string | Buffer, stderr = ""): Answer => ({

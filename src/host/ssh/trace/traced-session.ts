@@ -6,8 +6,12 @@ import { ChainBroken, HostError } from "../host-error.ts";
 import type { HostSession } from "../host-session.ts";
 import type { Answer, FilePut, RunRequest, Written } from "../session.ts";
 import { type HostEvent, logNameOf, type RequestKind } from "./host-event.ts";
-import { notWritten } from "./not-written.ts";
 import { inWords } from "./traced-transport.ts";
+
+const hiddenRequest = "(not shown: something in it may be sensitive)";
+
+/** Replaces a request that may contain a secret in the log. */
+export const notWritten: Written = { text: hiddenRequest, output: () => hiddenRequest };
 
 /** Most bytes of a stream that are looked at, and most characters of it that are reported. */
 const mostBytes = 64 * 1024;

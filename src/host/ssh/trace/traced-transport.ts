@@ -1,7 +1,7 @@
 /**
  * @module A transport that reports its connections and channels as events.
  */
-import { unexpectedLocation } from "../../../diagnostics/unexpected-error.ts";
+import { unexpectedLocation } from "../../../diagnostics/defect.ts";
 import { HostError } from "../host-error.ts";
 import { ChannelRefused, type Connection, type Transport } from "../transport/transport.ts";
 import { logNameOf, type ReportHostEvent } from "./host-event.ts";

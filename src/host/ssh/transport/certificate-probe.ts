@@ -5,8 +5,8 @@
 import type { Duplex } from "node:stream";
 import ssh2 from "ssh2";
 import { certificateSuffix } from "../auth/certificate.ts";
+import type { Ssh2Error } from "./ssh2-errors.ts";
 import { DroppedEarly } from "./ssh2-errors.ts";
-import type { Ssh2Error } from "./ssh2-reason.ts";
 
 /** The replies of a key exchange that start with the host key: RFC 4253, 8, RFC 5656, 7.1 and RFC 4419, 5. */
 const replyMessages: readonly number[] = [31, 33];

@@ -1,9 +1,8 @@
 /**
  * @module Connections to jump hosts. All logins through one share its connection, which ends with the last of them.
  */
-import { deferred } from "../deferred.ts";
+import { deferred, type Used, use } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
-import { type Used, use } from "../shared-use.ts";
 import type { JumpPath } from "./jump-path.ts";
 import type { Ssh2Connection } from "./ssh2-connection.ts";
 

@@ -4,7 +4,7 @@
 
 import { userInfo } from "node:os";
 import { startProgram } from "../../../platform/process/start.ts";
-import { deferred } from "../deferred.ts";
+import { deferred } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { type ProcessChannel, processChannel, startedProcess } from "./process-channel.ts";

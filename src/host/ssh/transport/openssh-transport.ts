@@ -5,23 +5,21 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { systemReason } from "../../../diagnostics/system-error.ts";
+import { makeShortDirectory } from "../../../platform/files/run-directory.ts";
 import { isNowhere, startProgram } from "../../../platform/process/start.ts";
 import type { Passphrases } from "../auth/asked-passphrases.ts";
+import { deferred, milliseconds } from "../concurrency.ts";
 import { type ReachedLogin, reachedLogin } from "../config/reached-login.ts";
-import { deferred } from "../deferred.ts";
 import { createGate } from "../gate.ts";
-import { HostError, lookAtIt } from "../host-error.ts";
+import { HostError, lastWords, lookAtIt, printable } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { milliseconds } from "../milliseconds.ts";
-import { lastWords, printable } from "../printable.ts";
-import { systemReason } from "../system-reason.ts";
 import { logNameOf, type ReportHostEvent } from "../trace/host-event.ts";
 import { type CommandMeans, opensshCommand } from "./openssh-command.ts";
 import { explainOpenssh, keyNotRecorded, passingFailure } from "./openssh-errors.ts";
 import { createPrivateAgents } from "./private-agent.ts";
 import { type ProcessChannel, processChannel, startedProcess } from "./process-channel.ts";
 import { afterAttempts, mayTryAgain, pauseAfter } from "./retries.ts";
-import { makeShortDirectory } from "./short-directory.ts";
 import type { ChannelEvents, Connection, LoginWarning, Transport } from "./transport.ts";
 import { ChannelRefused } from "./transport.ts";
 

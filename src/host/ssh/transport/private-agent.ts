@@ -4,14 +4,14 @@
 import type { ChildProcessByStdio } from "node:child_process";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
+import { systemReason } from "../../../diagnostics/system-error.ts";
+import { makeShortDirectory } from "../../../platform/files/run-directory.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { namedKey, repaired } from "../auth/private-key.ts";
+import { type Used, use } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { type Used, use } from "../shared-use.ts";
-import { systemReason } from "../system-reason.ts";
 import { askpassEnvironment, writeAskpass } from "./openssh-secrets.ts";
-import { makeShortDirectory } from "./short-directory.ts";
 
 /** An agent in use by whoever holds this. */
 export interface HeldAgent {

@@ -3,9 +3,8 @@
  */
 import type { ChildProcess, ChildProcessWithoutNullStreams } from "node:child_process";
 import { constants } from "node:os";
-import { systemErrorAdvice } from "../../../diagnostics/system-error.ts";
+import { systemErrorAdvice, systemReason } from "../../../diagnostics/system-error.ts";
 import { HostError } from "../host-error.ts";
-import { systemReason } from "../system-reason.ts";
 import type { Channel, ChannelEvents } from "./transport.ts";
 
 export interface ProcessChannel extends Channel {

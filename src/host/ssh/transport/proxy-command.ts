@@ -3,9 +3,9 @@
  */
 
 import { Duplex } from "node:stream";
+import { systemReason } from "../../../diagnostics/system-error.ts";
 import { startProgram } from "../../../platform/process/start.ts";
-import { lastWords } from "../printable.ts";
-import { systemReason } from "../system-reason.ts";
+import { lastWords } from "../host-error.ts";
 
 /** Characters of the command's complaints that are kept for messages. */
 const longestComplaint = 500;

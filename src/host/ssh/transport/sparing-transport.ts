@@ -4,9 +4,9 @@
  */
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { isShortage, systemReason } from "../../../diagnostics/system-error.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { isShortage, systemReason } from "../system-reason.ts";
 import type { Connection, Transport } from "./transport.ts";
 
 /** Files that are left for everything else: the program, its journal, keys, logs. */

@@ -5,7 +5,7 @@ import { constants } from "node:os";
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel, PseudoTtyOptions } from "ssh2";
 import type { HostError } from "../host-error.ts";
-import { printable } from "../printable.ts";
+import { printable } from "../host-error.ts";
 import type { Channel, ChannelEvents } from "./transport.ts";
 import { ChannelRefused } from "./transport.ts";
 

@@ -3,12 +3,10 @@
  * an error of its host: nothing that a host sends is thrown at anybody else.
  */
 import type { Duplex } from "node:stream";
-import type { Client } from "ssh2";
+import type { Client, ClientChannel } from "ssh2";
+import { deferred, milliseconds } from "../concurrency.ts";
 import type { ReachedLogin } from "../config/reached-login.ts";
-import { deferred } from "../deferred.ts";
-import { HostError, lookAtIt, tooMuch } from "../host-error.ts";
-import { milliseconds } from "../milliseconds.ts";
-import { printable } from "../printable.ts";
+import { HostError, lookAtIt, printable, tooMuch } from "../host-error.ts";
 import {
   type ChannelLine,
   type EarlyStream,
@@ -17,8 +15,7 @@ import {
   takesTooLittle,
   wrapStream,
 } from "./ssh2-channel.ts";
-import { reasonOf } from "./ssh2-reason.ts";
-import { watchStreams } from "./ssh2-streams.ts";
+import { reasonOf } from "./ssh2-errors.ts";
 import type { Traffic } from "./traffic.ts";
 import type { Connection } from "./transport.ts";
 
@@ -203,4 +200,30 @@ function noTerminal({ host, becomeMethod }: ReachedLogin): HostError {
     `${becomeMethod} on ${host} wants a terminal (requiretty), and sshd gives none`,
     "Allow one with PermitTTY in sshd_config, or take requiretty out of sudoers.",
   );
+}
+
+/** What `ssh2` keeps of its channels, which its types leave out. */
+interface ClientInternals {
+  _chanMgr?: { update?(id: number, channel: unknown): void };
+}
+
+/**
+ * Reports the streams of an `ssh2` client as soon as they exist. `ssh2` returns a channel only after the host has accepted the
+ * command, but the host can send data before that.
+ *
+ * @param onStream called for both streams of a channel when the host has opened it
+ */
+export function watchStreams(
+  client: Client,
+  onStream: (stream: ClientChannel | ClientChannel["stderr"]) => void,
+): void {
+  const channels = (client as unknown as ClientInternals)._chanMgr;
+  if (channels?.update === undefined) throw new Error("this version of ssh2 keeps its channels elsewhere");
+  const update = channels.update.bind(channels);
+  channels.update = (id, channel) => {
+    const { stderr } = channel as ClientChannel;
+    onStream(channel as ClientChannel);
+    if (stderr !== undefined) onStream(stderr);
+    update(id, channel);
+  };
 }

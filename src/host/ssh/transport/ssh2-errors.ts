@@ -3,11 +3,9 @@
  */
 import type { Authentication } from "../auth/authentication.ts";
 import type { ReachedLogin } from "../config/reached-login.ts";
-import { HostError } from "../host-error.ts";
+import { HostError, printable } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { printable } from "../printable.ts";
 import { nothingInCommon } from "./offered-algorithms.ts";
-import { reasonOf, type Ssh2Error } from "./ssh2-reason.ts";
 
 /** A handshake that ended before the keys were exchanged: nothing was reported yet, so it is safe to try again. */
 export class DroppedEarly extends Error {
@@ -108,4 +106,21 @@ function noConnection(login: Login, error: Ssh2Error): HostError {
   };
   const message = known[String(error.code)] ?? `no connection to ${where}: ${reasonOf(error)}`;
   return new HostError("unreachable", login.host, message, "", false, { cause: error });
+}
+
+/** What `ssh2` adds to its errors. */
+export interface Ssh2Error extends Error {
+  /** Where it comes from: `client-socket`, `protocol`, `handshake`. None for an error that it did not make itself. */
+  readonly level?: string;
+  /** The reason that the host gave for ending the connection (RFC 4253, 11.1), or the system's name of an error. */
+  readonly code?: string | number;
+}
+
+/**
+ * The words of `ssh2`, of the system or of the host. What was thrown while a packet of the host was read has words for
+ * nobody: the packet was none of the protocol's.
+ */
+export function reasonOf(error: Ssh2Error): string {
+  const isKnown = error.level !== undefined || error.code !== undefined;
+  return isKnown ? printable(error.message) : "it did not keep to the protocol";
 }

@@ -10,15 +10,14 @@ import type { Authentication } from "../auth/authentication.ts";
 import { createAuthentication } from "../auth/authentication.ts";
 import type { HostKeyPolicy } from "../auth/host-key.ts";
 import { hostKeyPolicy } from "../auth/host-key.ts";
+import { deferred, milliseconds } from "../concurrency.ts";
 import type { ReachedLogin } from "../config/reached-login.ts";
-import { deferred } from "../deferred.ts";
-import { HostError } from "../host-error.ts";
-import { milliseconds } from "../milliseconds.ts";
-import { printable } from "../printable.ts";
+import { HostError, printable } from "../host-error.ts";
 import { probeHostCertificate } from "./certificate-probe.ts";
 import { type Negotiated, offeredAlgorithms, weaknessesOf } from "./offered-algorithms.ts";
 import { ignoreAnnouncedKeys, overhear, overhearGreeting } from "./overheard.ts";
 import { type Ssh2Connection, type Wire, wrapClient } from "./ssh2-connection.ts";
+import type { Ssh2Error } from "./ssh2-errors.ts";
 import {
   closedEarly,
   DroppedEarly,
@@ -27,7 +26,6 @@ import {
   passwordExpired,
   tooSlow,
 } from "./ssh2-errors.ts";
-import type { Ssh2Error } from "./ssh2-reason.ts";
 import { type Traffic, watchTraffic } from "./traffic.ts";
 import type { Authenticated } from "./transport.ts";
 

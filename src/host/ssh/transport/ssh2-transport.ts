@@ -2,15 +2,15 @@
  * @module The default transport: SSH in this process, by the `ssh2` package.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { systemReason } from "../../../diagnostics/system-error.ts";
 import { mayStartPrograms } from "../../../platform/process/start.ts";
 import type { Passphrases } from "../auth/asked-passphrases.ts";
 import { keyTypeRounds } from "../auth/host-key.ts";
+import { milliseconds } from "../concurrency.ts";
 import type { ReachedLogin } from "../config/reached-login.ts";
 import { createGate } from "../gate.ts";
 import { HostError, programRefused } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { milliseconds } from "../milliseconds.ts";
-import { systemReason } from "../system-reason.ts";
 import { logNameOf, type ReportHostEvent } from "../trace/host-event.ts";
 import { createJumpHosts, type HeldJumpHost, type JumpHosts } from "./jump-hosts.ts";
 import { type JumpPath, jumpPathTo } from "./jump-path.ts";

@@ -6,6 +6,7 @@
 
 import { Kind } from "../scan/tokens.ts";
 import type { Attribute, Block, Body } from "../tree.ts";
+import { brokenAt } from "../tree.ts";
 import {
   complainAboutDuplicate,
   failAtItem,
@@ -15,7 +16,6 @@ import {
   failSingleLine,
   failUnclosedBlock,
 } from "./body-errors.ts";
-import { brokenAt } from "./broken.ts";
 import { parseExpression } from "./expression.ts";
 import { parseLabels } from "./label.ts";
 import { accept, advance, enter, type Parser, peek, tokenStart, tokenText } from "./parser.ts";

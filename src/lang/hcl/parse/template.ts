@@ -5,7 +5,7 @@
  * then the tree of the directives among them.
  * Source: HCL Native Syntax Specification, "Templates".
  */
-import { identifierPattern } from "../../../values/identifier.ts";
+import { identifierPattern } from "../../../values/strings.ts";
 import { leadingWhiteSpace, trimEnd } from "../scan/characters.ts";
 import { Kind } from "../scan/tokens.ts";
 import type { Template, TemplatePart } from "../tree.ts";

@@ -3,7 +3,6 @@
  */
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseExpression } from "../parse/parse.ts";
-import { sameParts } from "../same-tree.ts";
 import { isWhiteSpace } from "../scan/characters.ts";
 import type { Expression, Strip, Template, TemplatePart } from "../tree.ts";
 import { enclose, type Fragment, joined } from "./print-fragment.ts";
@@ -123,3 +122,26 @@ function heredocText(value: string, before: Piece | undefined, after: Piece | un
   const blank = strippedRight && (endsBlank(value) || value.endsWith(after.sign)) ? " " : "";
   return `${strippedLeft && startsBlank(value) ? "\n" : ""}${text}${blank}`;
 }
+
+const isLocation = (key: string): boolean =>
+  key === "file" ||
+  key === "start" ||
+  key === "end" ||
+  key === "nameRange" ||
+  key === "typeRange" ||
+  key === "header";
+
+function sameTree(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  if (Array.isArray(a)) {
+    return Array.isArray(b) && a.length === b.length && a.every((item, index) => sameTree(item, b[index]));
+  }
+  const [left, right] = [a as Record<string, unknown>, b as Record<string, unknown>];
+  const keys = new Set([...Object.keys(left), ...Object.keys(right)]);
+  for (const key of keys) if (!isLocation(key) && !sameTree(left[key], right[key])) return false;
+  return true;
+}
+
+/** Returns whether two templates are equal apart from their source ranges. */
+export const sameParts = (a: readonly TemplatePart[], b: readonly TemplatePart[]): boolean => sameTree(a, b);

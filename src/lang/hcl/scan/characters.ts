@@ -4,7 +4,7 @@
  * Source: HCL Native Syntax Specification, "Identifiers"; white space is Unicode's `White_Space`, which is not
  * what `String.prototype.trim` removes.
  */
-import { identifierPart, identifierStart } from "../../../values/identifier.ts";
+import { identifierPart, identifierStart } from "../../../values/strings.ts";
 
 const start = new RegExp(`^${identifierStart}$`, "u");
 const part = new RegExp(`^${identifierPart}$`, "u");

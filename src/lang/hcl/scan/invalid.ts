@@ -1,7 +1,7 @@
 /**
  * @module Errors about tokens that are wrong everywhere, mostly habits from other languages.
  */
-import { identifierPattern } from "../../../values/identifier.ts";
+import { identifierPattern } from "../../../values/strings.ts";
 import { Kind, type Tokens } from "./tokens.ts";
 
 export interface Explanation {

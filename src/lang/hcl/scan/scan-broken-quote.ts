@@ -4,7 +4,7 @@
  * HCL allows no line end there. Reading on to the next quote turns the rest of the file inside out when it is the
  * closing quote that is missing, and ending the text turns it inside out when the text really has several lines.
  */
-import { identifierPattern } from "../../../values/identifier.ts";
+import { identifierPattern } from "../../../values/strings.ts";
 
 /** An attribute, a block's header, a closing bracket, a comment. */
 const looksLikeCode = new RegExp(

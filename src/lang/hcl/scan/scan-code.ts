@@ -3,7 +3,7 @@
  *
  * Source: HCL Native Syntax Specification, "Lexical Elements".
  */
-import { identifierPattern } from "../../../values/identifier.ts";
+import { identifierPattern } from "../../../values/strings.ts";
 import { isDigit, isIdentifierPart, isIdentifierStart } from "./characters.ts";
 import { type CodeLevel, code, emit, pop, push, type Scanner } from "./scanner.ts";
 import { Kind } from "./tokens.ts";

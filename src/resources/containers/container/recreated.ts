@@ -5,7 +5,7 @@
 
 import { lines, type Script, script } from "../../../host/shell/script.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import { ownableSettings } from "../../../values/schema/ownable.ts";
+import { ownableSettings } from "../../../values/schema/attribute-flags.ts";
 import { type ResourceSchema, stringMap } from "../../../values/schema/schema.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import { nameId } from "../../framework/name-id.ts";

@@ -8,7 +8,7 @@
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { plainPath } from "../../../values/host-path.ts";
 import type { PlainObject } from "../../../values/plain.ts";
-import { allBelow } from "../../../values/schema/derived-path.ts";
+import { allBelow } from "../../../values/schema/attribute-flags.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { mounts } from "../../framework/directories/mounts.ts";
 import { temporaryNamePattern } from "../../framework/directories/one-by-one.ts";

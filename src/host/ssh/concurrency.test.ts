@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { use } from "./shared-use.ts";
+import { use } from "./concurrency.ts";
 
 test("what is shared ends once, with the last of its users, however often each lets go", () => {
   const shared = { users: 0 };

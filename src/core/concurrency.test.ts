@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createTurns } from "./turns.ts";
+import { createTurns } from "./concurrency.ts";
 
 const later = () => new Promise<void>((resolve) => setTimeout(resolve, 5));
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
 import type { AnyStep } from "../read/ours.ts";
 import { noPrivateData } from "../stored/private-data.ts";
-import { keptOnRemoval } from "./keeps.ts";
+import { keptOnRemoval } from "./removes-object.ts";
 
 const steps = [...kinds.values()].filter((kind): kind is AnyStep => kind.role === "step");
 

@@ -1,0 +1,47 @@
+/**
+ * @module The lexical rules of HCL and Go that several layers need: identifiers, quoting, and the spelling of numbers.
+ */
+
+/** The first character of an identifier. Source: HCL Native Syntax Specification, "Identifiers". */
+export const identifierStart = String.raw`[\p{ID_Start}_]`;
+export const identifierPart = String.raw`[\p{ID_Continue}-]`;
+
+/** Part of a regular expression with the flag `u`. */
+export const identifierPattern = `${identifierStart}${identifierPart}*`;
+
+const identifier = new RegExp(`^${identifierPattern}$`, "u");
+
+export const isIdentifier = (text: string): boolean => identifier.test(text);
+
+const goEscapes: Readonly<Record<string, string>> = {
+  '"': '\\"',
+  "\\": "\\\\",
+  "\x07": "\\a",
+  "\b": "\\b",
+  "\f": "\\f",
+  "\n": "\\n",
+  "\r": "\\r",
+  "\t": "\\t",
+  "\v": "\\v",
+};
+
+/** A string in double quotes as Go's `%q` writes it. */
+export function goQuote(text: string): string {
+  const body = text.replace(/["\\]|(?! )[\p{C}\p{Z}]/gu, (found) => {
+    const code = found.codePointAt(0)!;
+    if (goEscapes[found] !== undefined) return goEscapes[found];
+    const hex = code.toString(16);
+    if (code < 0x80) return `\\x${hex.padStart(2, "0")}`;
+    return code > 0xffff ? `\\U${hex.padStart(8, "0")}` : `\\u${hex.padStart(4, "0")}`;
+  });
+  return `"${body}"`;
+}
+
+/** Halves of characters that stand alone become U+FFFD each, as Go's JSON reader has it. */
+export const wellFormed = (text: string): string => text.replace(/\p{Surrogate}/gu, "\ufffd");
+
+/**
+ * Tests whether a decimal literal has leading zeros (`0400`) or trailing zeros after the point (`1.10`). Such a literal is
+ * usually a file mode, a version or an identifier, and its zeros matter.
+ */
+export const hasRedundantZeros = (literal: string): boolean => /^(?:0\d+|\d+\.\d*0)$/.test(literal);
