@@ -1,7 +1,9 @@
 /**
  * @module Which steps of a series change what a later one has found at its path.
  */
+
 import type { PlainObject } from "../../../values/plain.ts";
+import type { Found } from "../reading.ts";
 import { type DecidedStep, type InSeries, type ReadStep, resolvedKey } from "../series.ts";
 
 /** Without steps that run a command of the user's, or reach files under other names than their own. */
@@ -20,7 +22,20 @@ export const pathInSeries = <F>(): InSeries<F> => ({
   predict: (step, earlier) => (earlier.some((one) => affects(one, step)) ? undefined : step.found),
 });
 
-export function affects(earlier: DecidedStep, later: ReadStep): boolean {
+/** The hooks `execution.batch` of kinds that manage the whole object at a path. */
+export const pathBatch = {
+  group: ({ config }: { readonly config: Parameters<typeof filesFamily>[0] }) => filesFamily(config),
+  predict: <F>({
+    step,
+    earlier,
+  }: {
+    readonly step: ReadStep<F, unknown>;
+    readonly earlier: readonly DecidedStep[];
+  }): Found<F> | undefined => (earlier.some((one) => affects(one, step)) ? undefined : step.found),
+};
+
+/** Returns whether an earlier step of a batch may change the facts that were read for a later one. */
+export function affects(earlier: DecidedStep, later: ReadStep<unknown, unknown>): boolean {
   const [first, second] = [resolvedKey(earlier), resolvedKey(later)];
   if (first === second || first.startsWith(`${second}/`)) return true;
   // The earlier step is verified after both, when its path may lead elsewhere.

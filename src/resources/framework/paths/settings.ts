@@ -5,10 +5,11 @@
 import { keepingCapabilities } from "../../../host/shell/capabilities.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { isAmbiguousMode, isOctalMode, setIdBits } from "../../../values/file-mode.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown, PlainObject } from "../../../values/plain.ts";
 import { type Occupies, type Show, string } from "../../../values/schema/schema.ts";
 import type { Identifier, NamedNeed } from "../kind.ts";
 import type { ScriptOperation } from "../operation.ts";
+import type { Ignored } from "../typed-settings.ts";
 import { canonicalPath } from "./checks.ts";
 import type { PathFacts } from "./path-facts.ts";
 
@@ -33,8 +34,21 @@ export const absolutePath = (occupies: Occupies) =>
 /** Without what changes nothing of where a path leads. */
 export const simplePath = (path: string): string => path.replace(/\/+/g, "/").replace(/(.)\/$/, "$1");
 
-/** An object at a path is known by it. */
-export const pathId: Identifier = { from: ["path"], of: (object) => String(object.path) };
+type PathRequest = { readonly settings: { readonly path: string } };
+
+/** The hook `occupies.lock` of kinds whose steps must not change one path at the same time. */
+export const pathLock = ({ settings }: PathRequest): string => settings.path;
+
+/** The hooks `occupies.id` of kinds whose objects are identified by the setting `path`. */
+export const pathId = {
+  from: ["path"],
+  format: pathLock,
+  /** For kinds that do not use `defineStep` yet. */
+  of: (object: PlainObject) => String(object.path),
+} as const;
+
+/** The hooks `import` of kinds whose import id is the path. */
+export const pathImport = { parse: ({ id }: { readonly id: string }) => ({ path: id }) };
 
 /** Facts about a directory whose configured path may contain symbolic links. */
 export interface ResolvedDirectory {
@@ -42,13 +56,19 @@ export interface ResolvedDirectory {
   readonly realPath?: string | undefined;
 }
 
-/** Identifies an object by its path, and recognises it under another path. The facts must be a {@link ResolvedDirectory}. */
+/** Like {@link pathId}, and also recognises a directory that is declared under another path. */
+export const realPathId = {
+  ...pathId,
+  alias: ({ facts }: { readonly facts: ResolvedDirectory }) => facts.realPath,
+};
+
+/** The untyped form of {@link realPathId}, for kinds that do not use `defineStep` yet. */
 export const resolvedPathId: Identifier = {
   ...pathId,
   alias: (facts) => (facts as ResolvedDirectory).realPath,
 };
 
-/** An import's identity is the path. */
+/** The untyped form of {@link pathImport}, for kinds that do not use `defineStep` yet. */
 export const importPath = (identity: string): PlainObject => ({ path: identity });
 
 /** Returns the validation message for a mode that may be a converted number, or undefined for any other string. */
@@ -105,11 +125,21 @@ export function parseMode(text: string): number {
 
 export const formatMode = (mode: number): string => mode.toString(8).padStart(4, "0");
 
+/** A setting in any phase. It is undefined if the kind does not have it. */
+export type OptionalSetting<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
+
+/** The settings `mode`, `owner` and `group`. Only those that are strings are managed. */
+export type MetadataSettings = {
+  readonly mode?: OptionalSetting<string>;
+  readonly owner?: OptionalSetting<string>;
+  readonly group?: OptionalSetting<string>;
+};
+
 /** Mode, owner and group as the host has them, in the prior object's spelling where that means the same. */
 export function observeMetadata(
   facts: PathFacts,
-  prior: PlainObject,
-): Pick<PlainObject, "mode" | "owner" | "group"> {
+  prior: MetadataSettings | PlainObject,
+): { readonly mode: string; readonly owner: string; readonly group: string } {
   const mode = prior.mode;
   return {
     mode: typeof mode === "string" && parseMode(mode) === facts.mode ? mode : formatMode(facts.mode),
@@ -121,8 +151,8 @@ export function observeMetadata(
 /** The other name of an object's owner and group: the number of a name, the name of a number. */
 export function exactPrincipals(
   facts: PathFacts,
-  observed: PlainObject,
-): Readonly<Record<string, string | null>> {
+  observed: MetadataSettings | PlainObject,
+): { readonly owner: string | null; readonly group: string | null } {
   const other = (shown: unknown, name: string, id: number) => {
     if (id === 0 || name === "UNKNOWN") return null;
     return shown === name ? String(id) : name;
@@ -139,9 +169,9 @@ function principal(prior: unknown, name: string, id: number): string {
 }
 
 /** The user and the group that an object is to belong to. Number 0 is the same everywhere. */
-export function namedOwners(object: PlainObject): readonly NamedNeed[] {
+export function namedOwners(object: MetadataSettings | PlainObject): readonly NamedNeed[] {
   const need = (what: "user" | "group", attribute: "owner" | "group"): readonly NamedNeed[] => {
-    const name = setting(object, attribute);
+    const name = setting(object as PlainObject, attribute);
     return name === undefined || /^0+$/.test(name) ? [] : [{ what, name, attribute }];
   };
   return [...need("user", "owner"), ...need("group", "group")];
@@ -185,12 +215,12 @@ export function classifyOperation(
  * capabilities from a file, which are put back where nothing else is asked for.
  */
 export function metadataChange(
-  want: PlainObject,
+  want: MetadataSettings | PlainObject,
   facts: Omit<PathFacts, "size" | "names">,
 ): MetadataChange | undefined {
-  const mode = setting(want, "mode");
-  const user = setting(want, "owner");
-  const team = setting(want, "group");
+  const mode = setting(want as PlainObject, "mode");
+  const user = setting(want as PlainObject, "owner");
+  const team = setting(want as PlainObject, "group");
   const newOwner = user !== undefined && !isPrincipal(user, facts.owner, facts.uid) ? user : undefined;
   const newGroup = team !== undefined && !isPrincipal(team, facts.group, facts.gid) ? team : undefined;
   const newMode = mode !== undefined && parseMode(mode) !== facts.mode ? mode : undefined;
@@ -216,7 +246,7 @@ export function metadataChange(
 /** Sets what differs of mode, owner and group on an object that is there. */
 export function adjustMetadata(
   path: string,
-  want: PlainObject,
+  want: MetadataSettings | PlainObject,
   facts: PathFacts,
 ): readonly ScriptOperation[] {
   const change = metadataChange(want, facts);

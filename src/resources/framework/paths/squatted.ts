@@ -10,7 +10,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import type { Refusal } from "../operation.ts";
 import type { Sections } from "../sections.ts";
 import type { PathFacts } from "./path-facts.ts";
-import { isPrincipal } from "./settings.ts";
+import { isPrincipal, type MetadataSettings } from "./settings.ts";
 
 /** The owner of an object, and whether the object or one of its parents is squatted. */
 export type Squatter = Pick<PathFacts, "squatted" | "parentSquatter" | "owner" | "uid">;
@@ -72,7 +72,7 @@ export function refuseSquatted(
 export function refuseSquattedFile(
   path: string,
   facts: Squatter | undefined,
-  { owner }: PlainObject,
+  { owner }: MetadataSettings | PlainObject,
 ): Refusal | undefined {
   if (owner === null) return refuseSquatted(path, facts, undefined);
   return typeof owner === "string" && facts?.parentSquatter ? refuseSquatted(path, facts, owner) : undefined;

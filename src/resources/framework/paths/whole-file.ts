@@ -1,25 +1,50 @@
 /**
  * @module Reads, checks and removes a regular file that a step manages as a whole, such as a `file` or a `download`.
  */
+
 import { createHash } from "node:crypto";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { lines } from "../../../host/shell/script.ts";
 import { sweepBeside } from "../../../host/shell/temporary-files.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown, PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
 import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
 import type { PlanContext } from "../kind.ts";
-import { type Operation, reportKept } from "../operation.ts";
+import { type Operation, type Refusal, reportKept } from "../operation.ts";
 import type { FactQuery, Found } from "../reading.ts";
 import { sharing } from "../split-query.ts";
+import type { ReadFailureRequest } from "../step-definition.ts";
+import { definite } from "../typed-settings.ts";
 import { inTheWay } from "./in-the-way.ts";
 import { askPaths, type DanglingLink, type PathFacts, parsePaths, pathsQuery } from "./path-facts.ts";
 import { removeFileAt } from "./remove-file.ts";
-import { follows, type PathSubject, pathOf, pathSubject } from "./subject.ts";
+import { exactPrincipals, type MetadataSettings } from "./settings.ts";
+import { follows, type PathSettings, type PathSubject, pathOf, pathSubject } from "./subject.ts";
 import { noWritingInPlace, otherNames } from "./writing.ts";
 
-/** What the file is to hash to, as far as that is known: null where it is not. */
-export const hashWanted = ({ sha256, secret_content: secret }: PlainObject): Plain =>
+/** The settings of a kind that manages a whole file, in a plan or in the state. */
+type WholeFileSettings = {
+  readonly path: string;
+  readonly follow?: MaybeUnknown<boolean>;
+  readonly mode: MaybeUnknown<string | null>;
+  readonly owner: MaybeUnknown<string | null>;
+  readonly unsafe_write?: MaybeUnknown<boolean | null>;
+  readonly sha256: MaybeUnknown<string | null>;
+  readonly secret_content?: MaybeUnknown<string | null>;
+  readonly secret_intact?: MaybeUnknown<boolean | null>;
+};
+
+/** Returns whether a file with this SHA-256 is known to have the desired content. */
+export function hasDesiredHash(
+  sha256: string | undefined,
+  settings: Pick<WholeFileSettings, "sha256" | "secret_content">,
+): boolean {
+  const secret = definite(settings.secret_content);
+  return sha256 === (secret === undefined ? settings.sha256 : hashOf(Buffer.from(secret, "utf8")));
+}
+
+/** The untyped form of the hash in {@link hasDesiredHash}. */
+export const hashWanted = ({ sha256, secret_content: secret }: PlainObject) =>
   typeof secret === "string" ? hashOf(Buffer.from(secret, "utf8")) : (sha256 ?? null);
 
 /** Lower-case hexadecimal SHA-256. */
@@ -34,7 +59,7 @@ export interface FetchedContent {
 /** Metadata and hash, and the bytes where they were looked at. */
 export type FileFacts = (PathFacts & FetchedContent) | DanglingLink;
 
-export const fileFacts: FactQuery<FileFacts, PathSubject> = {
+export const fileFacts: FactQuery<FileFacts, PathSubject, PathSettings | PlainObject> = {
   subject: pathSubject,
   split: sharing(pathsQuery),
   ask: (subjects, acts) =>
@@ -43,54 +68,112 @@ export const fileFacts: FactQuery<FileFacts, PathSubject> = {
 };
 
 /** Whether the wanted file is there. Without `follow`, a link to one is another thing. */
-export const isFile = (facts: FileFacts, object: PlainObject): boolean =>
+export const isFile = (facts: FileFacts, object: PathSettings | PlainObject): boolean =>
   facts.kind === "file" && !(facts.link && !follows(object));
 
 /** Describes the object at the path if it is not a regular file. A symbolic link is no obstacle without `follow`: it is replaced. */
-export function describeNonFile(path: string, want: PlainObject, facts: FileFacts): string | undefined {
+export function describeNonFile(
+  path: string,
+  want: PathSettings | PlainObject,
+  facts: FileFacts,
+): string | undefined {
   if (facts.kind === "file" || facts.kind === "dangling") return undefined;
   if (facts.link && !follows(want)) return undefined;
   return `${path} is ${facts.kind === "directory" ? "a directory" : "no regular file"}`;
 }
 
-export function checkFilePlan(
-  object: PlainObject,
-  found: Found<FileFacts>,
-  around?: PlanContext,
-): readonly Diagnostic[] {
-  if (found.state !== "present" || object.follow instanceof Unknown) return [];
-  const problem = describeNonFile(String(object.path), object, found.facts);
+/**
+ * Returns the hooks `read` of a kind that manages a whole file, except for `values`. The facts of a missing file are null.
+ *
+ * @param refuse returns the error of an apply, given a problem such as `/etc/motd is not readable`
+ */
+export const wholeFileRead = (refuse: (problem: string) => Refusal) => ({
+  query: fileFacts,
+  absent: null,
+  exists: ({ facts, settings }: { readonly facts: FileFacts; readonly settings: PathSettings }) =>
+    isFile(facts, settings),
+  exactNames: ({ facts, settings }: { readonly facts: FileFacts; readonly settings: MetadataSettings }) =>
+    facts.kind === "dangling" ? {} : exactPrincipals(facts, settings),
+  onFailure: refuseUnreadablePath(refuse, refuseRemoval),
+});
+
+/**
+ * Returns a `read.onFailure` hook for a kind with a `path` and `absent: null`. A plan reports nothing, because an earlier step may
+ * make the path readable.
+ *
+ * @param refuseApply returns the error of an apply, given the path followed by the cause
+ * @param refuseDelete returns the error of a deletion in the same way
+ */
+export const refuseUnreadablePath =
+  (refuseApply: (problem: string) => Refusal, refuseDelete = refuseApply) =>
+  ({
+    settings,
+    failure,
+    phase,
+  }: Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & {
+    readonly settings: { readonly path: string };
+  }): readonly Refusal[] => {
+    if (phase === "plan" || failure.state === "absent") return [];
+    return [(phase === "apply" ? refuseApply : refuseDelete)(`${settings.path} ${failure.why}`)];
+  };
+
+const refuseRemoval = (problem: string): Refusal => ({
+  do: "refuse",
+  code: "file-removal-blocked",
+  summary: "Cannot remove the file",
+  detail: `On the host, ${problem}.`,
+});
+
+/** The hook `plan.check` of a kind that manages a whole file. */
+export function checkWholeFile({
+  planned,
+  facts,
+  context,
+}: {
+  readonly planned: WholeFileSettings;
+  readonly facts: FileFacts | null;
+  readonly context: PlanContext | undefined;
+}): readonly Diagnostic[] {
+  if (facts === null || planned.follow instanceof Unknown) return [];
+  const problem = describeNonFile(planned.path, planned, facts);
   if (problem !== undefined) return [inTheWay(problem)];
-  const { facts } = found;
-  if (facts.kind !== "file" || !isFile(facts, object)) return [];
-  const lockout = findKeyPathLockout(object, facts, around);
-  return facts.sha256 === hashWanted(object)
+  if (facts.kind !== "file" || !isFile(facts, planned)) return [];
+  const lockout = findKeyPathLockout(planned, facts, context);
+  return hasDesiredHash(facts.sha256, planned)
     ? lockout
-    : [...lockout, ...otherNames(object, facts.names), ...noWritingInPlace(object, facts)];
+    : [...lockout, ...otherNames(planned, facts.names), ...noWritingInPlace(planned, facts)];
 }
 
-export function removeFile(prior: PlainObject, found: Found<FileFacts>): readonly Operation[] {
-  const path = String(prior.path);
-  if (found.state === "absent") return [];
-  if (found.state === "unreadable") {
-    return [
-      {
-        do: "refuse",
-        code: "file-removal-blocked",
-        summary: "Cannot remove the file",
-        detail: `On the host, ${path} ${found.why}.`,
-      },
-    ];
-  }
-  const { facts } = found;
-  // What has replaced the file since is not ours to remove.
-  if (!isFile(facts, prior) || facts.kind !== "file") return [];
-  const purpose = `remove ${path}`;
-  const remove = removeFileAt(path, { follow: facts.link });
-  // A link may have been turned to a file that Conn3x never wrote: only what was written through it goes.
+/** The hook `delete` of a kind that manages a whole file. It keeps any other object that has replaced the file. */
+export function deleteWholeFile({
+  prior,
+  facts,
+}: {
+  readonly prior: WholeFileSettings;
+  readonly facts: FileFacts | null;
+}): readonly Operation[] {
+  if (facts?.kind !== "file" || !isFile(facts, prior)) return [];
+  const remove = removeFileAt(prior.path, { follow: facts.link });
+  // A link may now lead to a file that Conn3x never wrote, so its target is only deleted if it has the applied content.
   const isWritten =
     !facts.link ||
     prior.secret_intact === true ||
     (facts.sha256 !== undefined && facts.sha256 === prior.sha256);
-  return [{ do: "script", script: isWritten ? remove : reportKept, purpose, own: false }];
+  return [
+    { do: "script", script: isWritten ? remove : reportKept, purpose: `remove ${prior.path}`, own: false },
+  ];
+}
+
+/** The untyped form of {@link checkWholeFile}, for kinds that do not use `defineStep` yet. */
+export const checkFilePlan = (object: PlainObject, found: Found<FileFacts>, context?: PlanContext) =>
+  found.state === "present"
+    ? checkWholeFile({ planned: object as WholeFileSettings, facts: found.facts, context })
+    : [];
+
+/** The untyped form of {@link deleteWholeFile}, for kinds that do not use `defineStep` yet. */
+export function removeFile(prior: PlainObject, found: Found<FileFacts>): readonly Operation[] {
+  if (found.state === "unreadable") return [refuseRemoval(`${String(prior.path)} ${found.why}`)];
+  return found.state === "absent"
+    ? []
+    : deleteWholeFile({ prior: prior as WholeFileSettings, facts: found.facts });
 }

@@ -2,11 +2,13 @@
  * @module Settings of every kind that writes whole files: what must hold before the old file is replaced, and what is
  * kept of the one before.
  */
+
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { bool, string } from "../../../values/schema/schema.ts";
 import type { PathFacts } from "./path-facts.ts";
+import type { OptionalSetting } from "./settings.ts";
 
 export const validate = string({
   optional: true,
@@ -43,8 +45,10 @@ export const unsafeWrite = bool({
     "Whether an existing file is overwritten in place instead of being replaced by a new one: it stays the same file for hard links, for a mount of its own (like `/etc/hosts` in a container) and for programs that have it open. Readers may see a part of it meanwhile, and after a crash of the host only a part may remain until the next apply. Default false.",
 });
 
+type InPlaceSettings = { readonly path: string; readonly unsafe_write?: OptionalSetting<boolean> };
+
 /** What a plan says of a file with other hard links: a new file replaces one name only. */
-export function otherNames(object: PlainObject, names: number): readonly Diagnostic[] {
+export function otherNames(object: InPlaceSettings | PlainObject, names: number): readonly Diagnostic[] {
   if (names < 2 || object.unsafe_write === true) return [];
   return [
     warningDiagnostic(
@@ -58,7 +62,7 @@ export function otherNames(object: PlainObject, names: number): readonly Diagnos
 
 /** What is written over is not replaced at once: where others can change names, that can be turned against another file. */
 export function noWritingInPlace(
-  object: PlainObject,
+  object: InPlaceSettings | PlainObject,
   { shared }: Pick<PathFacts, "shared">,
 ): readonly Diagnostic[] {
   if (shared !== true || object.unsafe_write !== true) return [];
