@@ -13,17 +13,23 @@
 import { createHash } from "node:crypto";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { asAbsent, needsNamed, wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { PlanContext, SideEffects, StepKind } from "../../framework/kind.ts";
+import { Unknown } from "../../../values/value.ts";
+import { needsNamed } from "../../framework/accounts/settings.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import type { SideEffects } from "../../framework/kind.ts";
 import { asRefusal, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { areKnown } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
+import type {
+  ApplyRequest,
+  CheckRequest,
+  DeleteRequest,
+  ReadRequest,
+} from "../../framework/step-definition.ts";
 import { sameSet } from "../../framework/string-sets.ts";
 import type { TextLine } from "../../framework/text/lines.ts";
-import { cannotEdit, isMissing } from "../../framework/text/write.ts";
+import { createsFile, refuseUnreadableFile } from "../../framework/text/write.ts";
+import type { Config, SomeValues } from "../../framework/typed-settings.ts";
+import { definite } from "../../framework/typed-settings.ts";
 import {
   fingerprintOf,
   formatKeyLine,
@@ -44,46 +50,62 @@ import {
   sharedFileWarnings,
   userFiles,
 } from "./other-files.ts";
-import { authorizedKeySchema } from "./schema.ts";
+import type { AuthorizedKey } from "./schema.ts";
+import { type AuthorizedKeySettings, authorizedKeySettings } from "./schema.ts";
 import { rootKeyFiles, sharedPathWarning } from "./shared-path.ts";
 import { otherStepsWarning, ownKeyWarning } from "./warnings.ts";
 
-export const authorizedKeyKind: StepKind<KeyFiles> = {
-  role: "step",
+export const authorizedKeyKind = defineStep({
   name: "authorized_key",
-  type: "conn3x_authorized_key",
+  description:
+    "Public keys that may log in as a user. Other lines of the file keep their bytes. A plan warns when the key that the run logs in with is removed. By default, removing the step removes the keys that Conn3x added and keeps those that existed before.",
   example: `step "alice_key" {
   authorized_key {
     user = "alice"
     key  = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGV4YW1wbGUgZXhhbXBsZSBleGFtcGxlIGV4YW1wbGUh alice@laptop"
   }
 }`,
-  schema: authorizedKeySchema,
-  id: { from: ["user", "path", "key"], of: (object) => `${keyFileName(object)}:${digestOf(keysOf(object))}` },
-  title: ({ user }) => `of ${user}`,
-  importForm: "USER/KEY, such as alice/ssh-ed25519 AAAA…",
-  // A user alone would stand for all its keys, and the first apply would remove those that the step lacks.
-  imported(identity) {
-    const [, user = "", ...key] = identity.split("/");
-    return { user, key: key.join("/") };
+  settings: authorizedKeySettings,
+  validate: ({ config }) => checkSettings(config),
+  occupies: {
+    id: {
+      from: ["user", "path", "key"],
+      format: ({ settings }) => `${keyFileName(settings)}:${digestOf(keysOf(settings))}`,
+    },
+    lock: sshFilesLock,
+    members: keyMembers,
+    provides: keyMembers.declared,
+    createsContainer: createsFile,
   },
-  check: checkSettings,
-  facts: keyFileFacts,
-  closer: rootKeyFiles,
-  isOurs: ({ lines }, object) => wantsAbsent(object) || entriesFor(lines, object).length > 0,
-  observe: observeKeys,
-  needs: (object) => needsNamed(object, "user", "user"),
-  members: keyMembers,
-  provides: keyMembers.declared,
-  planCheck: checkPlan,
-  besides: otherKeysRemoved,
-  gone: asAbsent,
-  asFound: ["key", "options", "state"],
-  exclusive: sshFilesLock,
-  makesHolder: isMissing,
-  operate: operateKeys,
-  remove: removeKeys,
-};
+  read: {
+    query: keyFileFacts,
+    followUp: rootKeyFiles,
+    exists: ({ settings, facts }) =>
+      settings.state === "absent" || entriesFor(facts.lines, settings).length > 0,
+    values: readValues,
+    onFailure: ({ settings, failure, phase }) =>
+      phase === "delete" && !addsKeys(settings)
+        ? []
+        : refuseUnreadableFile(locate(settings), { failure, phase }),
+  },
+  plan: {
+    needs: ({ planned }) => needsNamed(planned, "user", "user"),
+    check: checkPlan,
+    sideEffects: ({ planned, facts }) => describeRemovedKeys(facts, planned),
+  },
+  apply: applyKeys,
+  delete: deleteKeys,
+  removal: { asSettings: () => ({ state: "absent" }) },
+  import: {
+    format: "USER/KEY, such as alice/ssh-ed25519 AAAA…",
+    // A user alone would stand for all its keys, and the first apply would remove those that the step lacks.
+    parse({ id }) {
+      const [, user = "", ...key] = id.split("/");
+      return { user, key: key.join("/") };
+    },
+  },
+  display: { title: ({ settings }) => `of ${settings.user}` },
+});
 
 const digestOf = (keys: readonly KeyLine[]): string =>
   createHash("sha256")
@@ -96,111 +118,132 @@ const digestOf = (keys: readonly KeyLine[]): string =>
     .digest("hex")
     .slice(0, 12);
 
-const isDecided = (object: PlainObject): boolean =>
-  areKnown(object, ["key", "options", "state", "exclusive", "replace_existing_options"]);
+const addsKeys = (settings: AuthorizedKey): boolean =>
+  settings.state !== "absent" && keysOf(settings).length > 0;
 
-function checkSettings(object: PlainObject): readonly Diagnostic[] {
-  if (wantsAbsent(object) && object.exclusive === true) {
+const isDecided = ({ key, options, state, exclusive, replace_existing_options }: AuthorizedKey): boolean =>
+  ![key, options, state, exclusive, replace_existing_options].some((value) => value instanceof Unknown);
+
+function checkSettings(settings: Config<AuthorizedKeySettings>): readonly Diagnostic[] {
+  if (settings.state === "absent" && settings.exclusive === true) {
     const detail = 'With state = "absent" only the named keys are removed. Leave exclusive out.';
     return [obstacle("exclusive", "conflicting-settings", "Settings exclude each other", detail)];
   }
-  const own = parseKeyLines(setting(object, "key")).findIndex(({ before }) => before.length > 0);
-  if (typeof object.options !== "string" || own < 0) return [];
+  const own = parseKeyLines(definite(settings.key)).findIndex(({ before }) => before.length > 0);
+  if (typeof settings.options !== "string" || own < 0) return [];
   const detail = `Key ${own + 1} in "key" has options of its own, which could weaken "options". Remove them from that key, or move it to a separate step.`;
   return [obstacle("key", "conflicting-key-options", "Conflicting key options", detail)];
 }
 
-function checkPlan(object: PlainObject, found: Found<KeyFiles>, around?: PlanContext): readonly Diagnostic[] {
-  if (found.state !== "present" || around === undefined) return [];
-  const { facts } = found;
-  if (!isDecided(object)) return sharedPathWarning(facts, object);
-  const existing = existingKeyProblem(facts, object, around.prior);
+function checkPlan({
+  planned,
+  facts,
+  prior,
+  context,
+}: CheckRequest<AuthorizedKeySettings, KeyFiles>): readonly Diagnostic[] {
+  if (context === undefined) return [];
+  if (!isDecided(planned)) return sharedPathWarning(facts, planned);
+  const existing = existingKeyProblem(facts, planned, prior);
   if (existing !== undefined) return [existing];
   return [
-    ...ownKeyWarning(object, facts, around),
-    ...otherStepsWarning(object, around),
-    ...sharedPathWarning(facts, object),
-    ...sharedFileWarnings(facts, object),
-    ...[ignoredFileProblem(facts, object) ?? [], revocationProblem(facts, object, around.prior) ?? []].flat(),
+    ...ownKeyWarning(planned, facts, context, prior),
+    ...otherStepsWarning(planned, context),
+    ...sharedPathWarning(facts, planned),
+    ...sharedFileWarnings(facts, planned),
+    ...[ignoredFileProblem(facts, planned) ?? [], revocationProblem(facts, planned, prior) ?? []].flat(),
   ];
 }
 
-function observeKeys(facts: KeyFiles, object: PlainObject): PlainObject {
+function readValues({
+  settings,
+  facts,
+}: ReadRequest<AuthorizedKeySettings, KeyFiles>): SomeValues<AuthorizedKeySettings> {
   const others = userFiles(facts).flatMap(linesIn);
-  const kept = new Set(revokeKeys(others, object));
+  const kept = new Set(revokeKeys(others, settings));
   const lines = [...facts.lines, ...others.filter((line) => !kept.has(line))];
-  const entries = entriesFor(lines, object);
-  const isUnverified = revocationProblem(facts, object) !== undefined;
-  if (wantsAbsent(object))
-    return entries.length > 0 || isUnverified ? { ...object, state: "present" } : object;
+  const entries = entriesFor(lines, settings);
+  const isUnverified = revocationProblem(facts, settings) !== undefined;
+  if (settings.state === "absent") return entries.length > 0 || isUnverified ? { state: "present" } : {};
   const hasOthers = isUnverified || lines.filter(({ text }) => !isBlank(text)).length > entries.length;
-  const hasOptions = typeof object.options === "string";
+  const hasOptions = settings.options !== null;
   const format = (entry: KeyLine) => formatKeyLine(hasOptions ? { ...entry, before: [] } : entry);
-  const otherOptions = hasOptions ? entries.map(optionsOf).find((one) => one !== object.options) : undefined;
+  const otherOptions = hasOptions
+    ? entries.map(optionsOf).find((one) => one !== settings.options)
+    : undefined;
   return {
-    ...object,
-    ...(!sameSet(entries.map(format), keysOf(object).map(format)) && { key: entries.map(format).join("\n") }),
+    ...(!sameSet(entries.map(format), keysOf(settings).map(format)) && {
+      key: entries.map(format).join("\n"),
+    }),
     ...(otherOptions !== undefined && { options: otherOptions }),
-    ...(object.exclusive === true && hasOthers && { exclusive: false }),
+    ...(settings.exclusive === true && hasOthers && { exclusive: false }),
   };
 }
 
 /** What distributions give to accounts that never have a home. */
 const placeholderHomes = ["/nonexistent", "/dev/null"];
 
-function operateKeys(want: PlainObject, found: Found<KeyFiles>, prior?: PlainObject): readonly Operation[] {
-  const existing =
-    found.state === "present" ? existingKeyProblem(found.facts, want, found.facts.stored) : undefined;
+function applyKeys({
+  desired,
+  facts,
+  prior,
+}: ApplyRequest<AuthorizedKeySettings, KeyFiles>): readonly Operation[] {
+  const existing = existingKeyProblem(facts, desired, facts.stored);
   if (existing !== undefined) return [asRefusal(existing)];
-  const home = found.state === "present" ? found.facts.missingHome : undefined;
-  if (!wantsAbsent(want) || home === undefined || placeholderHomes.includes(home))
-    return writeKeys(want, found, prior);
-  const detail = `The home of ${want.user}, ${quoted(home)}, is missing or not mounted: the key may log in again when it is back. Mount it, or name the file with path if the user has no home.`;
+  const home = facts.missingHome;
+  if (desired.state !== "absent" || home === undefined || placeholderHomes.includes(home))
+    return writeKeys(desired, facts, prior);
+  const detail = `The home of ${desired.user}, ${quoted(home)}, is missing or not mounted: the key may log in again when it is back. Mount it, or name the file with path if the user has no home.`;
   return [asRefusal({ code: "key-revocation-failed", summary: "Key cannot be revoked", detail })];
 }
 
 /** A key in a shared file does not block the removal of the step. The plan warns about it. */
-function removeKeys(prior: PlainObject, found: Found<KeyFiles>, fileMade?: boolean): readonly Operation[] {
-  if (wantsAbsent(prior) || keysOf(prior).length === 0) return [];
-  const editable =
-    found.state === "present"
-      ? { ...found, facts: { ...found.facts, others: userFiles(found.facts) } }
-      : found;
-  return writeKeys({ ...prior, key: "", exclusive: false, state: "absent" }, editable, prior, fileMade);
+function deleteKeys({
+  prior,
+  facts,
+  createdContainer,
+}: DeleteRequest<AuthorizedKeySettings, KeyFiles>): readonly Operation[] {
+  if (!addsKeys(prior)) return [];
+  const editable = { ...facts, others: userFiles(facts) };
+  return writeKeys(
+    { ...prior, key: "", exclusive: false, state: "absent" },
+    editable,
+    prior,
+    createdContainer,
+  );
 }
 
 function writeKeys(
-  want: PlainObject,
-  found: Found<KeyFiles>,
-  prior?: PlainObject,
-  fileMade?: boolean,
+  desired: AuthorizedKey,
+  facts: KeyFiles,
+  prior?: AuthorizedKey,
+  createdFile?: boolean,
 ): readonly Operation[] {
-  if (found.state !== "present") return [cannotEdit(locate(want), found)];
-  const { facts } = found;
   const priorIn = (path?: string) => prior && withoutKeysDeclaredIn(path, facts, prior);
-  const editOwn = (lines: readonly TextLine[]) => editKeys(lines, want, priorIn(facts.path));
-  const edits = editSshFile(locate(want), found, editOwn, fileMade);
-  const revoking = userFiles(facts).filter((file) => hasRevokedLine(file, want, priorIn(file.path)));
+  const editOwn = (lines: readonly TextLine[]) => editKeys(lines, desired, priorIn(facts.path));
+  const edits = editSshFile(locate(desired), facts, editOwn, createdFile);
+  const revoking = userFiles(facts).filter((file) => hasRevokedLine(file, desired, priorIn(file.path)));
   // Revoking keys in the files that sshd reads, while the new keys are in a file that it ignores, would lock the user out.
-  const ignored = ignoredFileProblem(facts, want);
+  const ignored = ignoredFileProblem(facts, desired);
   if (ignored !== undefined && revoking.length > 0) return [asRefusal(ignored)];
   // One more key changes no login, and a host may limit how often it takes one (`ufw limit`).
   const after = new Set(editOwn(facts.lines).map(({ text }) => text));
   const removesLines = revoking.length > 0 || facts.lines.some(({ text }) => !after.has(text));
-  const problem = revocationProblem(facts, want, prior);
+  const problem = revocationProblem(facts, desired, prior);
   return [
     ...edits,
-    ...revoking.flatMap((file) =>
-      editSshFile(file.path, file.found, (lines) => revokeKeys(lines, want, priorIn(file.path))),
+    ...revoking.flatMap(({ path, found }) =>
+      found.state === "present"
+        ? editSshFile(path, found.facts, (lines) => revokeKeys(lines, desired, priorIn(path)))
+        : [],
     ),
-    ...(removesLines ? [{ do: "renew_logins", user: String(want.user) } as const] : []),
+    ...(removesLines ? [{ do: "renew_logins", user: desired.user } as const] : []),
     ...(problem === undefined ? [] : [asRefusal(problem)]),
   ];
 }
 
-function otherKeysRemoved(facts: KeyFiles, object: PlainObject): SideEffects | undefined {
-  if (!isDecided(object) || wantsAbsent(object) || object.exclusive !== true) return undefined;
-  const own = new Set(keysOf(object).map(({ key }) => key));
+function describeRemovedKeys(facts: KeyFiles, settings: AuthorizedKey): SideEffects | undefined {
+  if (!isDecided(settings) || settings.state === "absent" || settings.exclusive !== true) return undefined;
+  const own = new Set(keysOf(settings).map(({ key }) => key));
   const files = userFiles(facts).map((file) => ({
     lines: linesIn(file),
     from: ` from ${quoted(file.path)}`,

@@ -1,11 +1,10 @@
 /**
  * @module Edits the lines of an `authorized_keys` file. A key is known by its bytes, not by its options or comment.
  */
-import type { PlainObject } from "../../../values/plain.ts";
-import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import { setting } from "../../framework/paths/settings.ts";
+
 import { without } from "../../framework/string-sets.ts";
 import type { TextLine } from "../../framework/text/lines.ts";
+import { definite } from "../../framework/typed-settings.ts";
 import {
   formatKeyLine,
   isBlank,
@@ -14,11 +13,16 @@ import {
   parseKeyLines,
 } from "../shared/openssh/public-key.ts";
 import { withLines } from "../shared/openssh/ssh-file.ts";
+import type { AuthorizedKey } from "./schema.ts";
+
+/** The settings that determine an edit. */
+export type DeclaredKeys = Pick<AuthorizedKey, "key"> &
+  Partial<Pick<AuthorizedKey, "options" | "state" | "exclusive">>;
 
 /** Returns the lines that the object declares. If `options` is set, it replaces the options of each line. */
-export function keysOf(object: PlainObject): readonly KeyLine[] {
-  const keys = parseKeyLines(setting(object, "key"));
-  const { options } = object;
+export function keysOf(settings: DeclaredKeys): readonly KeyLine[] {
+  const keys = parseKeyLines(definite(settings.key));
+  const { options } = settings;
   return typeof options === "string"
     ? keys.map((key) => ({ ...key, before: options ? [options] : [] }))
     : keys;
@@ -27,29 +31,29 @@ export function keysOf(object: PlainObject): readonly KeyLine[] {
 export const optionsOf = ({ before }: KeyLine): string => before.join(" ");
 
 /** Returns the keys (`TYPE BASE64`) that were edited out of the stored object. */
-export function formerKeys(want: PlainObject, prior: PlainObject | undefined): readonly string[] {
-  const names = (object: PlainObject) => keysOf(object).map(({ key }) => key);
-  return prior === undefined || wantsAbsent(prior) ? [] : without(names(prior), names(want));
+export function formerKeys(desired: DeclaredKeys, prior: DeclaredKeys | undefined): readonly string[] {
+  const names = (settings: DeclaredKeys) => keysOf(settings).map(({ key }) => key);
+  return prior === undefined || prior.state === "absent" ? [] : without(names(prior), names(desired));
 }
 
 export const keysIn = (lines: readonly TextLine[]): readonly KeyLine[] =>
   lines.flatMap(({ text }) => parseKeyLine(text) ?? []);
 
 /** The file's entries for the keys of the object. */
-export function entriesFor(lines: readonly TextLine[], object: PlainObject): readonly KeyLine[] {
-  const own = new Set(keysOf(object).map(({ key }) => key));
+export function entriesFor(lines: readonly TextLine[], settings: DeclaredKeys): readonly KeyLine[] {
+  const own = new Set(keysOf(settings).map(({ key }) => key));
   return keysIn(lines).filter(({ key }) => own.has(key));
 }
 
 /** @param prior the stored object: keys that only it has are removed in the same write */
 export function editKeys(
   lines: readonly TextLine[],
-  want: PlainObject,
-  prior?: PlainObject,
+  desired: DeclaredKeys,
+  prior?: DeclaredKeys,
 ): readonly TextLine[] {
-  const managed = new Set([...keysOf(want).map(({ key }) => key), ...formerKeys(want, prior)]);
-  const wanted = new Set(wantsAbsent(want) ? [] : keysOf(want).map(formatKeyLine));
-  const isExclusive = want.exclusive === true && !wantsAbsent(want);
+  const managed = new Set([...keysOf(desired).map(({ key }) => key), ...formerKeys(desired, prior)]);
+  const wanted = new Set(desired.state === "absent" ? [] : keysOf(desired).map(formatKeyLine));
+  const isExclusive = desired.exclusive === true && desired.state !== "absent";
   const kept = lines.filter(({ text }) => {
     const entry = parseKeyLine(text);
     // sshd may make more of a line than is understood here.
@@ -68,16 +72,16 @@ export function editKeys(
  */
 export function revokeKeys(
   lines: readonly TextLine[],
-  want: PlainObject,
-  prior?: PlainObject,
+  desired: DeclaredKeys,
+  prior?: DeclaredKeys,
 ): readonly TextLine[] {
-  const [keys, former] = [keysOf(want), formerKeys(want, prior)];
-  const isExclusive = want.exclusive === true && !wantsAbsent(want);
+  const [keys, former] = [keysOf(desired), formerKeys(desired, prior)];
+  const isExclusive = desired.exclusive === true && desired.state !== "absent";
   return lines.filter(({ text }) => {
     const entry = parseKeyLine(text);
     if (entry === undefined) return !isExclusive || isBlank(text);
     const options = keys.filter(({ key }) => key === entry.key).map(optionsOf);
     if (options.length === 0) return !isExclusive && !former.includes(entry.key);
-    return !wantsAbsent(want) && (options.includes("") || options.includes(optionsOf(entry)));
+    return desired.state !== "absent" && (options.includes("") || options.includes(optionsOf(entry)));
   });
 }

@@ -2,14 +2,14 @@
  * @module Protects keys that a step did not add from the step's `options`. The value of `key` may come from another host. That
  * host could send an administrator's public key, so that the step restricts it, and revokes it when the host sends another one.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { wantsAbsent } from "../../framework/accounts/settings.ts";
 import { blocking, obstacle } from "../../framework/obstacles.ts";
 import { fingerprintOf } from "../shared/openssh/public-key.ts";
 import { entriesFor, keysOf, optionsOf } from "./edit.ts";
 import type { KeyFiles } from "./facts.ts";
 import { linesIn, userFiles } from "./other-files.ts";
+import type { AuthorizedKey } from "./schema.ts";
 
 /**
  * Returns an error if a key that is new to the step is already authorized with other options than `options`.
@@ -18,17 +18,19 @@ import { linesIn, userFiles } from "./other-files.ts";
  */
 export function existingKeyProblem(
   facts: KeyFiles,
-  want: PlainObject,
-  prior?: PlainObject,
+  desired: AuthorizedKey,
+  prior?: AuthorizedKey,
 ): Diagnostic | undefined {
-  const mayReplace = want.exclusive === true || want.replace_existing_options === true;
-  if (typeof want.options !== "string" || mayReplace || wantsAbsent(want)) return undefined;
-  const own = new Set(prior === undefined || wantsAbsent(prior) ? [] : keysOf(prior).map(({ key }) => key));
-  const existing = entriesFor([...facts.lines, ...userFiles(facts).flatMap(linesIn)], want).find(
-    (entry) => !own.has(entry.key) && optionsOf(entry) !== want.options,
+  const mayReplace = desired.exclusive === true || desired.replace_existing_options === true;
+  if (typeof desired.options !== "string" || mayReplace || desired.state === "absent") return undefined;
+  const own = new Set(
+    prior === undefined || prior.state === "absent" ? [] : keysOf(prior).map(({ key }) => key),
+  );
+  const existing = entriesFor([...facts.lines, ...userFiles(facts).flatMap(linesIn)], desired).find(
+    (entry) => !own.has(entry.key) && optionsOf(entry) !== desired.options,
   );
   if (existing === undefined) return undefined;
-  const detail = `The key ${fingerprintOf(existing)} is already authorized for ${want.user} with other options, and this step did not add it. Replacing its options could lock its owner out. Check where the value of "key" comes from. If the step should manage that key, set replace_existing_options = true.`;
+  const detail = `The key ${fingerprintOf(existing)} is already authorized for ${desired.user} with other options, and this step did not add it. Replacing its options could lock its owner out. Check where the value of "key" comes from. If the step should manage that key, set replace_existing_options = true.`;
   // If the key moves here from an earlier step, a failure between the two steps would leave it authorized and unmanaged.
   return blocking(
     obstacle(

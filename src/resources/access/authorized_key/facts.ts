@@ -1,8 +1,8 @@
 /**
  * @module Reads the file that an `authorized_key` step writes, and the other files that sshd reads for the same user.
  */
+
 import { lines, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { conventionalHome } from "../../framework/accounts/settings.ts";
 import { mostOfContents } from "../../framework/paths/file-contents.ts";
 import type { FactQuery, Found } from "../../framework/reading.ts";
@@ -14,15 +14,17 @@ import {
   parseFile,
   parseSshFile,
   type SshFile,
+  type SshLocation,
   sshFileFunctions,
 } from "../shared/openssh/ssh-file.ts";
+import type { AuthorizedKey } from "./schema.ts";
 
 export const locate = locator("authorized_keys");
 
 /** Like {@link locate}, but a `path` in the user's conventional home has the same name as the default file. */
-export function keyFileName(object: PlainObject): string {
-  const home = conventionalHome(String(object.user));
-  return locate(object.path === `${home}/.ssh/authorized_keys` ? { ...object, path: null } : object);
+export function keyFileName(settings: AuthorizedKey): string {
+  const home = conventionalHome(settings.user);
+  return locate(settings.path === `${home}/.ssh/authorized_keys` ? { ...settings, path: null } : settings);
 }
 
 /** Another file of sshd's `AuthorizedKeysFile`. */
@@ -44,7 +46,7 @@ export interface KeyFiles extends SshFile {
   /** Returns whether another step declares a member. It is only set when a stored step is changed or removed. */
   readonly isDeclared?: (member: string) => boolean;
   /** The stored object, including the keys that it shares with other steps. It is set together with `isDeclared`. */
-  readonly stored?: PlainObject;
+  readonly stored?: AuthorizedKey;
 }
 
 /**
@@ -88,7 +90,7 @@ const otherFilesFunction = script`c3x_other_key_files() {
   [ -z "$c3x_ignored" ] || c3x_section ignored
 }`;
 
-export const keyFileFacts: FactQuery<KeyFiles> = {
+export const keyFileFacts: FactQuery<KeyFiles, string, SshLocation> = {
   subject: locate,
   hidesAnswer: true,
   most: (subjects) => mostOfContents(subjects + 1),

@@ -1,14 +1,14 @@
 /**
  * @module Revokes keys in the other files that sshd reads for a user, such as `authorized_keys2`. Keys are never added there.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { wantsAbsent } from "../../framework/accounts/settings.ts";
 import { warningAt } from "../../framework/obstacles.ts";
 import type { TextLine } from "../../framework/text/lines.ts";
 import { formerKeys, revokeKeys } from "./edit.ts";
 import { type KeyFiles, locate, type OtherKeyFile } from "./facts.ts";
+import type { AuthorizedKey } from "./schema.ts";
 
 export const linesIn = ({ found }: OtherKeyFile): readonly TextLine[] =>
   found.state === "present" ? found.facts.lines : [];
@@ -18,37 +18,38 @@ export const userFiles = ({ others }: KeyFiles): readonly OtherKeyFile[] =>
   others.filter(({ isShared }) => !isShared);
 
 /** Whether the file has a line that the step revokes. */
-export const hasRevokedLine = (file: OtherKeyFile, want: PlainObject, prior?: PlainObject): boolean =>
-  revokeKeys(linesIn(file), want, prior).length < linesIn(file).length;
+export const hasRevokedLine = (file: OtherKeyFile, desired: AuthorizedKey, prior?: AuthorizedKey): boolean =>
+  revokeKeys(linesIn(file), desired, prior).length < linesIn(file).length;
 
 const setPath = ({ path }: OtherKeyFile): string => `path = ${quoted(path)}`;
 
 /** Returns a warning if the step adds keys to a file that sshd does not read. */
-export function ignoredFileProblem(facts: KeyFiles, want: PlainObject): Diagnostic | undefined {
-  if (!facts.isIgnored || wantsAbsent(want)) return undefined;
+export function ignoredFileProblem(facts: KeyFiles, desired: AuthorizedKey): Diagnostic | undefined {
+  if (!facts.isIgnored || desired.state === "absent") return undefined;
   // A key in a shared file would log in as other users too.
   const [file] = userFiles(facts);
   const advice = file === undefined ? "Change AuthorizedKeysFile" : `Set ${setPath(file)}`;
-  const detail = `AuthorizedKeysFile in the configuration of sshd does not include ${locate(want)}, so keys in that file cannot log in. ${advice}.`;
+  const detail = `AuthorizedKeysFile in the configuration of sshd does not include ${locate(desired)}, so keys in that file cannot log in. ${advice}.`;
   return warningAt("path", "key-file-unused-by-sshd", "Key file is not used by sshd", detail);
 }
 
 /** Returns a warning if a key that the step revokes may still log in afterwards. The apply then fails with it. */
 export function revocationProblem(
   facts: KeyFiles,
-  want: PlainObject,
-  prior?: PlainObject,
+  desired: AuthorizedKey,
+  prior?: AuthorizedKey,
 ): Diagnostic | undefined {
   const problem = (detail: string) =>
     warningAt("key", "key-revocation-failed", "Key cannot be revoked", detail);
-  const revokes = wantsAbsent(want) || want.exclusive === true || formerKeys(want, prior).length > 0;
-  for (const file of wantsAbsent(want) ? facts.others : userFiles(facts)) {
-    const subject = `sshd also reads ${quoted(file.path)} for ${want.user}`;
+  const revokes =
+    desired.state === "absent" || desired.exclusive === true || formerKeys(desired, prior).length > 0;
+  for (const file of desired.state === "absent" ? facts.others : userFiles(facts)) {
+    const subject = `sshd also reads ${quoted(file.path)} for ${desired.user}`;
     if (revokes && file.found.state === "unreadable")
       return problem(
         `${subject}, but that file ${file.found.why}. Remove it, or replace it with a regular file.`,
       );
-    if (file.isShared && hasRevokedLine(file, want))
+    if (file.isShared && hasRevokedLine(file, desired))
       return problem(
         `${subject}, and the key is in that file. Conn3x does not edit it by default, because other users may depend on it. Revoke the key there in an earlier step with ${setPath(file)}.`,
       );
@@ -57,14 +58,14 @@ export function revocationProblem(
 }
 
 /** Returns a warning for each shared file with keys that `exclusive` leaves alone. */
-export const sharedFileWarnings = ({ others }: KeyFiles, want: PlainObject): readonly Diagnostic[] =>
+export const sharedFileWarnings = ({ others }: KeyFiles, desired: AuthorizedKey): readonly Diagnostic[] =>
   others
-    .filter((file) => want.exclusive === true && file.isShared && hasRevokedLine(file, want))
+    .filter((file) => desired.exclusive === true && file.isShared && hasRevokedLine(file, desired))
     .map((file) =>
       warningAt(
         "exclusive",
         "shared-file-keys-kept",
         "Keys in a shared file are kept",
-        `The keys in ${quoted(file.path)} can still log in as ${want.user}. exclusive does not edit that file, because other users may depend on it. To manage it, add a step with ${setPath(file)}.`,
+        `The keys in ${quoted(file.path)} can still log in as ${desired.user}. exclusive does not edit that file, because other users may depend on it. To manage it, add a step with ${setPath(file)}.`,
       ),
     );

@@ -5,8 +5,10 @@
 import { bool, string } from "../../../values/schema/schema.ts";
 import { badAccountName, fileUnlessAbsent } from "../../framework/accounts/settings.ts";
 import { printablePath } from "../../framework/paths/checks.ts";
-import { hostResource, onRemove, presence } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
+import { partPresence } from "../../framework/text/edit-settings.ts";
+import type { Desired, Planned } from "../../framework/typed-settings.ts";
 import { badKeys, formatKeyLine, hasControlCharacter, parseKeyLines } from "../shared/openssh/public-key.ts";
 
 /** `NAME` or `NAME="VALUE"`, with commas between them. sshd ignores a line with anything else. `\"` never ends a value. */
@@ -20,57 +22,61 @@ const badKeyOptions = (text: string): string | undefined =>
     ? undefined
     : `must have its options ${optionSyntax}`;
 
-export const authorizedKeySchema = hostResource(
-  "Public keys that may log in as a user. Other lines of the file keep their bytes. A plan warns when the key that the run logs in with is removed. By default, removing the step removes the keys that Conn3x added and keeps those that existed before.",
-  {
-    user: string({
-      required: true,
-      identity: true,
-      describe: "The user. A missing `~/.ssh` is created with mode `0700`, the file with `0600`.",
-      check: badAccountName,
-    }),
-    key: string({
-      required: true,
-      observed: true,
-      describe:
-        'One key or several, each on a line as in `authorized_keys`: options if any, type, key, comment. `restrict,from="10.0.0.0/8" ssh-ed25519 AAAA… backup`. A key that is edited out is removed from the host, unless another step declares it.',
-      check: (text) => badKeys(text) ?? badKeyOptions(text),
-      equivalent: (a, b) => sameSet(parseKeyLines(a).map(formatKeyLine), parseKeyLines(b).map(formatKeyLine)),
-    }),
-    options: string({
-      optional: true,
-      observed: true,
-      describe:
-        'Options of sshd(8) for every key in `key`, such as `restrict,command="/usr/bin/rrsync -ro /srv"`. A key that has options of its own is then an error, also with `options = ""`. Use it whenever the keys come from a file, a variable or another host.',
-      check: (text) =>
-        optionList.test(text) && !hasControlCharacter(text)
-          ? undefined
-          : `must be one line of options ${optionSyntax}`,
-    }),
-    replace_existing_options: bool({
-      optional: true,
-      hostEffect: false,
-      describe:
-        "Whether `options` also replaces the options of a key that was authorized before this step declared it. Default false: such a key is an error unless `exclusive` is set, so that a value from another host cannot restrict an administrator's key.",
-    }),
-    exclusive: bool({
-      optional: true,
-      observed: true,
-      standard: false,
-      describe:
-        'Whether all other keys are removed, also those of other steps; a plan names them. It covers the same files as `state = "absent"`, except files that users share. Default false.',
-    }),
-    state: presence(
-      "these keys are removed, whatever their options and comments are, from every file that sshd reads for the user, such as `authorized_keys2`.",
-    ),
-    path: string({
-      optional: true,
-      identity: true,
-      describe:
-        "Absolute path of the file, where sshd's `AuthorizedKeysFile` is not `~/.ssh/authorized_keys`. The step then reads and changes only this file.",
-      check: printablePath,
-      occupies: fileUnlessAbsent(),
-    }),
-    on_remove: onRemove,
-  },
-);
+export type AuthorizedKeySettings = typeof authorizedKeySettings;
+
+/** The settings in any phase. `exclusive` may be externally managed, so it is compared with `true`. */
+export type AuthorizedKey = Planned<AuthorizedKeySettings> | Desired<AuthorizedKeySettings>;
+
+export const authorizedKeySettings = {
+  user: string({
+    required: true,
+    identity: true,
+    describe: "The user. A missing `~/.ssh` is created with mode `0700`, the file with `0600`.",
+    check: badAccountName,
+  }),
+  key: string({
+    required: true,
+    observed: true,
+    inheritsHostValue: true,
+    describe:
+      'One key or several, each on a line as in `authorized_keys`: options if any, type, key, comment. `restrict,from="10.0.0.0/8" ssh-ed25519 AAAA… backup`. A key that is edited out is removed from the host, unless another step declares it.',
+    check: (text) => badKeys(text) ?? badKeyOptions(text),
+    equivalent: (a, b) => sameSet(parseKeyLines(a).map(formatKeyLine), parseKeyLines(b).map(formatKeyLine)),
+  }),
+  options: string({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    describe:
+      'Options of sshd(8) for every key in `key`, such as `restrict,command="/usr/bin/rrsync -ro /srv"`. A key that has options of its own is then an error, also with `options = ""`. Use it whenever the keys come from a file, a variable or another host.',
+    check: (text) =>
+      optionList.test(text) && !hasControlCharacter(text)
+        ? undefined
+        : `must be one line of options ${optionSyntax}`,
+  }),
+  replace_existing_options: bool({
+    optional: true,
+    hostEffect: false,
+    describe:
+      "Whether `options` also replaces the options of a key that was authorized before this step declared it. Default false: such a key is an error unless `exclusive` is set, so that a value from another host cannot restrict an administrator's key.",
+  }),
+  exclusive: bool({
+    optional: true,
+    observed: true,
+    standard: false,
+    describe:
+      'Whether all other keys are removed, also those of other steps; a plan names them. It covers the same files as `state = "absent"`, except files that users share. Default false.',
+  }),
+  state: partPresence(
+    "these keys are removed, whatever their options and comments are, from every file that sshd reads for the user, such as `authorized_keys2`.",
+  ),
+  path: string({
+    optional: true,
+    identity: true,
+    describe:
+      "Absolute path of the file, where sshd's `AuthorizedKeysFile` is not `~/.ssh/authorized_keys`. The step then reads and changes only this file.",
+    check: printablePath,
+    occupies: fileUnlessAbsent(),
+  }),
+  on_remove: onRemove,
+};

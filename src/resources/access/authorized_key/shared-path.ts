@@ -1,25 +1,26 @@
 /**
  * @module Warns before a user's key is added to a file that also authorizes logins as root (canonical/cloud-init#3829).
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { wantsAbsent } from "../../framework/accounts/settings.ts";
 import { warningAt } from "../../framework/obstacles.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { type FollowUpQuery, isOfPlan } from "../../framework/reading.ts";
+import { isOfPlan } from "../../framework/reading.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
+import { definite } from "../../framework/typed-settings.ts";
 import { keysIn, keysOf } from "./edit.ts";
 import type { KeyFiles } from "./facts.ts";
+import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";
 
 /** Checks whether root's `AuthorizedKeysFile` names the step's `path`. It runs only in a plan that adds a key. */
-export const rootKeyFiles: FollowUpQuery<KeyFiles> = {
-  ask(facts, object, look) {
-    const path = setting(object, "path");
-    if (!isOfPlan(look) || path === undefined || object.user === "root" || wantsAbsent(object))
+export const rootKeyFiles: FollowUpHooks<AuthorizedKeySettings, KeyFiles> = {
+  ask({ facts, settings, purpose }) {
+    const path = definite(settings.path);
+    if (!isOfPlan(purpose) || path === undefined || settings.user === "root" || settings.state === "absent")
       return undefined;
     const existing = new Set(keysIn(facts.lines).map(({ key }) => key));
-    if (typeof object.key === "string" && keysOf(object).every(({ key }) => existing.has(key)))
+    if (typeof settings.key === "string" && keysOf(settings).every(({ key }) => existing.has(key)))
       return undefined;
     return {
       ask: "script",
@@ -29,11 +30,14 @@ export const rootKeyFiles: FollowUpQuery<KeyFiles> = {
 done`,
     };
   },
-  parse: ({ stdout }, facts) => ({ ...facts, isReadForRoot: stdout.length > 0 }),
+  parse: ({ response, facts }) => ({ ...facts, isReadForRoot: response.stdout.length > 0 }),
 };
 
-export function sharedPathWarning({ isReadForRoot }: KeyFiles, object: PlainObject): readonly Diagnostic[] {
+export function sharedPathWarning(
+  { isReadForRoot }: KeyFiles,
+  settings: AuthorizedKey,
+): readonly Diagnostic[] {
   if (!isReadForRoot) return [];
-  const detail = `sshd does not read ${quoted(String(object.path))} only for ${object.user}. A key in it can also log in as root, if sshd permits root logins, and as other users. Use a file for each user, such as /etc/ssh/keys/%u in AuthorizedKeysFile. If this access is intended, set user = "root".`;
+  const detail = `sshd does not read ${quoted(String(settings.path))} only for ${settings.user}. A key in it can also log in as root, if sshd permits root logins, and as other users. Use a file for each user, such as /etc/ssh/keys/%u in AuthorizedKeysFile. If this access is intended, set user = "root".`;
   return [warningAt("path", "shared-key-file", "Key file is shared with other users", detail)];
 }

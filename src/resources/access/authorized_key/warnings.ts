@@ -1,28 +1,29 @@
 /**
  * @module Plan warnings about keys that a step removes: the key of the current login, and the keys of other steps.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
-import { wantsAbsent } from "../../framework/accounts/settings.ts";
 import type { PlanContext } from "../../framework/kind.ts";
 import { warningAt } from "../../framework/obstacles.ts";
 import { fingerprintOf, type KeyLine } from "../shared/openssh/public-key.ts";
 import { editKeys, keysIn, revokeKeys } from "./edit.ts";
 import { type KeyFiles, keyFileName, locate } from "./facts.ts";
-import { keyMembers } from "./members.ts";
+import { declaredMembers } from "./members.ts";
 import { linesIn, userFiles } from "./other-files.ts";
+import type { AuthorizedKey } from "./schema.ts";
 
 /** A key counts as lost where it is removed, or gets options that it did not have. */
 export function ownKeyWarning(
-  object: PlainObject,
+  settings: AuthorizedKey,
   facts: KeyFiles,
-  { login, prior }: PlanContext,
+  { login }: PlanContext,
+  prior: AuthorizedKey | undefined,
 ): readonly Diagnostic[] {
-  if (login === undefined || login.user !== object.user) return [];
+  if (login === undefined || login.user !== settings.user) return [];
   const grant = ({ before, key }: KeyLine): string => [...before, key].join(" ");
   const others = userFiles(facts).flatMap(linesIn);
-  const remaining = [...editKeys(facts.lines, object, prior), ...revokeKeys(others, object, prior)];
+  const remaining = [...editKeys(facts.lines, settings, prior), ...revokeKeys(others, settings, prior)];
   const after = new Set(keysIn(remaining).map(grant));
   const lost = keysIn([...facts.lines, ...others]).find(
     (entry) =>
@@ -40,15 +41,15 @@ export function ownKeyWarning(
   ];
 }
 
-export function otherStepsWarning(object: PlainObject, { provided }: PlanContext): readonly Diagnostic[] {
-  if (object.exclusive !== true || wantsAbsent(object)) return [];
-  const own = new Set(keyMembers.declared(object));
+export function otherStepsWarning(settings: AuthorizedKey, { provided }: PlanContext): readonly Diagnostic[] {
+  if (settings.exclusive !== true || settings.state === "absent") return [];
+  const own = new Set(declaredMembers(settings));
   if (
     ![...(provided?.("conn3x_authorized_key") ?? [])].some(
-      (one) => one.startsWith(`${keyFileName(object)} `) && !own.has(one),
+      (one) => one.startsWith(`${keyFileName(settings)} `) && !own.has(one),
     )
   )
     return [];
-  const detail = `Another step, or another instance of this one, adds a key to ${locate(object)}, and exclusive removes it again. Give all keys to one step: key = join("\\n", …).`;
+  const detail = `Another step, or another instance of this one, adds a key to ${locate(settings)}, and exclusive removes it again. Give all keys to one step: key = join("\\n", …).`;
   return [warningAt("exclusive", "managed-key-removed", "Removes the key of another step", detail)];
 }

@@ -7,83 +7,103 @@
  *
  * Reported in ansible/ansible#29363, #29224, #29343, #85637.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { isLeftToOthers, needsNamed, wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { needsNamed } from "../../framework/accounts/settings.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { obstacle } from "../../framework/obstacles.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { areKnown } from "../../framework/plain-settings.ts";
 import { sameSet, without } from "../../framework/string-sets.ts";
-import { isMissing } from "../../framework/text/write.ts";
+import { createsFile, refuseUnreadableFile } from "../../framework/text/write.ts";
+import { type Config, definite, type Planned } from "../../framework/typed-settings.ts";
 import {
   editSshFile,
+  expandHome,
+  isExternalEntry,
   locator,
-  type SshFile,
-  sshEntryId,
   sshFileFacts,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
 import { knownKeys, wantedKeys, withKeys } from "./edit.ts";
-import { knownHostSchema, systemFile } from "./schema.ts";
+import { type KnownHostSettings, knownHostSettings, systemFile } from "./schema.ts";
 
 const locate = locator("known_hosts", systemFile);
-const nameOf = ({ name }: PlainObject): string => String(name).toLowerCase();
-const knownHostId = (object: PlainObject): string => `${locate(object)}:${nameOf(object)}`;
-const keysOf = (object: PlainObject): readonly string[] =>
-  wantsAbsent(object) ? [] : wantedKeys(setting(object, "key"));
 
-export const knownHostKind: StepKind<SshFile> = {
-  role: "step",
+type KnownHost = Planned<KnownHostSettings>;
+
+const hostName = ({ name }: KnownHost): string => name.toLowerCase();
+const formatId = (settings: KnownHost): string => `${locate(settings)}:${hostName(settings)}`;
+const declaredKeys = ({ state, key }: KnownHost): readonly string[] =>
+  state === "absent" ? [] : wantedKeys(definite(key));
+
+export const knownHostKind = defineStep({
   name: "known_host",
-  type: "conn3x_known_host",
+  description:
+    "The keys by which `ssh` on the host knows another host. Hashed entries are recognised; other names on the same line, and `@revoked` lines, stay.",
   example: `step "git_server" {
   known_host {
     name = "git.example.com"
     key  = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGV4YW1wbGUgZXhhbXBsZSBleGFtcGxlIGV4YW1wbGUh"
   }
 }`,
-  schema: knownHostSchema,
-  id: sshEntryId(["name"], knownHostId),
-  title: (object) => `${object.name} in ${locate(object)}`,
-  importForm: "NAME or USER/NAME",
-  imported(identity) {
-    const [name = "", user] = identity.slice(1).split("/").reverse();
-    return { name, ...(user && { user }) };
+  settings: knownHostSettings,
+  validate: ({ config }) => checkKnownHost(config),
+  occupies: {
+    id: {
+      from: ["user", "path", "name"],
+      format: ({ settings }) => formatId(settings),
+      equivalent: ({ settings }) => expandHome(formatId(settings)),
+    },
+    lock: sshFilesLock,
+    createsContainer: createsFile,
   },
-  check: checkKnownHost,
-  facts: sshFileFacts(locate),
-  isOurs: ({ lines }, object) => wantsAbsent(object) || knownKeys(lines, nameOf(object)).length > 0,
-  observe({ lines }, object) {
-    const found = knownKeys(lines, nameOf(object));
-    if (isLeftToOthers(object, "key") || sameSet(found, keysOf(object))) return object;
-    return wantsAbsent(object) ? { ...object, state: "present" } : { ...object, key: found.join("\n") };
+  read: {
+    query: sshFileFacts(locate),
+    exists: ({ settings, facts }) =>
+      settings.state === "absent" || knownKeys(facts.lines, hostName(settings)).length > 0,
+    values({ settings, facts, isImport }) {
+      const found = knownKeys(facts.lines, hostName(settings));
+      if (
+        (!isImport && isExternalEntry(settings.state, settings.key)) ||
+        sameSet(found, declaredKeys(settings))
+      )
+        return {};
+      return settings.state === "absent" ? { state: "present" } : { key: found.join("\n") };
+    },
+    onFailure: ({ settings, failure, phase }) =>
+      phase === "apply" && isExternalEntry(settings.state, settings.key)
+        ? []
+        : refuseUnreadableFile(locate(settings), { failure, phase }),
   },
-  needs: (object) => needsNamed(object, "user", "user"),
-  asFound: ["key", "state"],
-  exclusive: sshFilesLock,
-  makesHolder: isMissing,
-  operate: (want, found) =>
-    isLeftToOthers(want, "key")
+  plan: { needs: ({ planned }) => needsNamed(planned, "user", "user") },
+  apply: ({ desired, facts }) =>
+    isExternalEntry(desired.state, desired.key)
       ? []
-      : editSshFile(locate(want), found, (lines) =>
-          withKeys(lines, nameOf(want), keysOf(want), want.hash === true),
+      : editSshFile(locate(desired), facts, (lines) =>
+          withKeys(lines, hostName(desired), declaredKeys(desired), desired.hash === true),
         ),
-  remove(prior, found, fileMade) {
-    const name = nameOf(prior);
+  delete({ prior, facts, createdContainer }) {
+    const name = hostName(prior);
     return editSshFile(
       locate(prior),
-      found,
-      (lines) => withKeys(lines, name, without(knownKeys(lines, name), keysOf(prior)), false),
-      fileMade,
+      facts,
+      (lines) => withKeys(lines, name, without(knownKeys(lines, name), declaredKeys(prior)), false),
+      createdContainer,
     );
   },
-};
+  import: {
+    format: "NAME or USER/NAME",
+    parse({ id }) {
+      const [name = "", user] = id.slice(1).split("/").reverse();
+      return { name, user: user || undefined };
+    },
+  },
+  display: { title: ({ settings }) => `${settings.name} in ${locate(settings)}` },
+});
 
-function checkKnownHost(object: PlainObject): readonly Diagnostic[] {
-  if (object.key === null && areKnown(object, ["state"]) && !wantsAbsent(object))
+function checkKnownHost({ name, key, state, hash }: Config<KnownHostSettings>): readonly Diagnostic[] {
+  if (key === null && state === "present")
     return [obstacle("key", "missing-argument", "Missing key", 'Set key, or state = "absent".')];
-  if (object.hash === true && /[*?]/.test(setting(object, "name") ?? ""))
+  if (hash === true && /[*?]/.test(definite(name) ?? ""))
     return [
       obstacle(
         "hash",

@@ -4,8 +4,9 @@
 
 import { canonicalHostName } from "../../../host/shell/known-hosts-name.ts";
 import { bool, string } from "../../../values/schema/schema.ts";
-import { hostResource, onRemove, presence } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
+import { partPresence } from "../../framework/text/edit-settings.ts";
 import { badKeys } from "../shared/openssh/public-key.ts";
 import { locationSettings } from "../shared/openssh/ssh-file.ts";
 import { wantedKeys } from "./edit.ts";
@@ -22,35 +23,35 @@ function badName(name: string): string | undefined {
   return /^[\w.:%*?[\]-]+$/.test(name) ? undefined : "must be one host name, address or pattern";
 }
 
-export const knownHostSchema = hostResource(
-  "The keys by which `ssh` on the host knows another host. Hashed entries are recognised; other names on the same line, and `@revoked` lines, stay.",
-  {
-    name: string({
-      required: true,
-      identity: true,
-      describe: "Name or address of the other host, `[name]:2222` for another port than 22, or a pattern.",
-      check: badName,
-      equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
-    }),
-    key: string({
-      optional: true,
-      observed: true,
-      describe:
-        "All its keys, one on each line, as a `.pub` file or `ssh-keyscan` has them; after `@cert-authority`, the key that signs its certificate. Other keys of that name are removed. Needed unless `state` is `absent`.",
-      check: (text) =>
-        badKeys(text) ??
-        (/^\s*@(?!cert-authority\s)/m.test(text)
-          ? "must have no other marker than @cert-authority"
-          : undefined),
-      equivalent: (a, b) => sameSet(wantedKeys(a), wantedKeys(b)),
-    }),
-    state: presence("all keys of that name are removed."),
-    hash: bool({
-      optional: true,
-      hostEffect: false,
-      describe: "Whether new entries have the name hashed, as with `HashKnownHosts`. Default false.",
-    }),
-    ...locationSettings("known_hosts", systemFile),
-    on_remove: onRemove,
-  },
-);
+export type KnownHostSettings = typeof knownHostSettings;
+
+export const knownHostSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Name or address of the other host, `[name]:2222` for another port than 22, or a pattern.",
+    check: badName,
+    equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
+  }),
+  key: string({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    describe:
+      "All its keys, one on each line, as a `.pub` file or `ssh-keyscan` has them; after `@cert-authority`, the key that signs its certificate. Other keys of that name are removed. Needed unless `state` is `absent`.",
+    check: (text) =>
+      badKeys(text) ??
+      (/^\s*@(?!cert-authority\s)/m.test(text)
+        ? "must have no other marker than @cert-authority"
+        : undefined),
+    equivalent: (a, b) => sameSet(wantedKeys(a), wantedKeys(b)),
+  }),
+  state: partPresence("all keys of that name are removed."),
+  hash: bool({
+    optional: true,
+    hostEffect: false,
+    describe: "Whether new entries have the name hashed, as with `HashKnownHosts`. Default false.",
+  }),
+  ...locationSettings("known_hosts", systemFile),
+  on_remove: onRemove,
+};

@@ -4,42 +4,43 @@
 
 import { string } from "../../../values/schema/schema.ts";
 import { hasLineBreak } from "../../framework/checks.ts";
-import { hostResource, onRemove, presence } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
+import { partPresence } from "../../framework/text/edit-settings.ts";
 import { badKeyword, badValue, valuesOf } from "../shared/openssh/config-line.ts";
 import { locationSettings } from "../shared/openssh/ssh-file.ts";
 
 export const systemFile = "/etc/ssh/ssh_config";
 
-export const sshConfigOptionSchema = hostResource(
-  "One option of the host's `ssh` client, in a `Host` block of ssh_config(5). The host's own `ssh` checks it while planning. All other lines keep their bytes. For the server there is `sshd`.",
-  {
-    host: string({
-      required: true,
-      identity: true,
-      describe:
-        "What follows `Host`: names or patterns, `*` for all. A new block goes before the blocks with patterns, since the first value counts.",
-      check: (host) =>
-        /^[^\s#"']+( [^\s#"']+)*$/.test(host) && !hasLineBreak(host)
-          ? undefined
-          : "must be names or patterns without quotes, with one space between them",
-    }),
-    name: string({
-      required: true,
-      identity: true,
-      describe: "The keyword, in any letter case: `IdentityFile`.",
-      check: badKeyword,
-      equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
-    }),
-    value: string({
-      optional: true,
-      observed: true,
-      describe:
-        "Its arguments; a line for each where the keyword is repeated. Needed unless `state` is `absent`.",
-      check: badValue,
-      equivalent: (a, b) => valuesOf(a).join("\n") === valuesOf(b).join("\n"),
-    }),
-    state: presence("the option is removed from the block, and the block if nothing is left."),
-    ...locationSettings("config", systemFile),
-    on_remove: onRemove,
-  },
-);
+export type SshConfigOptionSettings = typeof sshConfigOptionSettings;
+
+export const sshConfigOptionSettings = {
+  host: string({
+    required: true,
+    identity: true,
+    describe:
+      "What follows `Host`: names or patterns, `*` for all. A new block goes before the blocks with patterns, since the first value counts.",
+    check: (host) =>
+      /^[^\s#"']+( [^\s#"']+)*$/.test(host) && !hasLineBreak(host)
+        ? undefined
+        : "must be names or patterns without quotes, with one space between them",
+  }),
+  name: string({
+    required: true,
+    identity: true,
+    describe: "The keyword, in any letter case: `IdentityFile`.",
+    check: badKeyword,
+    equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
+  }),
+  value: string({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    describe:
+      "Its arguments; a line for each where the keyword is repeated. Needed unless `state` is `absent`.",
+    check: badValue,
+    equivalent: (a, b) => valuesOf(a).join("\n") === valuesOf(b).join("\n"),
+  }),
+  state: partPresence("the option is removed from the block, and the block if nothing is left."),
+  ...locationSettings("config", systemFile),
+  on_remove: onRemove,
+};

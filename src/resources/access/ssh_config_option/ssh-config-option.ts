@@ -6,29 +6,30 @@
  *
  * Reported in saz/puppet-ssh#182.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { isLeftToOthers, needsNamed, wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { needsNamed } from "../../framework/accounts/settings.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { asRefusal, lastingObstacle, obstacle, warningAt } from "../../framework/obstacles.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { areKnown } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
+import type { FactQuery } from "../../framework/reading.ts";
+import type { CheckRequest } from "../../framework/step-definition.ts";
 import { without } from "../../framework/string-sets.ts";
 import type { TextLine } from "../../framework/text/lines.ts";
-import { isMissing } from "../../framework/text/write.ts";
+import { createsFile, refuseUnreadableFile } from "../../framework/text/write.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { askVerdict, parseVerdict, valuesOf } from "../shared/openssh/config-line.ts";
 import {
   editSshFile,
+  expandHome,
+  isExternalEntry,
   locator,
   type SshFile,
-  sshEntryId,
   sshFileFacts,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
 import { isOverridden, optionValues, withOption } from "./edit.ts";
-import { sshConfigOptionSchema, systemFile } from "./schema.ts";
+import { type SshConfigOptionSettings, sshConfigOptionSettings, systemFile } from "./schema.ts";
 
 export interface OptionFacts extends SshFile {
   /** What the host's `ssh` has against the wanted option. */
@@ -36,20 +37,24 @@ export interface OptionFacts extends SshFile {
 }
 
 const locate = locator("config", systemFile);
-const wantedValues = (object: PlainObject): readonly string[] =>
-  wantsAbsent(object) ? [] : valuesOf(setting(object, "value") ?? "");
-const foundValues = (lines: readonly TextLine[], { host, name }: PlainObject) =>
-  optionValues(lines, String(host), String(name));
-const edited = (lines: readonly TextLine[], object: PlainObject, values = wantedValues(object)) =>
-  withOption(lines, String(object.host), String(object.name), values);
+const query: FactQuery<OptionFacts, string, ConfigOption> = sshFileFacts(locate);
 
-const optionId = (object: PlainObject): string =>
-  `${locate(object)}:${object.host}:${String(object.name).toLowerCase()}`;
+type ConfigOption = Planned<SshConfigOptionSettings>;
 
-export const sshConfigOptionKind: StepKind<OptionFacts> = {
-  role: "step",
+const declaredValues = ({ state, value }: ConfigOption): readonly string[] =>
+  state === "absent" ? [] : valuesOf(definite(value) ?? "");
+const foundValues = (lines: readonly TextLine[], { host, name }: ConfigOption) =>
+  optionValues(lines, host, name);
+const editLines = (lines: readonly TextLine[], option: ConfigOption, values = declaredValues(option)) =>
+  withOption(lines, option.host, option.name, values);
+
+const formatId = (option: ConfigOption): string =>
+  `${locate(option)}:${option.host}:${option.name.toLowerCase()}`;
+
+export const sshConfigOptionKind = defineStep({
   name: "ssh_config_option",
-  type: "conn3x_ssh_config_option",
+  description:
+    "One option of the host's `ssh` client, in a `Host` block of ssh_config(5). The host's own `ssh` checks it while planning. All other lines keep their bytes. For the server there is `sshd`.",
   example: `step "deploy_key" {
   ssh_config_option {
     user  = "deploy"
@@ -58,77 +63,92 @@ export const sshConfigOptionKind: StepKind<OptionFacts> = {
     value = "~/.ssh/deploy_key"
   }
 }`,
-  schema: sshConfigOptionSchema,
-  id: sshEntryId(["host", "name"], optionId),
-  title: (object) => `${object.name} for ${object.host} in ${locate(object)}`,
-  importForm: "HOST/KEYWORD or USER/HOST/KEYWORD",
-  imported(identity) {
-    const [name = "", host = "", user] = identity.slice(1).split("/").reverse();
-    return { name, host, ...(user && { user }) };
-  },
-  check: (object) =>
-    object.value === null && areKnown(object, ["state"]) && !wantsAbsent(object)
+  settings: sshConfigOptionSettings,
+  validate: ({ config }) =>
+    config.value === null && config.state === "present"
       ? [obstacle("value", "missing-argument", "Missing value", 'Set value, or state = "absent".')]
       : [],
-  facts: sshFileFacts(locate),
-  closer: {
-    ask({ lines }, object, look) {
-      const options = wantedValues(object).map((value) => `${object.name} ${value}`);
-      if (look === "refresh" || options.length === 0 || edited(lines, object) === lines) return undefined;
-      // In a block that does not apply, options are parsed and not acted on.
-      const verdict = askVerdict(
-        ["Host other", ...options].join("\n"),
-        script`ssh -G -T -F /dev/stdin localhost`,
-      );
-      return { ask: "script", script: verdict, hidesAnswer: true };
+  occupies: {
+    id: {
+      from: ["user", "path", "host", "name"],
+      format: ({ settings }) => formatId(settings),
+      equivalent: ({ settings }) => expandHome(formatId(settings)),
     },
-    parse: ({ stdout }, facts) => ({ ...facts, objection: parseVerdict(stdout.toString("utf8")) }),
+    lock: sshFilesLock,
+    createsContainer: createsFile,
   },
-  isOurs: ({ lines }, object) => wantsAbsent(object) || foundValues(lines, object).length > 0,
-  observe({ lines }, object) {
-    const value = foundValues(lines, object).join("\n");
-    if (isLeftToOthers(object, "value") || value === wantedValues(object).join("\n")) return object;
-    return wantsAbsent(object) ? { ...object, state: "present" } : { ...object, value };
+  read: {
+    query,
+    followUp: {
+      ask({ settings, facts: { lines }, purpose }) {
+        const options = declaredValues(settings).map((value) => `${settings.name} ${value}`);
+        if (purpose === "refresh" || options.length === 0 || editLines(lines, settings) === lines)
+          return undefined;
+        // In a block that does not apply, options are parsed and not acted on.
+        const verdict = askVerdict(
+          ["Host other", ...options].join("\n"),
+          script`ssh -G -T -F /dev/stdin localhost`,
+        );
+        return { ask: "script", script: verdict, hidesAnswer: true };
+      },
+      parse: ({ response, facts }) => ({
+        ...facts,
+        objection: parseVerdict(response.stdout.toString("utf8")),
+      }),
+    },
+    exists: ({ settings, facts }) =>
+      settings.state === "absent" || foundValues(facts.lines, settings).length > 0,
+    values({ settings, facts, isImport }) {
+      const value = foundValues(facts.lines, settings).join("\n");
+      if (
+        (!isImport && isExternalEntry(settings.state, settings.value)) ||
+        value === declaredValues(settings).join("\n")
+      )
+        return {};
+      return settings.state === "absent" ? { state: "present" } : { value };
+    },
+    onFailure: ({ settings, failure, phase }) =>
+      phase === "apply" && isExternalEntry(settings.state, settings.value)
+        ? []
+        : refuseUnreadableFile(locate(settings), { failure, phase }),
   },
-  needs: (object) => needsNamed(object, "user", "user"),
-  planCheck: checkOptionPlan,
-  asFound: ["value", "state"],
-  exclusive: sshFilesLock,
-  makesHolder: isMissing,
-  operate(want, found) {
-    const [problem] = refusedBySsh(found);
-    if (problem !== undefined) return [asRefusal(problem)];
-    return isLeftToOthers(want, "value")
-      ? []
-      : editSshFile(locate(want), found, (lines) => edited(lines, want));
+  plan: { needs: ({ planned }) => needsNamed(planned, "user", "user"), check: checkPlan },
+  apply({ desired, facts }) {
+    const refusals = checkVerdict(facts).map(asRefusal);
+    if (refusals.length > 0 || isExternalEntry(desired.state, desired.value)) return refusals;
+    return editSshFile(locate(desired), facts, (lines) => editLines(lines, desired));
   },
-  remove: (prior, found, fileMade) =>
+  delete: ({ prior, facts, createdContainer }) =>
     editSshFile(
       locate(prior),
-      found,
-      (lines) => edited(lines, prior, without(foundValues(lines, prior), wantedValues(prior))),
-      fileMade,
+      facts,
+      (lines) => editLines(lines, prior, without(foundValues(lines, prior), declaredValues(prior))),
+      createdContainer,
     ),
-};
+  import: {
+    format: "HOST/KEYWORD or USER/HOST/KEYWORD",
+    parse({ id }) {
+      const [name = "", host = "", user] = id.slice(1).split("/").reverse();
+      return { name, host, user: user || undefined };
+    },
+  },
+  display: { title: ({ settings }) => `${settings.name} for ${settings.host} in ${locate(settings)}` },
+});
 
-const refusedBySsh = (found: Found<OptionFacts>): readonly Diagnostic[] =>
-  found.state === "present" && found.facts.objection !== undefined
-    ? [
-        lastingObstacle(
-          "value",
-          "ssh-option-rejected",
-          "The host's ssh refuses the option",
-          found.facts.objection,
-        ),
-      ]
-    : [];
+const checkVerdict = ({ objection }: OptionFacts): readonly Diagnostic[] =>
+  objection === undefined
+    ? []
+    : [lastingObstacle("value", "ssh-option-rejected", "The host's ssh refuses the option", objection)];
 
-function checkOptionPlan(object: PlainObject, found: Found<OptionFacts>): readonly Diagnostic[] {
-  if (found.state !== "present" || wantedValues(object).length === 0) return [];
-  const detail = `${locate(object)} sets ${object.name} for all hosts before this block, and ssh takes the first value. Move that line to a "Host *" block at the end.`;
+function checkPlan({
+  planned,
+  facts,
+}: CheckRequest<SshConfigOptionSettings, OptionFacts>): readonly Diagnostic[] {
+  if (declaredValues(planned).length === 0) return [];
+  const detail = `${locate(planned)} sets ${planned.name} for all hosts before this block, and ssh takes the first value. Move that line to a "Host *" block at the end.`;
   return [
-    ...refusedBySsh(found),
-    ...(isOverridden(edited(found.facts.lines, object), String(object.host), String(object.name))
+    ...checkVerdict(facts),
+    ...(isOverridden(editLines(facts.lines, planned), planned.host, planned.name)
       ? [warningAt("name", "ssh-option-ineffective", "The option has no effect", detail)]
       : []),
   ];

@@ -6,20 +6,21 @@
  * lines or no `{mark}` (ansible#38417, #22668); a block glued to a last line without an end (ansible#72055); other people's
  * lines lost after one marker was deleted.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
-import { checkPresence, filePart, splitImportId } from "../../framework/text/file-part.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { checkPresence, filePartHooks, splitImportId } from "../../framework/text/file-part.ts";
+import type { Config } from "../../framework/typed-settings.ts";
 import { blockPart, contentLines, markersOf } from "./edit.ts";
-import { blockSchema } from "./schema.ts";
+import { type BlockSettings, blockSettings } from "./schema.ts";
 
-export const blockKind: StepKind<TextFile, PathSubject> = {
-  role: "step",
+const file = filePartHooks(blockPart);
+
+export const blockKind = defineStep({
   name: "block",
-  type: "conn3x_block",
+  description:
+    "Lines between two markers in a text file. All other lines keep their bytes. Imported as `PATH:NAME`.",
   example: `step "history" {
   block {
     path    = "/etc/bash.bashrc"
@@ -30,25 +31,33 @@ export const blockKind: StepKind<TextFile, PathSubject> = {
     EOT
   }
 }`,
-  schema: blockSchema,
-  id: { from: ["path", "name"], of: ({ path, name }) => `${path}:${name}` },
-  title: ({ path, name }) => `${name} in ${path}`,
-  importForm: "PATH:NAME",
-  imported(identity) {
-    const [path, name] = splitImportId(identity);
-    return { path, name };
+  settings: blockSettings,
+  validate: ({ config }) => [...checkPresence(config, ["content"]), ...checkContent(config)],
+  ...file,
+  occupies: {
+    ...file.occupies,
+    id: { from: ["path", "name"], format: ({ settings }) => `${settings.path}:${settings.name}` },
   },
-  check: (config) => [...checkPresence(config, ["content"]), ...checkContent(config)],
-  plan(diff) {
-    if (diff.meansOther("marker")) diff.forceReplace("marker");
+  plan: {
+    ...file.plan,
+    modify({ diff }) {
+      if (diff.meansOther("marker")) diff.forceReplace("marker");
+    },
   },
-  ...filePart(blockPart),
-};
+  import: {
+    format: "PATH:NAME",
+    parse({ id }) {
+      const [path, name] = splitImportId(id);
+      return { path, name };
+    },
+  },
+  display: { title: ({ settings }) => `${settings.name} in ${settings.path}` },
+});
 
-function checkContent(config: PlainObject): readonly Diagnostic[] {
-  if (typeof config.content !== "string") return [];
-  const markers = markersOf(config).map((marker) => marker.trim());
-  if (!contentLines(config.content).some((line) => markers.includes(line.trim()))) return [];
+function checkContent({ content, name, marker }: Config<BlockSettings>): readonly Diagnostic[] {
+  if (typeof content !== "string" || typeof name !== "string" || typeof marker !== "string") return [];
+  const markers = markersOf({ name, marker }).map((line) => line.trim());
+  if (!contentLines(content).some((line) => markers.includes(line.trim()))) return [];
   const detail = "The markers are written around content. Leave them out of it.";
   return [
     errorDiagnostic("block-contains-marker", "Block contains its own marker", detail, {

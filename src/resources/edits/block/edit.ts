@@ -1,19 +1,16 @@
-/**
- * @module Finds, sets and removes the lines between two markers.
- */
-import type { PlainObject } from "../../../values/plain.ts";
-import { insertionIndex, missedAnchor, nothingMatches } from "../../framework/text/anchors.ts";
+import { type Anchors, insertionIndex } from "../../framework/text/anchors.ts";
 import { EditError } from "../../framework/text/edit-error.ts";
 import type { FilePart } from "../../framework/text/file-part.ts";
 import { joinLines, spliceLines, splitLines, type TextLine } from "../../framework/text/lines.ts";
 
 export const standardMarker = "# {mark} {name} (managed by Conn3x)";
 
-export function markersOf({ marker, name }: PlainObject): readonly [begin: string, end: string] {
+/** The settings that locate a block. The default marker applies if `marker` is null. */
+type BlockName = { readonly name: string; readonly marker: string | null };
+
+export function markersOf({ marker, name }: BlockName): readonly [begin: string, end: string] {
   const line = (mark: string) =>
-    String(marker ?? standardMarker).replace(/\{(mark|name)\}/g, (_, field) =>
-      field === "mark" ? mark : String(name),
-    );
+    (marker ?? standardMarker).replace(/\{(mark|name)\}/g, (_, field) => (field === "mark" ? mark : name));
   return [line("BEGIN"), line("END")];
 }
 
@@ -29,9 +26,9 @@ export const sameContent = (a: string, b: string): boolean =>
 /** Indexes of the two markers, however they were indented since. */
 function locate(
   lines: readonly TextLine[],
-  object: PlainObject,
+  block: BlockName,
 ): readonly [begin: number, end: number] | undefined {
-  const [begins = [], ends = []] = markersOf(object).map((marker) =>
+  const [begins = [], ends = []] = markersOf(block).map((marker) =>
     lines.flatMap(({ text }, index) => (text.trim() === marker.trim() ? [index] : [])),
   );
   if (begins.length + ends.length === 0) return undefined;
@@ -48,46 +45,43 @@ function locate(
   );
 }
 
-export const blockPart: FilePart = {
+export const blockPart: FilePart<BlockName, { readonly content: string | null }> = {
   locatedBy: ["name", "marker"],
   holds: ["content"],
-  find(file, object) {
+  anchoredAs: "block",
+  find(file, block) {
     const lines = splitLines(file);
-    const range = locate(lines, object);
+    const range = locate(lines, block);
     if (range === undefined) return undefined;
     const found = asText(lines.slice(range[0] + 1, range[1]).map(({ text }) => text));
-    const { content } = object;
-    return { content: typeof content === "string" && sameContent(content, found) ? content : found };
+    const { content } = block;
+    return { content: content !== null && sameContent(content, found) ? content : found };
   },
-  set(file, want) {
+  set(file, desired) {
     const lines = splitLines(file);
-    const range = locate(lines, want);
-    const body = contentLines(String(want.content));
+    const range = locate(lines, desired);
+    const body = contentLines(desired.content ?? "");
     if (range !== undefined)
       return joinLines(spliceLines(lines, range[0] + 1, range[1] - range[0] - 1, body));
-    const [begin, end] = markersOf(want);
-    return joinLines(spliceLines(lines, outsideBlocks(lines, want), 0, [begin, ...body, end]));
+    const [begin, end] = markersOf(desired);
+    return joinLines(spliceLines(lines, outsideBlocks(lines, desired), 0, [begin, ...body, end]));
   },
-  unset(file, object) {
+  unset(file, block) {
     const lines = splitLines(file);
-    const [begin, end] = locate(lines, object)!;
+    const [begin, end] = locate(lines, block)!;
     return joinLines(lines.toSpliced(begin, end - begin + 1));
-  },
-  checkInsertion(file, want) {
-    const missed = missedAnchor(splitLines(file), want);
-    return missed === undefined ? [] : [nothingMatches(want, missed, "block")];
   },
 };
 
 /** Where a new block goes. An anchor in another block stands for all of that: its step would remove what is put inside. */
-function outsideBlocks(lines: readonly TextLine[], want: PlainObject): number {
-  const index = insertionIndex(lines, want);
-  const [isBegin, isEnd] = markersOf({ ...want, name: "\0" }).map((marker) => {
+function outsideBlocks(lines: readonly TextLine[], desired: BlockName & Anchors): number {
+  const index = insertionIndex(lines, desired);
+  const [isBegin, isEnd] = markersOf({ ...desired, name: "\0" }).map((marker) => {
     const [prefix = "", ...rest] = marker.trim().split("\0");
     return ({ text }: TextLine) => text.trim().startsWith(prefix) && text.trim().endsWith(rest.at(-1) ?? "");
   });
   const before = lines.slice(0, index);
   const begin = before.findLastIndex(isBegin!);
   if (begin <= before.findLastIndex(isEnd!)) return index;
-  return typeof want.insert_before === "string" ? begin : index + lines.slice(index).findIndex(isEnd!) + 1;
+  return typeof desired.insert_before === "string" ? begin : index + lines.slice(index).findIndex(isEnd!) + 1;
 }

@@ -1,47 +1,48 @@
 /**
  * @module Settings of `conn3x_block`.
  */
+
 import { string } from "../../../values/schema/schema.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
-import { hostResource, onRemove, presence } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 import {
   anchorSettings,
   badName,
   createSettings,
+  partPresence,
   writeSettings,
 } from "../../framework/text/edit-settings.ts";
 import { fileOfPart } from "../../framework/text/file-part.ts";
 import { blockPart, sameContent, standardMarker } from "./edit.ts";
 
-export const blockSchema = hostResource(
-  "Lines between two markers in a text file. All other lines keep their bytes. Imported as `PATH:NAME`.",
-  {
-    path: absolutePath(fileOfPart(blockPart)),
-    name: string({
-      required: true,
-      identity: true,
-      describe: "Distinguishes the blocks of one file.",
-      check: badName,
-    }),
-    content: string({
-      optional: true,
-      observed: true,
-      equivalent: sameContent,
-      describe: "The lines; they get the line ends that the file has. Needed unless `state` is `absent`.",
-    }),
-    marker: string({
-      optional: true,
-      standard: standardMarker,
-      describe: `The line before and after them, a comment in the file's syntax: \`{mark}\` stands for \`BEGIN\` and \`END\`, \`{name}\` for the name. Another marker is another block. Default \`${standardMarker}\`; \`# {mark} {name}\` with the name \`ANSIBLE MANAGED BLOCK\` takes over Ansible's.`,
-      check: (marker) =>
-        marker.includes("{mark}") && marker.includes("{name}") && !/[\r\n]/.test(marker)
-          ? undefined
-          : "must be one line with {mark} and {name} in it, or the block could not be found again",
-    }),
-    ...anchorSettings("block"),
-    state: presence(),
-    ...createSettings,
-    ...writeSettings,
-    on_remove: onRemove,
-  },
-);
+export type BlockSettings = typeof blockSettings;
+
+export const blockSettings = {
+  path: absolutePath(fileOfPart(blockPart)),
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Distinguishes the blocks of one file.",
+    check: badName,
+  }),
+  content: string({
+    optional: true,
+    observed: true,
+    equivalent: sameContent,
+    describe: "The lines; they get the line ends that the file has. Needed unless `state` is `absent`.",
+  }),
+  marker: string({
+    optional: true,
+    standard: standardMarker,
+    describe: `The line before and after them, a comment in the file's syntax: \`{mark}\` stands for \`BEGIN\` and \`END\`, \`{name}\` for the name. Another marker is another block. Default \`${standardMarker}\`; \`# {mark} {name}\` with the name \`ANSIBLE MANAGED BLOCK\` takes over Ansible's.`,
+    check: (marker) =>
+      marker.includes("{mark}") && marker.includes("{name}") && !/[\r\n]/.test(marker)
+        ? undefined
+        : "must be one line with {mark} and {name} in it, or the block could not be found again",
+  }),
+  ...anchorSettings("block"),
+  state: partPresence(),
+  ...createSettings,
+  ...writeSettings,
+  on_remove: onRemove,
+};

@@ -3,9 +3,17 @@
  */
 import { isIPv6 } from "node:net";
 import { canonicalIPv6 } from "../../../values/ip-address.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
 import type { FilePart } from "../../framework/text/file-part.ts";
 import { joinLines, newLine, spliceLines, splitLines, type TextLine } from "../../framework/text/lines.ts";
+
+export const hostsFile = "/etc/hosts";
+
+type HostName = { readonly name: string };
+
+type HostValues = {
+  readonly addresses: readonly string[] | null;
+  readonly aliases: readonly string[] | null;
+};
 
 interface Entry {
   readonly line: TextLine;
@@ -25,10 +33,8 @@ const has = (words: readonly string[], word: string): boolean =>
 export const sameWords = (a: readonly string[], b: readonly string[]): boolean =>
   a.every((word) => has(b, word)) && b.every((word) => has(a, word));
 
-const listOf = (value: Plain | undefined) => (Array.isArray(value) ? value.map(String) : undefined);
-
-function entriesOf(lines: readonly TextLine[], object: PlainObject): readonly Entry[] {
-  const name = String(object.name).toLowerCase();
+function entriesOf(lines: readonly TextLine[], host: HostName): readonly Entry[] {
+  const name = host.name.toLowerCase();
   return lines.flatMap((line) => {
     const fields = line.text.split("#", 1)[0]!.trimEnd();
     const [address = "", ...names] = fields.trim().split(/\s+/);
@@ -38,8 +44,8 @@ function entriesOf(lines: readonly TextLine[], object: PlainObject): readonly En
 }
 
 /** None where the name is itself an alias of another. */
-const aliasesIn = ({ names }: Entry, { name }: PlainObject): readonly string[] =>
-  has(names.slice(0, 1), String(name)) ? names.slice(1) : [];
+const aliasesIn = ({ names }: Entry, { name }: HostName): readonly string[] =>
+  has(names.slice(0, 1), name) ? names.slice(1) : [];
 
 const format = ({ address, names, comment }: Omit<Entry, "line">): string =>
   `${address}\t${names.join(" ")}${comment}`;
@@ -59,38 +65,40 @@ function rename(
   });
 }
 
-/** The names of an entry that are not the object's. */
-const othersIn = ({ names }: Entry, { name, aliases }: PlainObject): readonly string[] =>
-  names.filter((one) => !has([String(name), ...(listOf(aliases) ?? [])], one));
+/** The names of an entry that are not the step's. */
+const othersIn = ({ names }: Entry, { name, aliases }: HostName & HostValues): readonly string[] =>
+  names.filter((one) => !has([name, ...(aliases ?? [])], one));
 
-export const hostsPart = {
-  file: "/etc/hosts",
+export const hostsPart: FilePart<HostName, HostValues> = {
+  file: hostsFile,
   locatedBy: ["name"],
   holds: ["addresses", "aliases"],
-  find(content, object) {
-    const entries = entriesOf(splitLines(content), object);
+  find(content, host) {
+    const entries = entriesOf(splitLines(content), host);
     if (entries.length === 0) return undefined;
     const found = entries.map(({ address }) => address);
-    const [addresses = [], aliases = []] = [listOf(object.addresses), listOf(object.aliases)];
+    const [addresses, aliases] = [host.addresses ?? [], host.aliases ?? []];
     return {
       addresses: sameWords(found, addresses) ? addresses : found,
       aliases:
-        entries.map((entry) => aliasesIn(entry, object)).find((some) => !sameWords(some, aliases)) ?? aliases,
+        entries.map((entry) => aliasesIn(entry, host)).find((some) => !sameWords(some, aliases)) ?? aliases,
     };
   },
-  set(content, want) {
+  set(content, desired) {
     const lines = splitLines(content);
-    const entries = entriesOf(lines, want);
-    const addresses = listOf(want.addresses) ?? entries.map(({ address }) => address);
-    const aliases = listOf(want.aliases);
-    const names = [String(want.name), ...(aliases ?? [])];
-    const isOwn = (entry: Entry) => aliases !== undefined && has(entry.names.slice(0, 1), names[0]!);
+    const entries = entriesOf(lines, desired);
+    const addresses = desired.addresses ?? entries.map(({ address }) => address);
+    const { aliases } = desired;
+    const names = [desired.name, ...(aliases ?? [])];
+    const isOwn = (entry: Entry) => aliases !== null && has(entry.names.slice(0, 1), names[0]!);
     const staying = entries.filter(
-      (entry) => has(addresses, entry.address) && (aliases === undefined || isOwn(entry)),
+      (entry) => has(addresses, entry.address) && (aliases === null || isOwn(entry)),
     );
     const edited = rename(lines, entries, (entry) => {
       if (staying.includes(entry)) return isOwn(entry) ? names : entry.names;
-      return othersIn(entry, want).filter((name) => !isOwn(entry) || /^(ip6-)?lo(calhost|opback)/.test(name));
+      return othersIn(entry, desired).filter(
+        (name) => !isOwn(entry) || /^(ip6-)?lo(calhost|opback)/.test(name),
+      );
     });
     const added = addresses
       .filter(
@@ -104,8 +112,8 @@ export const hostsPart = {
     const index = entries[0] === undefined ? edited.length : lines.indexOf(entries[0].line);
     return joinLines(spliceLines(edited, index, 0, added));
   },
-  unset(content, object) {
+  unset(content, host) {
     const lines = splitLines(content);
-    return joinLines(rename(lines, entriesOf(lines, object), (entry) => othersIn(entry, object)));
+    return joinLines(rename(lines, entriesOf(lines, host), (entry) => othersIn(entry, host)));
   },
-} satisfies FilePart;
+};

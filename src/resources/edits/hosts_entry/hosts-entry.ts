@@ -6,22 +6,21 @@
  *
  * Reported in saltstack/salt#29313, #49392, ansible/ansible#4926.
  */
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName } from "../../framework/name-id.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import { checkPresence, filePart } from "../../framework/text/file-part.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
-import { hostsPart, sameWords } from "./edit.ts";
-import { hostsEntrySchema } from "./schema.ts";
 
-export const hostsEntryKind: StepKind<TextFile, PathSubject> = {
-  role: "step",
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { obstacle } from "../../framework/obstacles.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import { checkPresence, fileOfPart, filePartHooks } from "../../framework/text/file-part.ts";
+import type { Config } from "../../framework/typed-settings.ts";
+import { hostsFile, hostsPart, sameWords } from "./edit.ts";
+import { type HostsEntrySettings, hostsEntrySettings } from "./schema.ts";
+
+const file = filePartHooks(hostsPart);
+
+export const hostsEntryKind = defineStep({
   name: "hosts_entry",
-  type: "conn3x_hosts_entry",
+  description: "The addresses of one name in `/etc/hosts`. Imported by the name.",
   example: `step "database" {
   hosts_entry {
     name      = "db.example.com"
@@ -29,17 +28,21 @@ export const hostsEntryKind: StepKind<TextFile, PathSubject> = {
     aliases   = ["db"]
   }
 }`,
-  schema: hostsEntrySchema,
-  id: { from: ["name"], of: ({ name }) => String(name).toLowerCase() },
-  imported: importName,
-  check: (config) => [...checkPresence(config, ["addresses"]), ...checkLocalhost(config)],
-  ...filePart(hostsPart),
-};
+  settings: hostsEntrySettings,
+  validate: ({ config }) => [...checkPresence(config, ["addresses"]), ...checkLocalhost(config)],
+  ...file,
+  occupies: {
+    ...file.occupies,
+    id: { from: ["name"], format: ({ settings }) => settings.name.toLowerCase() },
+    paths: [{ pattern: hostsFile, occupies: fileOfPart(hostsPart) }],
+  },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+});
 
 const localhost = /^(?:localhost[46]?(?:\.localdomain[46]?)?|ip6-localhost|ip6-loopback)\.?$/i;
 
 /** Programs send credentials to `localhost` without encryption, and a host can report that as its name (RFC 6761, 6.3). */
-function checkLocalhost({ name = null, aliases, addresses }: PlainObject): readonly Diagnostic[] {
+function checkLocalhost({ name, aliases, addresses }: Config<HostsEntrySettings>): readonly Diagnostic[] {
   const isLoopback = (address: string) => address.startsWith("127.") || sameWords([address], ["::1"]);
   const names = [...stringsOf([name]), ...stringsOf(aliases)];
   if (!names.some((one) => localhost.test(one)) || stringsOf(addresses).every(isLoopback)) return [];

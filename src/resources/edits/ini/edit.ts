@@ -1,26 +1,32 @@
-/**
- * @module Finds, sets and removes one key of an INI file.
- */
-import type { PlainObject } from "../../../values/plain.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import type { FilePart } from "../../framework/text/file-part.ts";
 import { joinLines, spliceLines, splitLines, type TextLine } from "../../framework/text/lines.ts";
 import { type Assignment, type Dialect, type Entry, headerOf, parseIni } from "./syntax.ts";
 
-function dialectOf(object: PlainObject): Dialect {
-  const separator = setting(object, "separator") || "=";
+/** The settings that locate a key. The flags are null in the check for contradictions, which gets no defaults. */
+type IniKey = {
+  readonly section: string | null;
+  readonly key: string;
+  readonly separator: string | null;
+  readonly inline_comments: boolean | null;
+  readonly ignore_case: boolean | null;
+};
+
+type IniValues = { readonly value: string | null; readonly values: readonly string[] | null };
+
+function dialectOf(settings: IniKey): Dialect {
+  const separator = settings.separator || "=";
   const delimiter = separator.includes("=") ? "=" : separator.includes(":") ? ":" : " ";
-  return { delimiter, inlineComments: object.inline_comments === true };
+  return { delimiter, inlineComments: settings.inline_comments === true };
 }
 
 /** A section that is opened several times is one. */
-function locate(content: Buffer, object: PlainObject) {
+function locate(content: Buffer, settings: IniKey) {
   const lines = splitLines(content);
-  const all = parseIni(lines, dialectOf(object));
+  const all = parseIni(lines, dialectOf(settings));
   const fold = (name: unknown) =>
-    object.ignore_case === true && typeof name === "string" ? name.toLowerCase() : name;
-  const sections = all.filter(({ name }) => fold(name) === fold(object.section));
-  const isKey = ({ key }: Entry) => fold(key) === fold(object.key);
+    settings.ignore_case === true && typeof name === "string" ? name.toLowerCase() : name;
+  const sections = all.filter(({ name }) => fold(name) === fold(settings.section));
+  const isKey = ({ key }: Entry) => fold(key) === fold(settings.key);
   return {
     lines,
     section: sections.at(-1),
@@ -31,20 +37,19 @@ function locate(content: Buffer, object: PlainObject) {
   };
 }
 
-export const iniPart: FilePart = {
+export const iniPart: FilePart<IniKey, IniValues> = {
   locatedBy: ["section", "key", "separator", "inline_comments", "ignore_case"],
   holds: ["value", "values"],
-  find(content, object): PlainObject | undefined {
-    const values = locate(content, object).entries.map(({ value }) => value);
+  find(content, settings) {
+    const values = locate(content, settings).entries.map(({ value }) => value);
     if (values.length === 0) return undefined;
-    const isList = object.values !== null || (object.value === null && values.length > 1);
+    const isList = settings.values !== null || (settings.value === null && values.length > 1);
     return isList ? { values } : { value: values.join("\n") };
   },
-  set(content, want) {
-    const { lines, section, entries, disabled, model } = locate(content, want);
-    const values = (want.values ?? [want.value]) as readonly string[];
-    const separator =
-      setting(want, "separator") ?? (model ?? disabled)?.separator.replace(/\s+/g, " ") ?? " = ";
+  set(content, desired) {
+    const { lines, section, entries, disabled, model } = locate(content, desired);
+    const values = desired.values ?? [desired.value ?? ""];
+    const separator = desired.separator ?? (model ?? disabled)?.separator.replace(/\s+/g, " ") ?? " = ";
     const [first, ...others] = entries;
     if (first !== undefined) {
       const written = values.map((value, i) =>
@@ -53,14 +58,14 @@ export const iniPart: FilePart = {
       return joinLines(spliceLines(without(lines, others), first.start, first.end - first.start, written));
     }
     const indent = model?.indent.replace("\ufeff", "") ?? "";
-    const added = values.map((value) => `${indent}${String(want.key)}${separator}${value}`.trimEnd());
+    const added = values.map((value) => `${indent}${desired.key}${separator}${value}`.trimEnd());
     const index = disabled?.end ?? section?.entries.at(-1)?.end ?? section?.start;
     if (index !== undefined) return joinLines(spliceLines(lines, index, 0, added));
     const gap = lines.at(-1)?.text.trim() ? [""] : [];
-    return joinLines(spliceLines(lines, lines.length, 0, [...gap, `[${String(want.section)}]`, ...added]));
+    return joinLines(spliceLines(lines, lines.length, 0, [...gap, `[${desired.section}]`, ...added]));
   },
-  unset(content, object) {
-    const { lines, entries } = locate(content, object);
+  unset(content, settings) {
+    const { lines, entries } = locate(content, settings);
     return joinLines(without(lines, entries));
   },
   isEmpty: (content) => splitLines(content).every(({ text }) => text === "" || headerOf(text) !== undefined),

@@ -6,24 +6,26 @@
  * key added below an `include` instead of at its commented-out default (community.general#6575, #8539); a change reported for
  * other spacing.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { obstacle, warningAt } from "../../framework/obstacles.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
-import { checkPresence, filePart, splitImportId } from "../../framework/text/file-part.ts";
+import { checkPresence, filePartHooks, splitImportId } from "../../framework/text/file-part.ts";
 import { checkLineLength } from "../../framework/text/line-length.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
+import type { Config, Displayed } from "../../framework/typed-settings.ts";
 import { iniPart } from "./edit.ts";
-import { iniSchema } from "./schema.ts";
+import { type IniSettings, iniSettings } from "./schema.ts";
 
-const nameOf = ({ section, key }: PlainObject): string => (section ? `[${section}]${key}` : String(key));
+const formatName = ({ section, key }: Pick<Displayed<IniSettings>, "section" | "key">): string =>
+  section ? `[${section}]${key}` : `${key}`;
 
-export const iniKind: StepKind<TextFile, PathSubject> = {
-  role: "step",
+const file = filePartHooks(iniPart);
+
+export const iniKind = defineStep({
   name: "ini",
-  type: "conn3x_ini",
+  description:
+    "One key of an INI file, or of any file of keys and values. Comments, order and spacing stay. A new key goes below its commented-out default if there is one, else to the end of its section. Imported as `PATH:[SECTION]KEY` or `PATH:KEY`.",
   example: `step "journal_size" {
   ini {
     path    = "/etc/systemd/journald.conf"
@@ -32,22 +34,30 @@ export const iniKind: StepKind<TextFile, PathSubject> = {
     value   = "500M"
   }
 }`,
-  schema: iniSchema,
-  id: { from: ["path", "section", "key"], of: (object) => `${object.path}:${nameOf(object)}` },
-  title: (object) => `${nameOf(object)} in ${object.path}`,
-  importForm: "PATH:KEY or PATH:[SECTION]KEY",
-  imported(identity) {
-    const [path, name] = splitImportId(identity);
-    const [, section, key = ""] = /^(?:\[(.*?)\])?(.*)$/s.exec(name)!;
-    return { path, key, ...(section !== undefined && { section }) };
-  },
-  check: (config) => [
+  settings: iniSettings,
+  validate: ({ config }) => [
     ...checkPresence(config, ["value", "values"]),
     ...checkContinuation(config),
     ...checkLengths(config),
   ],
-  ...filePart(iniPart),
-};
+  ...file,
+  occupies: {
+    ...file.occupies,
+    id: {
+      from: ["path", "section", "key"],
+      format: ({ settings }) => `${settings.path}:${formatName(settings)}`,
+    },
+  },
+  import: {
+    format: "PATH:KEY or PATH:[SECTION]KEY",
+    parse({ id }) {
+      const [path, name] = splitImportId(id);
+      const [, section, key = ""] = /^(?:\[(.*?)\])?(.*)$/s.exec(name)!;
+      return { path, key, section };
+    },
+  },
+  display: { title: ({ settings }) => `${formatName(settings)} in ${settings.path}` },
+});
 
 /** The usual locations of the files of systemd (including quadlets), Samba and Git. */
 const filesWithContinuations = /\/(?:systemd|samba)\/|(?:[/.]gitconfig|git\/config)$/;
@@ -56,22 +66,22 @@ const filesWithContinuations = /\/(?:systemd|samba)\/|(?:[/.]gitconfig|git\/conf
  * Reports values that end with a backslash. This is an error in files whose reader is known to continue the line, and a warning in
  * other files, because PHP and `configparser` treat the backslash as an ordinary character.
  */
-function checkContinuation(config: PlainObject): readonly Diagnostic[] {
+function checkContinuation(config: Config<IniSettings>): readonly Diagnostic[] {
   const detail =
     "systemd, Samba and Git join the next line of the file to such a value, so that the setting in that line is lost. Remove the final backslash, or quote the value.";
   const report =
     typeof config.path === "string" && filesWithContinuations.test(config.path) ? obstacle : warningAt;
-  return ["value", "values"]
-    .filter((name) => stringsOf([config[name] ?? null].flat()).some((text) => text.endsWith("\\")))
+  return (["value", "values"] as const)
+    .filter((name) => stringsOf([config[name]].flat()).some((text) => text.endsWith("\\")))
     .map((name) => report(name, "value-ends-with-backslash", "Value ends with a backslash", detail));
 }
 
 /** Reports the first setting that makes the section header or a line of the key too long. */
-function checkLengths(config: PlainObject): readonly Diagnostic[] {
+function checkLengths(config: Config<IniSettings>): readonly Diagnostic[] {
   const key = typeof config.key === "string" ? config.key : "";
-  return ["section", "key", "value", "values"]
+  return (["section", "key", "value", "values"] as const)
     .flatMap((name) =>
-      stringsOf([config[name] ?? null].flat()).flatMap((text) =>
+      stringsOf([config[name]].flat()).flatMap((text) =>
         checkLineLength(config, name, name.startsWith("value") ? key + text : text),
       ),
     )

@@ -5,8 +5,8 @@
 import { bool, string, stringList } from "../../../values/schema/schema.ts";
 import { hasLineBreak } from "../../framework/checks.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
-import { hostResource, onRemove, presence } from "../../framework/settings.ts";
-import { badName, createSettings, writeSettings } from "../../framework/text/edit-settings.ts";
+import { onRemove } from "../../framework/settings.ts";
+import { badName, createSettings, partPresence, writeSettings } from "../../framework/text/edit-settings.ts";
 import { fileOfPart } from "../../framework/text/file-part.ts";
 import { iniPart } from "./edit.ts";
 
@@ -23,64 +23,63 @@ const badValue = (value: string): string | undefined =>
     ? "must be one line, without white space around it"
     : undefined;
 
-export const iniSchema = hostResource(
-  "One key of an INI file, or of any file of keys and values. Comments, order and spacing stay. A new key goes below its commented-out default if there is one, else to the end of its section. Imported as `PATH:[SECTION]KEY` or `PATH:KEY`.",
-  {
-    path: absolutePath(fileOfPart(iniPart)),
-    section: string({
-      optional: true,
-      identity: true,
-      describe: "Name of the section, which is added if it is missing. Unset: before the first section.",
-      check: badSection,
-    }),
-    key: string({
-      required: true,
-      identity: true,
-      describe: "Name of the key.",
-      check: (key) =>
-        /^[#;[]|=/.test(key) ? 'must not contain "=", nor begin with "#", ";" or "["' : badName(key),
-    }),
-    value: string({
-      optional: true,
-      observed: true,
-      oneOf: "value",
-      describe:
-        "The value as it is written in the file, with quotes if it needs them. Further lines of the key are removed. A line that the reader would split is an error: more than 4000 bytes in the option files of MySQL, or 900 in `login.defs`.",
-      check: badValue,
-    }),
-    values: stringList({
-      optional: true,
-      observed: true,
-      oneOf: "value",
-      describe: "For a key that is repeated: all of its values, in order, one line each.",
-      check: (values) =>
-        values.length === 0
-          ? 'must not be empty: to remove the key set state = "absent"'
-          : values.map(badValue).find(Boolean),
-    }),
-    separator: string({
-      optional: true,
-      describe:
-        'What stands between key and value in a new line: `"="`, `" = "`, `": "`, or `" "` for files like `login.defs`. Empty, with an empty value, for a key that stands alone. Default: `=`, spaced as elsewhere in the file.',
-      check: (text) =>
-        /^[ \t]*[=:]?[ \t]*$/.test(text)
-          ? undefined
-          : 'must be "=" or ":" with optional blanks, or only blanks',
-    }),
-    inline_comments: bool({
-      optional: true,
-      standard: false,
-      describe:
-        "Whether `#` or `;` after white space begins a comment, as in `postgresql.conf`; it is then kept. Default false: it is part of the value.",
-    }),
-    ignore_case: bool({
-      optional: true,
-      standard: false,
-      describe: "Whether section and key are found in any case, as Samba and Git do. Default false.",
-    }),
-    state: presence(),
-    ...createSettings,
-    ...writeSettings,
-    on_remove: onRemove,
-  },
-);
+export type IniSettings = typeof iniSettings;
+
+export const iniSettings = {
+  path: absolutePath(fileOfPart(iniPart)),
+  section: string({
+    optional: true,
+    identity: true,
+    describe: "Name of the section, which is added if it is missing. Unset: before the first section.",
+    check: badSection,
+  }),
+  key: string({
+    required: true,
+    identity: true,
+    describe: "Name of the key.",
+    check: (key) =>
+      /^[#;[]|=/.test(key) ? 'must not contain "=", nor begin with "#", ";" or "["' : badName(key),
+  }),
+  value: string({
+    optional: true,
+    observed: true,
+    oneOf: "value",
+    describe:
+      "The value as it is written in the file, with quotes if it needs them. Further lines of the key are removed. A line that the reader would split is an error: more than 4000 bytes in the option files of MySQL, or 900 in `login.defs`.",
+    check: badValue,
+  }),
+  values: stringList({
+    optional: true,
+    observed: true,
+    oneOf: "value",
+    describe: "For a key that is repeated: all of its values, in order, one line each.",
+    check: (values) =>
+      values.length === 0
+        ? 'must not be empty: to remove the key set state = "absent"'
+        : values.map(badValue).find(Boolean),
+  }),
+  separator: string({
+    optional: true,
+    describe:
+      'What stands between key and value in a new line: `"="`, `" = "`, `": "`, or `" "` for files like `login.defs`. Empty, with an empty value, for a key that stands alone. Default: `=`, spaced as elsewhere in the file.',
+    check: (text) =>
+      /^[ \t]*[=:]?[ \t]*$/.test(text)
+        ? undefined
+        : 'must be "=" or ":" with optional blanks, or only blanks',
+  }),
+  inline_comments: bool({
+    optional: true,
+    standard: false,
+    describe:
+      "Whether `#` or `;` after white space begins a comment, as in `postgresql.conf`; it is then kept. Default false: it is part of the value.",
+  }),
+  ignore_case: bool({
+    optional: true,
+    standard: false,
+    describe: "Whether section and key are found in any case, as Samba and Git do. Default false.",
+  }),
+  state: partPresence(),
+  ...createSettings,
+  ...writeSettings,
+  on_remove: onRemove,
+};

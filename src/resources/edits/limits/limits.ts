@@ -7,21 +7,24 @@
  *
  * Reported in ansible/ansible-modules-extras#1083.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { script } from "../../../host/shell/script.ts";
 import { at } from "../../../values/path.ts";
-import { isPlainObject, type Plain, type PlainObject } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain.ts";
+import { Unknown } from "../../../values/value.ts";
 import { askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
-import type { NamedNeed, StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import type { NamedNeed } from "../../framework/kind.ts";
 import type { Refusal } from "../../framework/operation.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
-import { type Found, isOfPlan } from "../../framework/reading.ts";
+import { type FactQuery, isOfPlan } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
-import { renderedFile } from "../../framework/text/rendered.ts";
+import { planRenderedText, renderedFileHooks } from "../../framework/text/rendered.ts";
 import { type TextFile, textOf } from "../../framework/text/text-file.ts";
+import type { Config, Planned, Settings } from "../../framework/typed-settings.ts";
 import { findLockouts } from "./lockout.ts";
-import { limitsPath, limitsSchema, renderedFrom } from "./schema.ts";
+import { type LimitsSettings, limitsPath, limitsSettings, renderedFrom } from "./schema.ts";
 
 interface LimitsFacts extends TextFile {
   /** `fs.nr_open`; only read for a change. */
@@ -31,18 +34,23 @@ interface LimitsFacts extends TextFile {
 }
 
 const types = ["soft", "hard"] as const;
-const limitsIn = (value: Plain | undefined): PlainObject => (isPlainObject(value) ? value : {});
 
-const file = renderedFile({
-  from: renderedFrom,
+type Limits = Planned<LimitsSettings>["soft"];
+
+/** Returns the limits by item. There are none while the whole map is unknown. */
+const limitsIn = (limits: Limits) => (limits === null || limits instanceof Unknown ? {} : limits);
+
+const file = renderedFileHooks({
   render,
-  target: ({ name }) => ({ path: limitsPath(String(name)), follow: true }),
+  target: ({ name }: { readonly name: string }) => ({ path: limitsPath(name), follow: true }),
 });
 
-export const limitsKind: StepKind<LimitsFacts, PathSubject> = {
-  role: "step",
+const query: FactQuery<LimitsFacts, PathSubject, Planned<LimitsSettings>> = file.read.query;
+
+export const limitsKind = defineStep({
   name: "limits",
-  type: "conn3x_limits",
+  description:
+    "Resource limits of a user's or group's logins, in a file of `/etc/security/limits.d`. They apply from the next login on. Services do not log in: theirs are set in their units, with `LimitNOFILE=` and the like. Imported by the name.",
   example: `step "open_files" {
   limits {
     name   = "50-www"
@@ -51,48 +59,68 @@ export const limitsKind: StepKind<LimitsFacts, PathSubject> = {
     hard   = { nofile = 65536, core = 0 }
   }
 }`,
-  schema: limitsSchema,
-  id: nameId,
-  imported: importName,
-  check: checkLimits,
-  ...file,
-  closer: {
-    ask: (_facts, _object, look) =>
-      look === "act" || isOfPlan(look)
-        ? {
-            ask: "script",
-            hidesAnswer: true,
-            script: askSections(askDatabase([], []), script`c3x_section nr_open; cat /proc/sys/fs/nr_open`),
-          }
-        : undefined,
-    parse({ stdout }, facts) {
-      const sections = parseSections(stdout);
-      return { ...facts, mostOpenFiles: Number(sections.get("nr_open")), database: parseDatabase(sections) };
-    },
+  settings: limitsSettings,
+  validate: ({ config }) => checkLimits(config),
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    paths: [
+      { pattern: limitsPath("{name}"), occupies: () => ({ what: "file", followsLinks: true, whole: {} }) },
+    ],
+    lock: file.lock,
   },
-  observe: (facts, object) =>
-    file.observe(facts, object.id === null ? { ...object, ...parse(textOf(facts)) } : object),
-  needs: namedDomain,
-  planCheck: (object, found, around) => [
-    ...tooManyFiles(object, found).map(({ code, summary, detail }) => errorDiagnostic(code, summary, detail)),
-    ...(found.state === "present" && found.facts.database && around?.login
-      ? findLockouts(object, found.facts.database, around.login)
-      : []),
-  ],
-  operate: (want, found) => [...tooManyFiles(want, found), ...file.operate(want, found)],
-};
+  read: {
+    ...file.read,
+    query,
+    followUp: {
+      ask: ({ purpose }) =>
+        purpose === "act" || isOfPlan(purpose)
+          ? {
+              ask: "script",
+              hidesAnswer: true,
+              script: askSections(askDatabase([], []), script`c3x_section nr_open; cat /proc/sys/fs/nr_open`),
+            }
+          : undefined,
+      parse({ response, facts }) {
+        const sections = parseSections(response.stdout);
+        return {
+          ...facts,
+          mostOpenFiles: Number(sections.get("nr_open")),
+          database: parseDatabase(sections),
+        };
+      },
+    },
+    values: (request) => ({
+      ...(request.isImport && parseLimits(textOf(request.facts))),
+      ...file.read.values(request),
+    }),
+  },
+  plan: {
+    modify: ({ diff }) => planRenderedText(diff, { settings: limitsSettings, from: renderedFrom, render }),
+    needs: ({ planned }) => namedDomain(planned),
+    check: ({ planned, facts, context }) => [
+      ...checkOpenFiles(planned, facts).map(({ code, summary, detail }) =>
+        errorDiagnostic(code, summary, detail),
+      ),
+      ...(facts.database && context?.login ? findLockouts(planned, facts.database, context.login) : []),
+    ],
+  },
+  apply: (request) => [...checkOpenFiles(request.desired, request.facts), ...file.apply(request)],
+  delete: file.delete,
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  execution: { batch: file.batch },
+});
 
-function render(settings: PlainObject): string {
+function render(settings: Pick<Settings<LimitsSettings>, "domain" | "soft" | "hard">): string {
   const lines = types.flatMap((type) =>
-    Object.entries(limitsIn(settings[type]))
+    Object.entries(settings[type] ?? {})
       .map(([item, value]) => `${settings.domain} ${type} ${item} ${value}\n`)
       .sort(),
   );
   return `# Managed by Conn3x.\n${lines.join("")}`;
 }
 
-/** For an import: the limits of the first domain in the file. */
-function parse(text: string): PlainObject {
+/** Returns the limits of the first domain in the file, for an import. */
+function parseLimits(text: string): Pick<Settings<LimitsSettings>, "domain" | "soft" | "hard"> {
   const rows = text
     .split("\n")
     .map((line) => line.replace(/#.*/, "").trim().split(/\s+/))
@@ -105,7 +133,7 @@ function parse(text: string): PlainObject {
   return { domain, soft: limits("soft"), hard: limits("hard") };
 }
 
-function checkLimits({ soft, hard }: PlainObject): readonly Diagnostic[] {
+function checkLimits({ soft, hard }: Config<LimitsSettings>): readonly Diagnostic[] {
   const where = { attribute: at("soft") };
   if (soft === null && hard === null)
     return [errorDiagnostic("missing-argument", "Missing limits", "Set soft, hard, or both.", where)];
@@ -127,16 +155,16 @@ function checkLimits({ soft, hard }: PlainObject): readonly Diagnostic[] {
     }));
 }
 
-function namedDomain({ domain }: PlainObject): readonly NamedNeed[] {
+function namedDomain({ domain }: Planned<LimitsSettings>): readonly NamedNeed[] {
   if (typeof domain !== "string" || /[*%:]/.test(domain)) return [];
   return [
     { what: domain.startsWith("@") ? "group" : "user", name: domain.replace(/^@/, ""), attribute: "domain" },
   ];
 }
 
-function tooManyFiles(want: PlainObject, found: Found<LimitsFacts>): readonly Refusal[] {
-  const most = (found.state === "present" && found.facts.mostOpenFiles) || Infinity;
-  if (!types.some((type) => Number(limitsIn(want[type]).nofile) > most)) return [];
+function checkOpenFiles(planned: Planned<LimitsSettings>, facts: LimitsFacts): readonly Refusal[] {
+  const most = facts.mostOpenFiles || Infinity;
+  if (!types.some((type) => Number(limitsIn(planned[type]).nofile) > most)) return [];
   const detail = `nofile is above the host's fs.nr_open, ${most}: the kernel refuses it, and logins can fail. Lower it, or raise fs.nr_open in an earlier step.`;
   return [
     { do: "refuse", code: "open-files-limit-too-high", summary: "Limit of open files is too high", detail },

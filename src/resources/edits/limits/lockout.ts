@@ -1,12 +1,14 @@
 /**
  * @module Warns about limits that lock out the run's own login: limits.conf(5).
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
 import { allGroupsOf, type Database } from "../../framework/accounts/database.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
 import type { RunLogin } from "../../framework/plan-context.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
+import type { LimitsSettings } from "./schema.ts";
 
 /** Returns whether a domain covers a user: by name, wildcard, group, or range of user or group IDs. */
 function coversUser(domain: string, name: string, database: Database): boolean {
@@ -24,14 +26,14 @@ function coversUser(domain: string, name: string, database: Database): boolean {
 
 /** Returns a warning for each limit that prevents the run's next login, or its privilege escalation. */
 export function findLockouts(
-  want: PlainObject,
+  planned: Partial<Pick<Planned<LimitsSettings>, "domain" | "soft" | "hard">>,
   database: Database,
   { user, sudo }: RunLogin,
 ): readonly Diagnostic[] {
-  if (user === "root" || typeof want.domain !== "string" || !coversUser(want.domain, user, database))
+  if (user === "root" || typeof planned.domain !== "string" || !coversUser(planned.domain, user, database))
     return [];
-  return ["soft", "hard"].flatMap((type) =>
-    entriesOf(want[type]).flatMap(([item, value]) => {
+  return (["soft", "hard"] as const).flatMap((type) =>
+    entriesOf(planned[type]).flatMap(([item, value]) => {
       const warn = (effect: string) =>
         lockoutWarning(
           type,

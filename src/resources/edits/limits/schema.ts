@@ -3,14 +3,14 @@
  */
 
 import { suggestion } from "../../../diagnostics/nearest.ts";
-import { type ResourceSchema, type Show, string, stringMap } from "../../../values/schema/schema.ts";
+import { type Show, string, stringMap } from "../../../values/schema/schema.ts";
 import { hasLineBreak } from "../../framework/checks.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { renderedText } from "../../framework/text/rendered.ts";
 
 export const limitsPath = (name: string): string => `/etc/security/limits.d/${name}.conf`;
 
-export const renderedFrom = ["domain", "soft", "hard"];
+export const renderedFrom = ["domain", "soft", "hard"] as const;
 
 const items =
   "as core cpu data fsize locks maxlogins maxsyslogins memlock msgqueue nice nofile nonewprivs nproc priority rss rtprio rttime sigpending stack".split(
@@ -49,35 +49,29 @@ const limits = (describe: string) =>
         .find(Boolean),
   });
 
-export const limitsSchema: ResourceSchema = {
-  ...hostResource(
-    "Resource limits of a user's or group's logins, in a file of `/etc/security/limits.d`. They apply from the next login on. Services do not log in: theirs are set in their units, with `LimitNOFILE=` and the like. Imported by the name.",
-    {
-      name: string({
-        required: true,
-        identity: true,
-        describe:
-          "Name of the file, without `.conf`. Files are read in the order of their names, and later ones win.",
-        check: (name) =>
-          /^\w[\w.-]*$/.test(name) && !name.endsWith(".conf")
-            ? undefined
-            : "must be letters, digits, dots and hyphens, without the ending .conf",
-      }),
-      domain: string({
-        required: true,
-        describe:
-          "Whose limits: a user, `@group`, a range such as `1000:`, or `*`. On Debian and Ubuntu only `root` itself covers root.",
-        check: badDomain,
-      }),
-      soft: limits(
-        "The limits in effect, by item: `{ nofile = 4096 }`. Sizes are in KiB, `cpu` in minutes; `unlimited` lifts one.",
-      ),
-      hard: limits("How far the user can raise them, in the same form."),
-      rendered: renderedText(renderedFrom),
-      on_remove: onRemove,
-    },
+export type LimitsSettings = typeof limitsSettings;
+
+export const limitsSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe:
+      "Name of the file, without `.conf`. Files are read in the order of their names, and later ones win.",
+    check: (name) =>
+      /^\w[\w.-]*$/.test(name) && !name.endsWith(".conf")
+        ? undefined
+        : "must be letters, digits, dots and hyphens, without the ending .conf",
+  }),
+  domain: string({
+    required: true,
+    describe:
+      "Whose limits: a user, `@group`, a range such as `1000:`, or `*`. On Debian and Ubuntu only `root` itself covers root.",
+    check: badDomain,
+  }),
+  soft: limits(
+    "The limits in effect, by item: `{ nofile = 4096 }`. Sizes are in KiB, `cpu` in minutes; `unlimited` lifts one.",
   ),
-  paths: [
-    { pattern: limitsPath("{name}"), occupies: () => ({ what: "file", followsLinks: true, whole: {} }) },
-  ],
+  hard: limits("How far the user can raise them, in the same form."),
+  rendered: renderedText(renderedFrom),
+  on_remove: onRemove,
 };

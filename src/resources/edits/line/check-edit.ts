@@ -1,31 +1,33 @@
 /**
  * @module Warnings of a plan about an edit: removed lines, anchors that match nothing, and side effects on the file.
  */
+
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
 import { noWritingInPlace, otherNames } from "../../framework/paths/writing.ts";
 import { isPrivate } from "../../framework/shown.ts";
 import { nothingMatches } from "../../framework/text/anchors.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
 import { consequences } from "./edit.ts";
+import type { LineSettings } from "./schema.ts";
 
 /**
  * @param isKnown whether everything about the line is known
  */
 export function checkEdit(
-  object: PlainObject,
+  planned: Planned<LineSettings>,
   content: Buffer,
   file: Pick<PathFacts, "names" | "mode" | "shared">,
   isKnown: boolean,
 ): readonly Diagnostic[] {
-  const about = [...otherNames(object, file.names), ...noWritingInPlace(object, file)];
+  const about = [...otherNames(planned, file.names), ...noWritingInPlace(planned, file)];
   if (!isKnown) return about;
-  const { goes, misses } = consequences(content, object);
+  const { goes, misses } = consequences(content, planned);
   return [
     ...about,
-    ...(goes.length === 0 ? [] : [linesGo(object, goes, file)]),
-    ...(misses === undefined ? [] : [nothingMatches(object, misses, "line")]),
+    ...(goes.length === 0 ? [] : [linesGo(planned, goes, file)]),
+    ...(misses === undefined ? [] : [nothingMatches(planned.path, misses, "line")]),
   ];
 }
 
@@ -35,13 +37,13 @@ const longestShown = 200;
 
 /** A warning with the lines that an edit replaces or removes. */
 export function linesGo(
-  { path, state }: PlainObject,
+  { path, state }: Pick<Planned<LineSettings>, "path"> & Partial<Pick<Planned<LineSettings>, "state">>,
   goes: readonly string[],
   file: Pick<PathFacts, "mode">,
 ): Diagnostic {
   const count = goes.length === 1 ? "a line" : `${goes.length} lines`;
   const what = state === "absent" ? `${count} is removed from` : `${count} is replaced in`;
-  const sentence = `On the host, ${goes.length === 1 ? what : what.replace(" is ", " are ")} ${String(path)}`;
+  const sentence = `On the host, ${goes.length === 1 ? what : what.replace(" is ", " are ")} ${path}`;
   const shown = goes.slice(0, mostShown).map((text) => `  ${JSON.stringify(text.slice(0, longestShown))}`);
   const more = goes.length > mostShown ? [`  (and ${goes.length - mostShown} more)`] : [];
   const found = warningDiagnostic(

@@ -1,13 +1,15 @@
 /**
  * @module Settings of a line that exclude each other.
  */
+
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { compile, unknownReference } from "../../framework/regexp.ts";
 import { checkLineLength } from "../../framework/text/line-length.ts";
+import type { Config } from "../../framework/typed-settings.ts";
+import type { LineSettings } from "./schema.ts";
 
-export function checkLine(config: PlainObject): readonly Diagnostic[] {
+export function checkLine(config: Config<LineSettings>): readonly Diagnostic[] {
   const wrong = [
     ...whyWrong(config),
     ...(typeof config.line === "string" ? checkLineLength(config, "line", config.line) : []),
@@ -16,9 +18,9 @@ export function checkLine(config: PlainObject): readonly Diagnostic[] {
 }
 
 /** An expression that an edit makes false finds the line once only: an edited line is then added beside the old one. */
-function regexpMisses({ line, regexp, state, backrefs }: PlainObject): readonly Diagnostic[] {
+function regexpMisses({ line, regexp, state, backrefs }: Config<LineSettings>): readonly Diagnostic[] {
   const isKnown = typeof line === "string" && typeof regexp === "string" && backrefs !== true;
-  if (!isKnown || (state !== null && state !== "present") || compile(regexp).test(line)) return [];
+  if (!isKnown || state !== "present" || compile(regexp).test(line)) return [];
   return [
     warningDiagnostic(
       "regexp-does-not-match-line",
@@ -29,7 +31,7 @@ function regexpMisses({ line, regexp, state, backrefs }: PlainObject): readonly 
   ];
 }
 
-function whyWrong(config: PlainObject): readonly Diagnostic[] {
+function whyWrong(config: Config<LineSettings>): readonly Diagnostic[] {
   const wrong = (attribute: string, code: string, summary: string, detail: string) => [
     errorDiagnostic(code, summary, detail, { attribute: at(attribute) }),
   ];
@@ -42,7 +44,7 @@ function whyWrong(config: PlainObject): readonly Diagnostic[] {
       "Say which line it is with line, regexp, or both.",
     );
   }
-  if (line === null && state !== "absent" && (state === null || typeof state === "string")) {
+  if (line === null && state === "present") {
     return wrong(
       "line",
       "missing-argument",

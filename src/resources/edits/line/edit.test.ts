@@ -1,23 +1,23 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { measureCpuSeconds } from "../../../../test/support/timing.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { joinLines, splitLines } from "../../framework/text/lines.ts";
-import { findLine, hasUnwanted, withLine, withoutUnwanted } from "./edit.ts";
+import { findLine, hasUnwanted, type Line, withLine, withoutUnwanted } from "./edit.ts";
 
-const wish = (settings: PlainObject): PlainObject => ({
+const wish = (settings: Partial<Line>): Line => ({
   line: null,
   regexp: null,
-  backrefs: null,
+  state: "present",
+  backrefs: false,
   insert_after: null,
   insert_before: null,
   ...settings,
 });
-const edited = (content: string, settings: PlainObject, before?: string) =>
+const edited = (content: string, settings: Partial<Line>, before?: string) =>
   withLine(Buffer.from(content), wish(settings), before).toString();
 
 describe("withLine", () => {
-  test.each<[string, string, PlainObject, string]>([
+  test.each<[string, string, Partial<Line>, string]>([
     ["goes to the end", "a\nb\n", { line: "c" }, "a\nb\nc\n"],
     ["makes the first line of an empty file", "", { line: "c" }, "c\n"],
     ["ends a last line that has no end", "a\nUseDNS no", { line: "c" }, "a\nUseDNS no\nc\n"],
@@ -51,7 +51,7 @@ describe("withLine", () => {
     expect(edited("a\nb\n", { line: "new" }, "old")).toBe("a\nb\nnew\n");
   });
 
-  test.each<[string, string, PlainObject, string]>([
+  test.each<[string, string, Partial<Line>, string]>([
     ["a digit may follow", "host=x\n", { regexp: "^(host=).*", line: "\\110.0.0.1" }, "host=10.0.0.1\n"],
     ["a group that took no part is empty", "ab\n", { regexp: "^a(x)?b", line: "<\\1>" }, "<>\n"],
     ["the whole match", "host=x y\n", { regexp: "^host=\\S+", line: "\\0;" }, "host=x;\n"],
@@ -101,7 +101,7 @@ describe("findLine", () => {
 });
 
 describe("withoutUnwanted", () => {
-  test.each<[string, PlainObject, string]>([
+  test.each<[string, Partial<Line>, string]>([
     ["a\nb\na\n", { line: "a" }, "b\n"],
     ["a\nb", { line: "b" }, "a\n"],
     ["x=1\ny\nx=2\n", { regexp: "^x=" }, "y\n"],

@@ -1,10 +1,15 @@
 /**
  * @module Editing one line of a text file: whether it is as wanted, and the edited file.
  */
-import type { PlainObject } from "../../../values/plain.ts";
+
 import { compile, expand } from "../../framework/regexp.ts";
-import { insertionIndex, missedAnchor } from "../../framework/text/anchors.ts";
+import { type Anchors, insertionIndex, missedAnchor } from "../../framework/text/anchors.ts";
 import { insertLine, joinLines, replaceLine, splitLines, type TextLine } from "../../framework/text/lines.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
+import type { LineSettings } from "./schema.ts";
+
+/** The settings that determine the edit. A plan also looks for a line whose settings are partly unknown. */
+export type Line = Pick<Planned<LineSettings>, "line" | "regexp" | "state" | "backrefs"> & Anchors;
 
 /** What is there of a wanted line. */
 export type LineFound =
@@ -13,43 +18,45 @@ export type LineFound =
   | { readonly state: "other"; readonly index: number; readonly text: string; readonly wanted: string }
   | { readonly state: "missing" };
 
-/** @param want a `conn3x_line` whose `state` is `present` */
-export function findLine(content: Buffer, want: PlainObject): LineFound {
-  return find(splitLines(content), want);
+/** @param settings a `conn3x_line` whose `state` is `present` */
+export function findLine(content: Buffer, settings: Line): LineFound {
+  return find(splitLines(content), settings);
 }
 
-function find(lines: readonly TextLine[], want: PlainObject): LineFound {
-  const line = String(want.line);
-  if (typeof want.regexp === "string") {
-    const regexp = compile(want.regexp);
+function find(lines: readonly TextLine[], settings: Line): LineFound {
+  const line = String(settings.line);
+  if (typeof settings.regexp === "string") {
+    const regexp = compile(settings.regexp);
     const index = lines.findLastIndex(({ text }) => regexp.test(text));
     if (index >= 0) {
       const { text } = lines[index]!;
-      const wanted = want.backrefs === true ? expand(line, regexp, text) : line;
+      const wanted = settings.backrefs === true ? expand(line, regexp, text) : line;
       return text === wanted ? { state: "as_wanted" } : { state: "other", index, text, wanted };
     }
     // Without a match there is nothing that the references could stand for.
-    if (want.backrefs === true) return { state: "as_wanted" };
+    if (settings.backrefs === true) return { state: "as_wanted" };
   }
   return lines.some(({ text }) => text === line) ? { state: "as_wanted" } : { state: "missing" };
 }
 
 /** Whether the file would be another with the line as wanted. */
-export const changes = (content: Buffer, want: PlainObject): boolean =>
-  want.state === "absent" ? hasUnwanted(content, want) : findLine(content, want).state !== "as_wanted";
+export const changes = (content: Buffer, settings: Line): boolean =>
+  settings.state === "absent"
+    ? hasUnwanted(content, settings)
+    : findLine(content, settings).state !== "as_wanted";
 
 /** Whether there is a line that `state = "absent"` is to remove. */
-export const hasUnwanted = (content: Buffer, want: PlainObject): boolean =>
-  splitLines(content).some(isUnwanted(want));
+export const hasUnwanted = (content: Buffer, settings: Line): boolean =>
+  splitLines(content).some(isUnwanted(settings));
 
-const isUnwanted = (want: PlainObject): ((line: TextLine) => boolean) => {
-  if (typeof want.regexp !== "string") return ({ text }) => text === want.line;
-  const regexp = compile(want.regexp);
+const isUnwanted = (settings: Line): ((line: TextLine) => boolean) => {
+  if (typeof settings.regexp !== "string") return ({ text }) => text === settings.line;
+  const regexp = compile(settings.regexp);
   return ({ text }) => regexp.test(text);
 };
 
-export const withoutUnwanted = (content: Buffer, want: PlainObject): Buffer => {
-  const unwanted = isUnwanted(want);
+export const withoutUnwanted = (content: Buffer, settings: Line): Buffer => {
+  const unwanted = isUnwanted(settings);
   return joinLines(splitLines(content).filter((line) => !unwanted(line)));
 };
 
@@ -58,32 +65,33 @@ export const withoutUnwanted = (content: Buffer, want: PlainObject): Buffer => {
  *
  * @param before the line that an earlier apply put there, which the wanted one replaces
  */
-export function withLine(content: Buffer, want: PlainObject, before: string | undefined): Buffer {
+export function withLine(content: Buffer, settings: Line, before: string | undefined): Buffer {
   const lines = splitLines(content);
-  const found = find(lines, want);
+  const found = find(lines, settings);
   if (found.state === "as_wanted") return content;
   if (found.state === "other") return joinLines(replaceLine(lines, found.index, found.wanted));
-  const line = String(want.line);
+  const line = String(settings.line);
   const old = before === undefined ? -1 : lines.findLastIndex(({ text }) => text === before);
   return joinLines(
-    old >= 0 ? replaceLine(lines, old, line) : insertLine(lines, insertionIndex(lines, want), line),
+    old >= 0 ? replaceLine(lines, old, line) : insertLine(lines, insertionIndex(lines, settings), line),
   );
 }
 
 /**
  * What an edit is about to do that its settings alone do not show.
  *
- * @param want a `conn3x_line` of which everything is known
+ * @param settings a `conn3x_line` of which everything is known
  */
 export function consequences(
   content: Buffer,
-  want: PlainObject,
+  settings: Line,
 ): { readonly goes: readonly string[]; readonly misses?: "insert_before" | "insert_after" } {
   const lines = splitLines(content);
-  if (want.state === "absent") return { goes: lines.filter(isUnwanted(want)).map(({ text }) => text) };
-  const found = find(lines, want);
+  if (settings.state === "absent")
+    return { goes: lines.filter(isUnwanted(settings)).map(({ text }) => text) };
+  const found = find(lines, settings);
   if (found.state === "other") return { goes: [found.text] };
   if (found.state === "as_wanted") return { goes: [] };
-  const misses = missedAnchor(lines, want);
+  const misses = missedAnchor(lines, settings);
   return { goes: [], ...(misses === undefined ? {} : { misses }) };
 }

@@ -5,36 +5,35 @@
  * without a match, or before a digit, is written wrongly (#2493, #42794).
  */
 
+import { createHash } from "node:crypto";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { JsonObject } from "../../../values/json/json-tree.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { pathId, setting } from "../../framework/paths/settings.ts";
-import { type PathSubject, pathSubject } from "../../framework/paths/subject.ts";
-import type { Found } from "../../framework/reading.ts";
-import { importMatch } from "../../framework/text/file-part.ts";
+import type { CheckRequest, DeleteRequest, ReadRequest } from "../../framework/step-definition.ts";
+import { importByRegexp } from "../../framework/text/file-part.ts";
 import { textFileFacts } from "../../framework/text/read.ts";
-import { editInSeries } from "../../framework/text/series.ts";
+import { editBatch } from "../../framework/text/series.ts";
 import type { TextFile } from "../../framework/text/text-file.ts";
 import {
-  cannotEdit,
-  isMissing,
-  writeOptionsOf,
+  createsFile,
+  refuseUnreadableFile,
+  toWriteOptions,
   writeRemainder,
   writeText,
 } from "../../framework/text/write.ts";
+import type { Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
 import { checkLine } from "./check.ts";
 import { checkEdit } from "./check-edit.ts";
 import { findLine, hasUnwanted, withLine, withoutUnwanted } from "./edit.ts";
-import { lineId } from "./id.ts";
-import { lineSchema } from "./schema.ts";
+import { type LineSettings, lineSettings } from "./schema.ts";
 
-export const lineKind: StepKind<TextFile, PathSubject> = {
-  role: "step",
+export const lineKind = defineStep({
   name: "line",
-  type: "conn3x_line",
+  description:
+    "One line of a text file. All other lines keep their bytes. Regular expressions have RE2's syntax, as in the language's `regex`: `(?i)` at the start ignores case, there is no look-around, and no pattern takes long. They are matched against each line without its end. Imported as `PATH:REGEXP`.",
   example: `step "forwarding" {
   line {
     path   = "/etc/sysctl.conf"
@@ -42,41 +41,67 @@ export const lineKind: StepKind<TextFile, PathSubject> = {
     line   = "net.ipv4.ip_forward=1"
   }
 }`,
-  schema: lineSchema,
-  id: {
-    // Without an expression the line itself says which line of the file it is.
-    from: ["path", "regexp", "line"],
-    of: lineId,
-    // A removal deletes the line by its text, whichever expression another step finds it with.
-    equivalent: (object) =>
-      typeof object.line === "string" && !isAbsence(object) && object.backrefs !== true
-        ? lineId({ ...object, regexp: null })
-        : undefined,
+  settings: lineSettings,
+  validate: ({ config }) => checkLine(config),
+  occupies: {
+    id: {
+      // Without an expression, the text identifies the line.
+      from: ["path", "regexp", "line"],
+      format: ({ settings }) => formatId(settings),
+      // A removal deletes the line by its text, whichever expression another step finds it with.
+      equivalent: ({ settings: { path, line, state, backrefs } }) =>
+        typeof line === "string" && state !== "absent" && backrefs !== true
+          ? formatId({ path, line, regexp: null })
+          : undefined,
+    },
+    lock: ({ settings }) => settings.path,
+    createsContainer: createsFile,
   },
-  title: ({ path }) => `in ${path}`,
-  importForm: "PATH:REGEXP",
-  imported: importMatch,
-  check: checkLine,
-  facts: textFileFacts(pathSubject),
-  isOurs: ({ content }, object) =>
-    isAbsence(object) || (content !== undefined && findLine(content, object).state !== "missing"),
-  observe: observeLine,
-  planCheck: checkLinePlan,
-  asFound: ["line", "state"],
-  exclusive: pathId.of,
-  series: editInSeries,
-  operate: operateLine,
-  makesHolder: isMissing,
-  remove: removeLine,
-};
+  read: {
+    query: textFileFacts(({ path, follow }: Planned<LineSettings>) => [path, follow === true]),
+    exists: ({ settings, facts: { content } }) =>
+      settings.state === "absent" ||
+      (content !== undefined && findLine(content, settings).state !== "missing"),
+    values: readValues,
+    onFailure: (request) =>
+      request.phase === "delete" && request.failure.state === "absent"
+        ? []
+        : refuseUnreadableFile(request.settings.path, request),
+    upgrade: { version: 1, convert: ({ stored }) => hashStoredId(stored) },
+  },
+  plan: { check: checkPlan },
+  apply: ({ desired, facts, prior }) => writeLine(desired, facts, prior),
+  delete: deleteLine,
+  import: importByRegexp,
+  display: { title: ({ settings }) => `in ${settings.path}` },
+  execution: { batch: editBatch },
+});
 
-const isAbsence = (object: PlainObject): boolean => object.state === "absent";
+/** The id never contains the text of the line, because other engines print ids without masking secrets. */
+function formatId({ path, regexp, line }: Pick<Stored<LineSettings>, "path" | "regexp" | "line">): string {
+  const suffix = regexp ?? (line === null ? null : digest(line));
+  return suffix === null ? path : `${path}:${suffix}`;
+}
 
-function observeLine({ content }: TextFile, object: PlainObject): PlainObject {
-  if (content === undefined) return object;
-  if (isAbsence(object)) return hasUnwanted(content, object) ? { ...object, state: "present" } : object;
-  const found = findLine(content, object);
-  return found.state === "other" ? { ...object, line: found.text } : object;
+/** Returns 12 hexadecimal digits, which are enough to distinguish the lines of a file. */
+const digest = (line: string): string => createHash("sha256").update(line).digest("hex").slice(0, 12);
+
+/** In version 0 the id contained the applied text. The digest is computed from the id, because `line` may have drifted. */
+function hashStoredId(stored: JsonObject): JsonObject {
+  const { id, path, regexp } = stored;
+  if (typeof id !== "string" || typeof path !== "string" || typeof regexp === "string") return stored;
+  const before = `${path}:`;
+  return id.startsWith(before) ? { ...stored, id: before + digest(id.slice(before.length)) } : stored;
+}
+
+function readValues({
+  settings,
+  facts: { content },
+}: ReadRequest<LineSettings, TextFile>): SomeValues<LineSettings> {
+  if (content === undefined) return {};
+  if (settings.state === "absent") return hasUnwanted(content, settings) ? { state: "present" } : {};
+  const found = findLine(content, settings);
+  return found.state === "other" ? { line: found.text } : {};
 }
 
 const missingFile = (path: string) => ({
@@ -85,49 +110,49 @@ const missingFile = (path: string) => ({
   detail: `There is no file ${path} on the host whose line could be set. Make it in an earlier step, or set create = true.`,
 });
 
-function checkLinePlan(object: PlainObject, found: Found<TextFile>): readonly Diagnostic[] {
-  if (found.state !== "present") return [];
-  const { content, file } = found.facts;
+function checkPlan({ planned, facts }: CheckRequest<LineSettings, TextFile>): readonly Diagnostic[] {
+  const { content, file } = facts;
   if (content !== undefined && file !== undefined) {
-    // An edit that is not known yet may be one.
-    const isKnown = !Object.values(object).some((value) => value instanceof Unknown);
-    if (isKnown && operateLine(object, found).every((operation) => operation.do !== "put")) return [];
-    return checkEdit(object, content, file, isKnown);
+    // With an unknown value, the step may change the file.
+    const isKnown = !Object.values(planned).some((value) => value instanceof Unknown);
+    if (isKnown && writeLine(planned, facts).every((operation) => operation.do !== "put")) return [];
+    return checkEdit(planned, content, file, isKnown);
   }
-  if (isAbsence(object) || object.create === true) return [];
-  const { code, summary, detail } = missingFile(String(object.path));
+  if (planned.state === "absent" || planned.create === true) return [];
+  const { code, summary, detail } = missingFile(planned.path);
   return [errorDiagnostic(code, summary, detail, { attribute: at("path") })];
 }
 
-function operateLine(want: PlainObject, found: Found<TextFile>, prior?: PlainObject): readonly Operation[] {
-  const path = String(want.path);
-  if (found.state !== "present") return [cannotEdit(path, found)];
-  const { content } = found.facts;
-  if (isAbsence(want)) {
-    if (content === undefined || !hasUnwanted(content, want)) return [];
-    return writeText(found.facts, withoutUnwanted(content, want), writeOptionsOf(want));
+function writeLine(
+  desired: Planned<LineSettings>,
+  facts: TextFile,
+  prior?: Stored<LineSettings>,
+): readonly Operation[] {
+  const { content } = facts;
+  if (desired.state === "absent") {
+    if (content === undefined || !hasUnwanted(content, desired)) return [];
+    return writeText(facts, withoutUnwanted(content, desired), toWriteOptions(desired));
   }
-  if (content === undefined && want.create !== true) return [{ do: "refuse", ...missingFile(path) }];
-  const old = content ?? Buffer.alloc(0);
-  // An edited text replaces the one before, where nothing else says which line it is.
-  const before = want.regexp === null && prior !== undefined ? setting(prior, "line") : undefined;
-  return writeText(found.facts, withLine(old, want, before), writeOptionsOf(want));
+  if (content === undefined && desired.create !== true)
+    return [{ do: "refuse", ...missingFile(desired.path) }];
+  // Without an expression, an edited text replaces the previous one.
+  const previous = desired.regexp === null ? (prior?.line ?? undefined) : undefined;
+  return writeText(facts, withLine(content ?? Buffer.alloc(0), desired, previous), toWriteOptions(desired));
 }
 
 /**
- * Takes the line away that an apply put there; one that has been changed since, or is made of another, stays. A file that
- * was made for it goes when nothing else has come into it.
+ * Deletes the applied line. A line that has changed since, or was built from back references, stays. A file that was created for
+ * the line is deleted if it is empty afterwards.
  */
-function removeLine(
-  prior: PlainObject,
-  found: Found<TextFile>,
-  fileMade: boolean = false,
-): readonly Operation[] {
-  if (found.state === "unreadable") return [cannotEdit(String(prior.path), found)];
-  if (found.state === "absent" || isAbsence(prior) || prior.backrefs === true) return [];
-  const { content } = found.facts;
-  const exactly = { ...prior, regexp: null };
-  if (content === undefined || !hasUnwanted(content, exactly)) return [];
-  const rest = withoutUnwanted(content, exactly);
-  return writeRemainder(found.facts, rest, writeOptionsOf({ ...prior, validate: null }), fileMade);
+function deleteLine({
+  prior,
+  facts,
+  createdContainer,
+}: DeleteRequest<LineSettings, TextFile>): readonly Operation[] {
+  const { content } = facts;
+  const byText = { ...prior, regexp: null };
+  if (prior.state === "absent" || prior.backrefs || content === undefined || !hasUnwanted(content, byText))
+    return [];
+  const rest = withoutUnwanted(content, byText);
+  return writeRemainder(facts, rest, toWriteOptions({ ...prior, validate: null }), createdContainer);
 }

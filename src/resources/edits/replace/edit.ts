@@ -1,10 +1,29 @@
 /**
  * @module Replaces every match of a regular expression in a text.
  */
-import type { PlainObject } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain.ts";
 import { compile, expandMatch } from "../../framework/regexp.ts";
 import { EditError } from "../../framework/text/edit-error.ts";
 import { withPlainEnds } from "../../framework/text/lines.ts";
+
+/** The settings that determine the edit. */
+export type Replacement = {
+  readonly regexp: string;
+  readonly replacement: string;
+  readonly after: string | null;
+  readonly before: string | null;
+};
+
+/** Returns the edit, or undefined if a setting is unknown, or if an imported object has no replacement yet. */
+export function knownReplacement(
+  settings: { readonly [K in keyof Replacement]: Plain | undefined },
+): Replacement | undefined {
+  const { regexp, replacement, after, before } = settings;
+  const isBound = (value: Plain | undefined) => value === null || typeof value === "string";
+  return typeof regexp === "string" && typeof replacement === "string" && isBound(after) && isBound(before)
+    ? { regexp, replacement, after, before }
+    : undefined;
+}
 
 /** `^` and `$` match at each line. */
 const multiline = (source: string) => compile(`(?m)${source}`);
@@ -12,11 +31,11 @@ const multiline = (source: string) => compile(`(?m)${source}`);
 /** The searched part; undefined where one of its bounds is missing. */
 function region(
   text: string,
-  { after, before }: PlainObject,
+  { after, before }: Replacement,
 ): readonly [start: number, end: number] | undefined {
-  const [opening] = typeof after === "string" ? multiline(after).matches(text) : [{ end: 0 }];
+  const [opening] = after !== null ? multiline(after).matches(text) : [{ end: 0 }];
   if (opening === undefined) return undefined;
-  if (typeof before !== "string") return [opening.end, text.length];
+  if (before === null) return [opening.end, text.length];
   const [closing] = multiline(before).matches(text.slice(opening.end));
   return closing && [opening.end, opening.end + closing.start];
 }
@@ -28,15 +47,14 @@ export interface Replaced {
   readonly changes: number;
 }
 
-/** @param want a `conn3x_replace` */
-export function replaceAll(original: string, want: PlainObject): Replaced {
+export function replaceAll(original: string, settings: Replacement): Replaced {
   const [text, restore] = withPlainEnds(original);
-  const bounds = region(text, want);
+  const bounds = region(text, settings);
   if (bounds === undefined) return { text: original, matches: 0, changes: 0 };
   const [start, end] = bounds;
   let [result, position, matches, changes] = ["", 0, 0, 0];
-  for (const match of multiline(String(want.regexp)).matches(text.slice(start, end))) {
-    const replacement = expandMatch(String(want.replacement), match);
+  for (const match of multiline(settings.regexp).matches(text.slice(start, end))) {
+    const replacement = expandMatch(settings.replacement, match);
     result += text.slice(position, start + match.start) + replacement;
     position = start + match.end;
     matches++;
@@ -46,9 +64,9 @@ export function replaceAll(original: string, want: PlainObject): Replaced {
 }
 
 /** @throws EditError where a second run would change the result again */
-export function replaceForGood(original: string, want: PlainObject): string {
-  const { text } = replaceAll(original, want);
-  if (replaceAll(text, want).changes === 0) return text;
+export function replaceForGood(original: string, settings: Replacement): string {
+  const { text } = replaceAll(original, settings);
+  if (replaceAll(text, settings).changes === 0) return text;
   throw new EditError(
     "would be changed again in every run: regexp also matches what the replacement leaves. Write one that does not, for instance with ^ and $ around it",
   );

@@ -10,28 +10,30 @@
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { pathId } from "../../framework/paths/settings.ts";
-import { type PathSubject, pathSubject } from "../../framework/paths/subject.ts";
-import { areKnown } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
 import { compile, unknownReference } from "../../framework/regexp.ts";
+import type { CheckRequest } from "../../framework/step-definition.ts";
 import { attempt, decodeUtf8, EditError } from "../../framework/text/edit-error.ts";
-import { checkWrite, importMatch, refuseEdit } from "../../framework/text/file-part.ts";
+import { checkWrite, importByRegexp, refuseEdit } from "../../framework/text/file-part.ts";
 import { textFileFacts } from "../../framework/text/read.ts";
-import { editInSeries } from "../../framework/text/series.ts";
+import { editBatch } from "../../framework/text/series.ts";
 import { type TextFile, textOf } from "../../framework/text/text-file.ts";
-import { cannotEdit, writeOptionsOf, writeText } from "../../framework/text/write.ts";
+import {
+  refuseUnreadableFile,
+  toWriteOptions,
+  type WriteSettings,
+  writeText,
+} from "../../framework/text/write.ts";
+import type { Config, Planned } from "../../framework/typed-settings.ts";
 import { linesGo } from "../line/check-edit.ts";
-import { replaceAll, replaceForGood } from "./edit.ts";
-import { editSettings, replaceSchema } from "./schema.ts";
+import { knownReplacement, type Replacement, replaceAll, replaceForGood } from "./edit.ts";
+import { editSettings, type ReplaceSettings, replaceSettings } from "./schema.ts";
 
-export const replaceKind: StepKind<TextFile, PathSubject> = {
-  role: "step",
+export const replaceKind = defineStep({
   name: "replace",
-  type: "conn3x_replace",
+  description:
+    "Replaces every match of a regular expression in a text file. A replacement that would change the file again in the next run is refused. Removing the step leaves the file as it is. Imported as `PATH:REGEXP`.",
   example: String.raw`step "umask" {
   replace {
     path        = "/etc/login.defs"
@@ -39,32 +41,39 @@ export const replaceKind: StepKind<TextFile, PathSubject> = {
     replacement = "\\g<1>027"
   }
 }`,
-  schema: replaceSchema,
-  id: { from: ["path", "regexp"], of: ({ path, regexp }) => `${path}:${regexp}` },
-  title: ({ path }) => `in ${path}`,
-  importForm: "PATH:REGEXP",
-  imported: importMatch,
-  check: checkReferences,
-  facts: textFileFacts(pathSubject),
-  isOurs: ({ content }) => content !== undefined,
-  // An imported one has no replacement yet.
-  observe: (file, object) => ({
-    ...object,
-    pending: object.replacement === null ? 0 : replaceAll(textOf(file), object).changes,
-  }),
-  plan(diff) {
-    if (!diff.isTheirs("regexp") || editSettings.some((name) => diff.hasChange(name)))
-      diff.setNew("pending", 0);
+  settings: replaceSettings,
+  validate: ({ config }) => checkReferences(config),
+  occupies: {
+    id: { from: ["path", "regexp"], format: ({ settings }) => `${settings.path}:${settings.regexp}` },
+    lock: ({ settings }) => settings.path,
   },
-  asFound: ["regexp"],
-  planCheck: checkPlan,
-  exclusive: pathId.of,
-  series: editInSeries,
-  operate,
-  remove: () => [],
-};
+  read: {
+    query: textFileFacts(({ path, follow }: Planned<ReplaceSettings>) => [path, follow === true]),
+    exists: ({ facts }) => facts.content !== undefined,
+    values({ settings, facts }) {
+      const edit = knownReplacement(settings);
+      return { pending: edit === undefined ? 0 : replaceAll(textOf(facts), edit).changes };
+    },
+    onFailure: (request) =>
+      request.phase === "delete" ? [] : refuseUnreadableFile(request.settings.path, request),
+  },
+  plan: {
+    modify({ diff }) {
+      if (!diff.isTheirs("regexp") || editSettings.some((name) => diff.hasChange(name)))
+        diff.setNew("pending", 0);
+    },
+    check: checkPlan,
+  },
+  apply({ desired, facts, prior }) {
+    const isLeftToHost = desired.pending === null && (prior?.pending ?? 0) > 0;
+    return isLeftToHost && facts.content !== undefined ? [] : replaceInFile(desired, facts);
+  },
+  import: importByRegexp,
+  display: { title: ({ settings }) => `in ${settings.path}` },
+  execution: { batch: editBatch },
+});
 
-function checkReferences({ regexp, replacement }: PlainObject): readonly Diagnostic[] {
+function checkReferences({ regexp, replacement }: Config<ReplaceSettings>): readonly Diagnostic[] {
   if (typeof regexp !== "string" || typeof replacement !== "string") return [];
   if (unknownReference(replacement, compile(regexp)) === undefined) return [];
   const detail = "replacement refers to a group that regexp does not have. For a backslash write two.";
@@ -75,45 +84,43 @@ function checkReferences({ regexp, replacement }: PlainObject): readonly Diagnos
   ];
 }
 
-function operate(want: PlainObject, found: Found<TextFile>, prior?: PlainObject): readonly Operation[] {
-  const path = String(want.path);
-  if (found.state !== "present") return [cannotEdit(path, found)];
-  const { content } = found.facts;
+function replaceInFile(desired: Replacement & WriteSettings, facts: TextFile): readonly Operation[] {
+  const { content } = facts;
   if (content === undefined)
-    return [refuseEdit(path, new EditError("does not exist. Make it in an earlier step"))];
-  const isLeftToHost = want.pending === null && Number(prior?.pending) > 0;
-  if (isLeftToHost || replaceAll(textOf(found.facts), want).changes === 0) return [];
-  const text = attempt(() => replaceForGood(decodeUtf8(content), want));
+    return [refuseEdit(desired.path, new EditError("does not exist. Make it in an earlier step"))];
+  if (replaceAll(textOf(facts), desired).changes === 0) return [];
+  const text = attempt(() => replaceForGood(decodeUtf8(content), desired));
   return text instanceof EditError
-    ? [refuseEdit(path, text)]
-    : writeText(found.facts, text, writeOptionsOf(want));
+    ? [refuseEdit(desired.path, text)]
+    : writeText(facts, text, toWriteOptions(desired));
 }
 
-function checkPlan(object: PlainObject, found: Found<TextFile>): readonly Diagnostic[] {
-  if (found.state !== "present" || !areKnown(object, editSettings)) return [];
-  const operations = operate(object, found);
-  const problems = checkWrite(object, found.facts, operations);
-  const { file } = found.facts;
+function checkPlan({ planned, facts }: CheckRequest<ReplaceSettings, TextFile>): readonly Diagnostic[] {
+  const edit = knownReplacement(planned);
+  if (edit === undefined) return [];
+  const operations = replaceInFile({ ...planned, ...edit }, facts);
+  const problems = checkWrite(planned, facts, operations);
+  const { file } = facts;
   if (file === undefined || operations[0]?.do === "refuse") return problems;
-  const old = textOf(found.facts);
-  const { text, matches } = replaceAll(old, object);
-  if (matches === 0) return mayBeReplaced(old, String(object.replacement)) ? [] : [noMatch(object)];
+  const old = textOf(facts);
+  const { text, matches } = replaceAll(old, edit);
+  if (matches === 0) return mayBeReplaced(old, edit.replacement) ? [] : [noMatch(planned.path)];
   const staying = new Set(text.split(/\r?\n/));
   const going = old.split(/\r?\n/).filter((line) => !staying.has(line));
   // What a sensitive replacement takes the place of is a secret too, and is hidden with it.
   return going.length === 0
     ? problems
-    : [...problems, { ...linesGo(object, going, file), attribute: at("replacement") }];
+    : [...problems, { ...linesGo(planned, going, file), attribute: at("replacement") }];
 }
 
 /** Whether the text has all that the replacement spells out between its references. */
 const mayBeReplaced = (text: string, replacement: string): boolean =>
   replacement.split(/\\(?:g<\w+>|.)/).every((literal) => text.includes(literal));
 
-const noMatch = ({ path }: PlainObject): Diagnostic =>
+const noMatch = (path: string): Diagnostic =>
   warningDiagnostic(
     "no-match-to-replace",
     "Nothing to replace",
-    `On the host, ${String(path)} has neither a match of regexp nor the replacement. Unless an earlier step changes the file, check regexp, after and before.`,
+    `On the host, ${path} has neither a match of regexp nor the replacement. Unless an earlier step changes the file, check regexp, after and before.`,
     { attribute: at("regexp") },
   );

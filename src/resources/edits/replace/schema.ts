@@ -2,62 +2,55 @@
  * @module Settings of `conn3x_replace`.
  */
 
-import type { PlainObject } from "../../../values/plain.ts";
 import { hideValues, number, type Occupies, string } from "../../../values/schema/schema.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
 import { badRegexp } from "../../framework/regexp.ts";
-import { hostResource } from "../../framework/settings.ts";
 import { writeSettings } from "../../framework/text/edit-settings.ts";
-import { replaceAll } from "./edit.ts";
+import { knownReplacement, replaceAll } from "./edit.ts";
 
-export const editSettings = ["regexp", "replacement", "after", "before"];
+export const editSettings = ["regexp", "replacement", "after", "before"] as const;
 
 const editedFile: Occupies = (known) => {
   const file = { what: "file", followsLinks: known("follow") === true } as const;
-  const want = Object.fromEntries(editSettings.map((name) => [name, known(name)]));
-  const isBad = (source: unknown) =>
-    typeof source === "string" && badRegexp(source, hideValues) !== undefined;
-  if (Object.values(want).includes(undefined) || [want.regexp, want.after, want.before].some(isBad))
-    return file;
-  return {
-    ...file,
-    edits: (content) => replaceAll(Buffer.from(content).toString(), want as PlainObject).changes > 0,
-  };
+  const [regexp, replacement, after, before] = editSettings.map(known);
+  const edit = knownReplacement({ regexp, replacement, after, before });
+  const isBad = (source: string | null) => source !== null && badRegexp(source, hideValues) !== undefined;
+  if (edit === undefined || [edit.regexp, edit.after, edit.before].some(isBad)) return file;
+  return { ...file, edits: (content) => replaceAll(Buffer.from(content).toString(), edit).changes > 0 };
 };
 
-export const replaceSchema = hostResource(
-  "Replaces every match of a regular expression in a text file. A replacement that would change the file again in the next run is refused. Removing the step leaves the file as it is. Imported as `PATH:REGEXP`.",
-  {
-    path: absolutePath(editedFile),
-    regexp: string({
-      required: true,
-      check: badRegexp,
-      describe:
-        "In RE2's syntax, matched against the whole text: `^` and `$` match at each line, `\\n` is a line end, and `(?s)` lets `.` match that too.",
-    }),
-    replacement: string({
-      required: true,
-      describe:
-        "What each match becomes; empty removes it. `\\1` to `\\9`, `\\g<10>` and `\\g<name>` refer to groups; `\\\\` is a backslash.",
-    }),
-    after: string({
-      optional: true,
-      check: badRegexp,
-      describe:
-        "A regular expression: only what follows its first match is searched, and nothing without one.",
-    }),
-    before: string({
-      optional: true,
-      check: badRegexp,
-      describe:
-        "A regular expression: the search ends at its first match after `after`. Without one nothing is searched.",
-    }),
-    ...writeSettings,
-    pending: number({
-      computed: true,
-      observed: true,
-      follows: ["regexp"],
-      describe: "How many matches are still to be replaced: 0 after an apply.",
-    }),
-  },
-);
+export type ReplaceSettings = typeof replaceSettings;
+
+export const replaceSettings = {
+  path: absolutePath(editedFile),
+  regexp: string({
+    required: true,
+    inheritsHostValue: true,
+    check: badRegexp,
+    describe:
+      "In RE2's syntax, matched against the whole text: `^` and `$` match at each line, `\\n` is a line end, and `(?s)` lets `.` match that too.",
+  }),
+  replacement: string({
+    required: true,
+    describe:
+      "What each match becomes; empty removes it. `\\1` to `\\9`, `\\g<10>` and `\\g<name>` refer to groups; `\\\\` is a backslash.",
+  }),
+  after: string({
+    optional: true,
+    check: badRegexp,
+    describe: "A regular expression: only what follows its first match is searched, and nothing without one.",
+  }),
+  before: string({
+    optional: true,
+    check: badRegexp,
+    describe:
+      "A regular expression: the search ends at its first match after `after`. Without one nothing is searched.",
+  }),
+  ...writeSettings,
+  pending: number({
+    computed: true,
+    observed: true,
+    follows: ["regexp"],
+    describe: "How many matches are still to be replaced: 0 after an apply.",
+  }),
+};

@@ -11,16 +11,15 @@ import { withPlainEnds } from "../../framework/text/lines.ts";
 import { type Key, nested, type Parse } from "./format.ts";
 import { withinTime } from "./time-limit.ts";
 
-export const valuePart = (parse: Parse): FilePart => ({
+export const valuePart = (parse: Parse): FilePart<{ readonly key: Key }, { readonly value: Plain }> => ({
   locatedBy: ["key"],
   holds: ["value"],
   find(content, { key }) {
-    const value = valueAt(dataOf(parse, content), key as Key);
+    const value = valueAt(dataOf(parse, content), key);
     return value === undefined ? undefined : { value };
   },
-  set: (content, { key, value }) =>
-    checked(parse, content, key as Key, (text) => set(parse, text, key as Key, value!)),
-  unset: (content, { key }) => checked(parse, content, key as Key, (text) => unset(parse, text, key as Key)),
+  set: (content, { key, value }) => checked(parse, content, key, (text) => set(parse, text, key, value)),
+  unset: (content, { key }) => checked(parse, content, key, (text) => unset(parse, text, key)),
   isEmpty: (content) => isHollow(dataOf(parse, content)) && !/#|\/[/*]/.test(content.toString()),
 });
 

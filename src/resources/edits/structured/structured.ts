@@ -7,22 +7,14 @@
  *
  * Reported in saltstack/salt#61497.
  */
+
 import { isDeepStrictEqual } from "node:util";
-import type { Plain } from "../../../values/plain.ts";
-import { dynamic, stringList } from "../../../values/schema/schema.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { dynamic, type Occupies, stringList } from "../../../values/schema/schema.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
-import { hostResource, onRemove, presence } from "../../framework/settings.ts";
-import { createSettings, writeSettings } from "../../framework/text/edit-settings.ts";
-import {
-  checkPresence,
-  type FilePart,
-  fileOfPart,
-  filePart,
-  splitImportId,
-} from "../../framework/text/file-part.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
+import { onRemove } from "../../framework/settings.ts";
+import { createSettings, partPresence, writeSettings } from "../../framework/text/edit-settings.ts";
+import { checkPresence, fileOfPart, filePartHooks, splitImportId } from "../../framework/text/file-part.ts";
 import { valuePart } from "./edit.ts";
 import type { Parse } from "./format.ts";
 import { parseJson } from "./json.ts";
@@ -30,63 +22,60 @@ import { parseToml } from "./toml.ts";
 import { parseYaml } from "./yaml.ts";
 
 /** `a.b`, with a backslash before a dot that is part of a name. */
-const formatKey = (key: Plain | undefined): string =>
-  Array.isArray(key) ? key.map((name) => String(name).replace(/[.\\]/g, "\\$&")).join(".") : String(key);
+const formatKey = (key: readonly string[]): string =>
+  key.map((name) => name.replace(/[.\\]/g, "\\$&")).join(".");
 
 const parseKey = (text: string): readonly string[] =>
   (text.match(/(?:\\.|[^.])+/g) ?? []).map((name) => name.replace(/\\(.)/g, "$1"));
 
-const schemaOf = (format: string, notes: string, part: FilePart) =>
-  hostResource(
-    `One value of a ${format} file. Everything around it keeps its bytes, comments included. ${notes} Imported as \`PATH:NAME.NAME\`, with \`\\.\` for a dot in a name.`,
-    {
-      path: absolutePath(fileOfPart(part)),
-      key: stringList({
-        required: true,
-        identity: true,
-        describe:
-          'The names that lead to the value: `["log", "level"]`. A number selects an existing element of a list, from 0. Missing objects are added.',
-        check: (key) =>
-          key.length === 0 ? "must have at least one name: a whole file is a file step" : undefined,
-      }),
-      value: dynamic({
-        optional: true,
-        observed: true,
-        equivalent: isDeepStrictEqual,
-        describe:
-          'A string, number, boolean, list or object: `80` and `"80"` differ. An object is set as a whole, so that other members of it are removed. Needed unless `state` is `absent`.',
-      }),
-      state: presence(),
-      ...createSettings,
-      ...writeSettings,
-      on_remove: onRemove,
-    },
-  );
+const valueSettings = (occupies: Occupies) => ({
+  path: absolutePath(occupies),
+  key: stringList({
+    required: true,
+    identity: true,
+    describe:
+      'The names that lead to the value: `["log", "level"]`. A number selects an existing element of a list, from 0. Missing objects are added.',
+    check: (key) =>
+      key.length === 0 ? "must have at least one name: a whole file is a file step" : undefined,
+  }),
+  value: dynamic({
+    optional: true,
+    observed: true,
+    equivalent: isDeepStrictEqual,
+    describe:
+      'A string, number, boolean, list or object: `80` and `"80"` differ. An object is set as a whole, so that other members of it are removed. Needed unless `state` is `absent`.',
+  }),
+  state: partPresence(),
+  ...createSettings,
+  ...writeSettings,
+  on_remove: onRemove,
+});
 
-function valueKind(
-  format: string,
-  parse: Parse,
-  notes: string,
-  example: string,
-): StepKind<TextFile, PathSubject> {
-  const name = `${format.toLowerCase()}_value`;
+function valueKind(format: string, parse: Parse, notes: string, example: string) {
   const part = valuePart(parse);
-  return {
-    role: "step",
-    name,
-    type: `conn3x_${name}`,
+  const file = filePartHooks(part);
+  return defineStep({
+    name: `${format.toLowerCase()}_value`,
+    description: `One value of a ${format} file. Everything around it keeps its bytes, comments included. ${notes} Imported as \`PATH:NAME.NAME\`, with \`\\.\` for a dot in a name.`,
     example,
-    schema: schemaOf(format, notes, part),
-    id: { from: ["path", "key"], of: ({ path, key }) => `${path}:${formatKey(key)}` },
-    title: ({ path, key }) => `${formatKey(key)} in ${path}`,
-    importForm: "PATH:KEY",
-    imported(identity) {
-      const [path, key] = splitImportId(identity);
-      return { path, key: parseKey(key) };
+    settings: valueSettings(fileOfPart(part)),
+    validate: ({ config }) => checkPresence(config, ["value"]),
+    ...file,
+    occupies: {
+      ...file.occupies,
+      id: { from: ["path", "key"], format: ({ settings }) => `${settings.path}:${formatKey(settings.key)}` },
     },
-    check: (config) => checkPresence(config, ["value"]),
-    ...filePart(part),
-  };
+    import: {
+      format: "PATH:KEY",
+      parse({ id }) {
+        const [path, key] = splitImportId(id);
+        return { path, key: parseKey(key) };
+      },
+    },
+    display: {
+      title: ({ settings: { path, key } }) => `${Array.isArray(key) ? formatKey(key) : key} in ${path}`,
+    },
+  });
 }
 
 export const jsonValueKind = valueKind(

@@ -3,21 +3,27 @@
  */
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
 import { compile } from "../regexp.ts";
 import type { TextLine } from "./lines.ts";
 
-/** The anchor that is set and matches no line. */
-export const missedAnchor = (lines: readonly TextLine[], want: PlainObject) =>
+/** The settings that position new lines. An unknown one counts as unset. */
+export type Anchors = {
+  readonly insert_before?: MaybeUnknown<string> | null;
+  readonly insert_after?: MaybeUnknown<string> | null;
+};
+
+/** Returns the name of the anchor that is set and matches no line. */
+export const missedAnchor = (lines: readonly TextLine[], anchors: Anchors) =>
   (["insert_before", "insert_after"] as const).find((name) => {
-    const regexp = want[name];
+    const regexp = anchors[name];
     if (typeof regexp !== "string" || regexp === "BOF" || regexp === "EOF") return false;
     return !lines.some(({ text }) => compile(regexp).test(text));
   });
 
-/** Where a new line goes; at the end where the line that it is to stand beside does not exist. */
-export function insertionIndex(lines: readonly TextLine[], want: PlainObject): number {
-  const { insert_before: before, insert_after: after } = want;
+/** Returns the index of a new line. It is the end of the file if the anchor matches no line. */
+export function insertionIndex(lines: readonly TextLine[], anchors: Anchors): number {
+  const { insert_before: before, insert_after: after } = anchors;
   if (typeof before === "string") {
     if (before === "BOF") return 0;
     const regexp = compile(before);
@@ -32,10 +38,10 @@ export function insertionIndex(lines: readonly TextLine[], want: PlainObject): n
   return lines.length;
 }
 
-export const nothingMatches = ({ path }: PlainObject, setting: string, what: "line" | "block"): Diagnostic =>
+export const nothingMatches = (path: string, setting: keyof Anchors, what: "line" | "block"): Diagnostic =>
   warningDiagnostic(
     "insertion-anchor-not-found",
     "No line to insert at",
-    `On the host, ${String(path)} has no line that ${setting} matches: the new ${what} is added at the end, where it may mean something else (as below a Match in sshd_config).`,
+    `On the host, ${path} has no line that ${setting} matches: the new ${what} is added at the end, where it may mean something else (as below a Match in sshd_config).`,
     { attribute: at(setting) },
   );

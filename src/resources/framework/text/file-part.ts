@@ -1,134 +1,193 @@
 /**
- * @module Kinds whose object is a part of a file that somebody else owns: a block, a key, an entry. A kind says how its part is
- * found, set and taken out; reading, `state`, `create`, plan checks and removal are the same for all.
+ * @module Kinds whose object is a part of a file that they do not own, such as a block, a key or an entry. A kind defines how its
+ * part is found, set and removed. Reading, `state`, `create`, plan checks and deletion are the same for all of them.
  */
 
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown, Plain } from "../../../values/plain.ts";
 import type { Occupies } from "../../../values/schema/schema.ts";
-import type { StepKind } from "../kind.ts";
+import { Unknown } from "../../../values/value.ts";
 import { asOptional } from "../needs/need.ts";
 import { lasting, obstacle } from "../obstacles.ts";
 import type { Operation, Refusal } from "../operation.ts";
-import { namedOwners, setting } from "../paths/settings.ts";
-import type { PathSubject } from "../paths/subject.ts";
+import { namedOwners } from "../paths/settings.ts";
 import { noWritingInPlace, otherNames } from "../paths/writing.ts";
-import { areKnown } from "../plain-settings.ts";
-import type { Found } from "../reading.ts";
+import { hasUnknown } from "../plain-settings.ts";
+import type { ReadFailureRequest } from "../step-definition.ts";
+import { definite } from "../typed-settings.ts";
+import { type Anchors, missedAnchor, nothingMatches } from "./anchors.ts";
 import { attempt, EditError } from "./edit-error.ts";
+import { splitLines } from "./lines.ts";
 import { textFileFacts } from "./read.ts";
-import { editInSeries } from "./series.ts";
+import { editBatch } from "./series.ts";
 import type { TextFile } from "./text-file.ts";
 import {
   cannotEdit,
-  isMissing,
+  createsFile,
+  refuseUnreadableFile,
+  toWriteOptions,
   type WriteOptions,
-  writeOptionsOf,
+  type WriteSettings,
   writeRemainder,
   writeText,
 } from "./write.ts";
 
-/** Each function throws `EditError` for content that it cannot handle safely. A missing file is empty content. */
-export interface FilePart {
-  /** The settings that say which part it is. */
-  readonly locatedBy: readonly string[];
-  /** The settings that say what it holds. */
-  readonly holds: readonly string[];
-  /** Those settings as the content has them, spelled as the object does where that means the same; undefined: no such part. */
-  readonly find: (content: Buffer, object: PlainObject) => PlainObject | undefined;
-  readonly set: (content: Buffer, want: PlainObject) => Buffer;
-  readonly unset: (content: Buffer, object: PlainObject) => Buffer;
-  /** Whether nothing but empty structure is left, so that a file which was created for the part can go. */
+/**
+ * Finds and edits one part of a file. Each function throws `EditError` for content that it cannot handle safely. A missing file has
+ * empty content.
+ *
+ * @template L the settings that locate the part
+ * @template V the settings that give its content. Null means that a setting is unset or externally managed.
+ */
+export interface FilePart<L, V> {
+  readonly locatedBy: readonly (keyof L & string)[];
+  readonly holds: readonly (keyof V & string)[];
+  /** Returns the values in the file, spelled as in the settings where they mean the same, or undefined if the part is missing. */
+  readonly find: (content: Buffer, settings: L & V) => Partial<V> | undefined;
+  readonly set: (content: Buffer, desired: L & V & Anchors) => Buffer;
+  readonly unset: (content: Buffer, settings: L & V) => Buffer;
+  /** Returns whether only empty structure is left, so that a file which was created for the part can be deleted. */
   readonly isEmpty?: (content: Buffer) => boolean;
-  /** What a plan warns of when the part is about to be added. */
-  readonly checkInsertion?: (content: Buffer, want: PlainObject) => readonly Diagnostic[];
-  /** A file of the system that it is always in. Default: the setting `path`. */
+  /** The part's name in the warning about an anchor without a match. Set it if the kind has the settings of {@link Anchors}. */
+  readonly anchoredAs?: "block";
+  /** The system file that always contains the part. Default: the setting `path`. */
   readonly file?: string;
 }
 
-type Parts =
-  | "facts"
-  | "isOurs"
-  | "observe"
-  | "planCheck"
-  | "needs"
-  | "asFound"
-  | "exclusive"
-  | "series"
-  | "operate"
-  | "makesHolder"
-  | "remove";
+/** The settings that all such kinds share. Only a kind with {@link FilePart.file} lacks `path`. */
+type FileSettings = Partial<WriteSettings> &
+  Anchors & {
+    readonly state: MaybeUnknown<"present" | "absent">;
+    readonly create?: MaybeUnknown<boolean> | null;
+    readonly create_mode?: MaybeUnknown<string> | null;
+    readonly create_owner?: MaybeUnknown<string> | null;
+    readonly create_group?: MaybeUnknown<string> | null;
+  };
 
-export function filePart(part: FilePart): Required<Pick<StepKind<TextFile, PathSubject>, Parts>> {
+type KnownPart<L, V> = L & V & FileSettings;
+
+type PlannedPart<L, V> = { readonly [K in keyof (L & V)]: MaybeUnknown<(L & V)[K]> } & FileSettings;
+
+type WithFile<R> = R & { readonly facts: TextFile };
+
+/** Returns the groups of a step definition that such kinds share. A kind adds at least its `occupies.id`. */
+export function filePartHooks<L, V>(part: FilePart<L, V>) {
   return {
-    facts: textFileFacts((object) => [targetOf(part, object).path, targetOf(part, object).follow]),
-    // A damaged file may still have the part: forgetting it would lose track of who made it.
-    isOurs: ({ content = empty }, object) =>
-      object.state === "absent" ||
-      !areKnown(object, part.locatedBy) ||
-      attempt(() => part.find(content, object)) !== undefined,
-    observe: ({ content = empty }, object) => observe(part, content, object),
-    planCheck: (object, found) => checkPlan(part, object, found),
-    needs: (object) => (object.create === true ? ownersOfNewFile(object) : []),
-    asFound: ["state"],
-    exclusive: (object) => targetOf(part, object).path,
-    series: editInSeries,
-    operate: (want, found) => operate(part, want, found),
-    makesHolder: isMissing,
-    remove: (prior, found, fileMade) => remove(part, prior, found, fileMade),
+    occupies: {
+      lock: ({ settings }: { readonly settings: FileSettings }) => writeOptions(part, settings).path,
+      createsContainer: createsFile,
+    },
+    read: {
+      query: textFileFacts((settings: FileSettings) => {
+        const { path, follow } = writeOptions(part, settings);
+        return [path, follow];
+      }),
+      exists: ({ settings, facts }: WithFile<{ readonly settings: PlannedPart<L, V> }>) =>
+        mayExist(part, settings, facts),
+      values: (request: WithFile<{ readonly settings: KnownPart<L, V>; readonly isImport: boolean }>) =>
+        readValues(part, request.settings, request.facts, request.isImport),
+      onFailure: (
+        request: { readonly settings: FileSettings } & Pick<ReadFailureRequest<unknown>, "failure" | "phase">,
+      ) =>
+        request.phase === "delete" && request.settings.state === "absent"
+          ? []
+          : refuseUnreadableFile(writeOptions(part, request.settings).path, request),
+    },
+    plan: {
+      check: ({ planned, facts }: WithFile<{ readonly planned: PlannedPart<L, V> }>) =>
+        checkPlan(part, planned, facts),
+      needs: ({ planned }: { readonly planned: FileSettings }) =>
+        planned.create === true ? ownersOfNewFile(planned) : [],
+    },
+    apply: ({ desired, facts }: WithFile<{ readonly desired: KnownPart<L, V> }>) =>
+      writePart(part, desired, facts),
+    delete: (request: WithFile<{ readonly prior: KnownPart<L, V>; readonly createdContainer: boolean }>) =>
+      deletePart(part, request.prior, request.facts, request.createdContainer),
+    execution: { batch: editBatch },
   };
 }
 
 const empty = Buffer.alloc(0);
 
-/** Optional, since only a file that is missing gets them. */
-const ownersOfNewFile = ({ create_owner: owner = null, create_group: group = null }: PlainObject) =>
+/** The needs are optional, because only a missing file gets these owners. */
+const ownersOfNewFile = ({ create_owner: owner = null, create_group: group = null }: FileSettings) =>
   namedOwners({ owner, group }).map((need) => asOptional({ ...need, attribute: `create_${need.attribute}` }));
 
-const targetOf = ({ file }: FilePart, object: PlainObject): WriteOptions =>
-  writeOptionsOf(file === undefined ? object : { ...object, path: file, follow: true });
+const writeOptions = ({ file }: { readonly file?: string }, settings: FileSettings): WriteOptions =>
+  toWriteOptions(
+    file === undefined ? { ...settings, path: settings.path! } : { ...settings, path: file, follow: true },
+  );
 
-function observe(part: FilePart, content: Buffer, object: PlainObject): PlainObject {
-  const found = attempt(() => part.find(content, object));
-  if (found === undefined) return object;
-  if (object.state === "absent") return { ...object, state: "present" };
+function isKnown<L, V>(
+  { locatedBy, holds }: FilePart<L, V>,
+  settings: PlannedPart<L, V>,
+): settings is PlannedPart<L, V> & KnownPart<L, V> {
+  // Every setting is plain data, which TypeScript cannot derive for type parameters.
+  return ![...locatedBy, ...holds].some((name) => hasUnknown(settings[name] as Plain));
+}
+
+/** A damaged file may still contain the part. Dropping the object would lose the record of whether Conn3x created it. */
+function mayExist<L, V>(
+  part: FilePart<L, V>,
+  settings: PlannedPart<L, V>,
+  { content = empty }: TextFile,
+): boolean {
+  const location = { ...settings, ...Object.fromEntries(part.holds.map((name) => [name, null])) };
+  if (settings.state === "absent" || !isKnown(part, location)) return true;
+  return attempt(() => part.find(content, location)) !== undefined;
+}
+
+function readValues<L, V>(
+  part: FilePart<L, V>,
+  settings: KnownPart<L, V>,
+  { content = empty }: TextFile,
+  isImport: boolean,
+): Partial<V> & { readonly state?: "present" | "absent" } {
+  const found = attempt(() => part.find(content, settings));
+  const values: Partial<V> = {};
+  if (found === undefined) return values;
+  if (settings.state === "absent") return { ...values, state: "present" };
   // Nothing in a damaged file is in effect. That is drift, and the plan to repair it reports the damage.
-  if (found instanceof EditError) return { ...object, state: "absent" };
-  const isImport = object.id === null;
-  const managed = Object.entries(found).filter(([name]) => isImport || object[name] !== null);
-  return { ...object, ...Object.fromEntries(managed) };
+  if (found instanceof EditError) return { ...values, state: "absent" };
+  for (const name of part.holds) if (isImport || settings[name] !== null) values[name] = found[name];
+  return values;
 }
 
-/** A setting that is null is not managed, or is left to somebody else. */
-function isAsWanted(part: FilePart, content: Buffer, want: PlainObject): boolean {
-  const found = part.find(content, want);
-  if (want.state === "absent") return found === undefined;
-  const managed = part.holds.filter((name) => want[name] !== null);
-  return managed.every((name) => isDeepStrictEqual(found?.[name], want[name]));
+function isUpToDate<L, V>(part: FilePart<L, V>, content: Buffer, desired: KnownPart<L, V>): boolean {
+  const found = part.find(content, desired);
+  if (desired.state === "absent") return found === undefined;
+  const managed = part.holds.filter((name) => desired[name] !== null);
+  return managed.every((name) => isDeepStrictEqual(found?.[name], desired[name]));
 }
 
-/** @throws EditError also where the edit would have to be made again in every run */
-function edited(part: FilePart, content: Buffer, want: PlainObject): Buffer {
-  const result = want.state === "absent" ? part.unset(content, want) : part.set(content, want);
-  if (isAsWanted(part, result, want)) return result;
+/** @throws EditError also if the edit would have to be repeated in every run */
+function editContent<L, V>(part: FilePart<L, V>, content: Buffer, desired: KnownPart<L, V>): Buffer {
+  const result = desired.state === "absent" ? part.unset(content, desired) : part.set(content, desired);
+  if (isUpToDate(part, result, desired)) return result;
   throw new EditError(
     "would not read back as configured: a value has characters that mean something else in it",
   );
 }
 
-function operate(part: FilePart, want: PlainObject, found: Found<TextFile>): readonly Operation[] {
-  const target = targetOf(part, want);
-  if (found.state !== "present") return [cannotEdit(target.path, found)];
-  const { content = empty } = found.facts;
-  const result = attempt(() => (isAsWanted(part, content, want) ? undefined : edited(part, content, want)));
+function writePart<L, V>(
+  part: FilePart<L, V>,
+  desired: KnownPart<L, V>,
+  facts: TextFile,
+): readonly Operation[] {
+  const target = writeOptions(part, desired);
+  const { content = empty } = facts;
+  const result = attempt(() =>
+    isUpToDate(part, content, desired) ? undefined : editContent(part, content, desired),
+  );
   if (result === undefined) return [];
   if (result instanceof EditError) return [refuseEdit(target.path, result)];
-  if (!isMissing(found)) return writeText(found.facts, result, target);
-  if (want.create !== true && part.file === undefined) return [noSuchFile(target.path)];
-  const [mode, owner, group] = ["mode", "owner", "group"].map((name) => setting(want, `create_${name}`));
-  return writeText(found.facts, result, { ...target, mode, owner, group, parents: true });
+  if (facts.content !== undefined) return writeText(facts, result, target);
+  if (desired.create !== true && part.file === undefined) return [noSuchFile(target.path)];
+  const { create_mode, create_owner, create_group }: FileSettings = desired;
+  const [mode, owner, group] = [create_mode, create_owner, create_group].map(definite);
+  return writeText(facts, result, { ...target, mode, owner, group, parents: true });
 }
 
 export const refuseEdit = (path: string, { message }: EditError): Refusal =>
@@ -141,24 +200,30 @@ const noSuchFile = (path: string): Refusal => ({
   detail: `There is no file ${path} on the host to edit. Make it in an earlier step, or set create = true.`,
 });
 
-function checkPlan(part: FilePart, object: PlainObject, found: Found<TextFile>): readonly Diagnostic[] {
-  const needed = [...part.locatedBy, ...part.holds, "state", "create", "follow"];
-  if (found.state !== "present" || !areKnown(object, needed)) return [];
-  const operations = operate(part, object, found);
-  const { content } = found.facts;
-  const inserts =
-    operations[0]?.do === "put" && content !== undefined && part.find(content, object) === undefined;
-  return [
-    ...checkWrite({ ...object, path: targetOf(part, object).path }, found.facts, operations),
-    ...((inserts && part.checkInsertion?.(content, object)) || []),
-  ].map(({ attribute, ...diagnostic }) =>
+function checkPlan<L, V>(
+  part: FilePart<L, V>,
+  planned: PlannedPart<L, V>,
+  facts: TextFile,
+): readonly Diagnostic[] {
+  const { state, create, follow }: FileSettings = planned;
+  if (!isKnown(part, planned) || [state, create, follow].some((value) => value instanceof Unknown)) return [];
+  const { path } = writeOptions(part, planned);
+  const operations = writePart(part, planned, facts);
+  const problems = [...checkWrite({ path, unsafe_write: planned.unsafe_write === true }, facts, operations)];
+  const { content } = facts;
+  const isWritten = operations[0]?.do === "put" && content !== undefined;
+  if (part.anchoredAs && isWritten && part.find(content, planned) === undefined) {
+    const missed = missedAnchor(splitLines(content), planned);
+    if (missed !== undefined) problems.push(nothingMatches(path, missed, part.anchoredAs));
+  }
+  return problems.map(({ attribute, ...diagnostic }) =>
     part.file === undefined && attribute ? { ...diagnostic, attribute } : diagnostic,
   );
 }
 
-/** What a plan reports of the operations that would write the file at the object's `path`. */
+/** Returns the plan's diagnostics about the operations that would write the file at `path`. */
 export function checkWrite(
-  object: PlainObject,
+  object: Parameters<typeof otherNames>[0],
   { file }: TextFile,
   [first]: readonly Operation[],
 ): readonly Diagnostic[] {
@@ -171,41 +236,44 @@ export function checkWrite(
   return [...otherNames(object, file.names), ...noWritingInPlace(object, file)];
 }
 
-function remove(
-  part: FilePart,
-  prior: PlainObject,
-  found: Found<TextFile>,
-  fileMade = false,
+function deletePart<L, V>(
+  part: FilePart<L, V>,
+  prior: KnownPart<L, V>,
+  facts: TextFile,
+  createdFile: boolean,
 ): readonly Operation[] {
   if (prior.state === "absent") return [];
   // The program that validates may have been removed already.
-  const target = targetOf(part, { ...prior, validate: null });
-  if (found.state !== "present") return [cannotEdit(target.path, found)];
-  const { content = empty } = found.facts;
+  const target = { ...writeOptions(part, prior), validate: undefined };
+  const { content = empty } = facts;
   const rest = attempt(() =>
     part.find(content, prior) === undefined ? content : part.unset(content, prior),
   );
   if (rest instanceof EditError) return [refuseEdit(target.path, rest)];
-  return writeRemainder(found.facts, fileMade && part.isEmpty?.(rest) ? empty : rest, target, fileMade);
+  return writeRemainder(facts, createdFile && part.isEmpty?.(rest) ? empty : rest, target, createdFile);
 }
 
-/** For the file's path in the schema: a step that writes the whole file with other content contradicts the part. */
+/** Returns the `occupies` of the file's path. A step that writes the whole file with other content contradicts the part. */
 export const fileOfPart =
-  (part: FilePart): Occupies =>
+  <L, V>(part: FilePart<L, V>): Occupies =>
   (known) => {
     const what = known("state") === "absent" ? "nothing" : "file";
     const followsLinks = part.file !== undefined || known("follow") === true;
     const settings = [...part.locatedBy, ...part.holds, "state"].map((name) => [name, known(name)] as const);
     if (settings.some(([, value]) => value === undefined)) return { what, followsLinks };
-    const want = Object.fromEntries(settings) as PlainObject;
+    // The core reads these settings from the same step, but without their types and defaults.
+    const desired = Object.fromEntries(settings) as KnownPart<L, V>;
     const edits = (content: Uint8Array) =>
-      attempt(() => isAsWanted(part, Buffer.from(content), want)) !== true;
+      attempt(() => isUpToDate(part, Buffer.from(content), desired)) !== true;
     return { what, followsLinks, edits };
   };
 
-/** For `check`: unless `state` is `absent`, one of these settings is needed. */
-export function checkPresence(config: PlainObject, names: readonly string[]): readonly Diagnostic[] {
-  if ((config.state ?? "present") !== "present" || names.some((name) => config[name] !== null)) return [];
+/** Returns an error if `state` is `present` and none of the named settings is set. */
+export function checkPresence<C extends Pick<FileSettings, "state">>(
+  config: C,
+  names: readonly (keyof C & string)[],
+): readonly Diagnostic[] {
+  if (config.state !== "present" || names.some((name) => config[name] !== null)) return [];
   const detail = `Set ${names.join(" or ")}, or state = "absent" to remove it from the file.`;
   return [errorDiagnostic("missing-argument", `Missing ${names[0]}`, detail, { attribute: at(names[0]!) })];
 }
@@ -216,8 +284,11 @@ export function splitImportId(identity: string): readonly [path: string, name: s
   return [path, name.join(":")];
 }
 
-/** `PATH:REGEXP` of an import. */
-export function importMatch(identity: string): PlainObject {
-  const [path, regexp] = splitImportId(identity);
-  return { path, regexp };
-}
+/** The `import` group of kinds whose import id is `PATH:REGEXP`. */
+export const importByRegexp = {
+  format: "PATH:REGEXP",
+  parse({ id }: { readonly id: string }) {
+    const [path, regexp] = splitImportId(id);
+    return { path, regexp };
+  },
+};

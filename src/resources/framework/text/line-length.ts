@@ -2,7 +2,7 @@
  * @module Limits the length of lines in files whose reader has a fixed buffer, and treats the rest of a longer line as another line.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
 import { obstacle } from "../obstacles.ts";
 import { simplePath } from "../paths/settings.ts";
 
@@ -15,7 +15,7 @@ const readers = [
 
 /** Returns an error at `attribute` if the program that reads the step's file could split `line`. */
 export function checkLineLength(
-  { path, state }: PlainObject,
+  { path, state }: { readonly path: MaybeUnknown<string>; readonly state: MaybeUnknown<string> },
   attribute: string,
   line: string,
 ): readonly Diagnostic[] {

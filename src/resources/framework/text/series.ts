@@ -4,19 +4,8 @@
 
 import { affects, filesFamily } from "../paths/series.ts";
 import type { Found } from "../reading.ts";
-import { type DecidedStep, type InSeries, type ReadStep, resolvedKey } from "../series.ts";
+import { type DecidedStep, type ReadStep, resolvedKey } from "../series.ts";
 import type { TextFile } from "./text-file.ts";
-
-/** For kinds that edit a file and leave its mode and owner alone. */
-export const editInSeries: InSeries<TextFile> = {
-  family: filesFamily,
-  predict(step, earlier) {
-    const { found } = step;
-    if (found.state !== "present") return undefined;
-    const facts = fileAfter(found.facts, step, earlier);
-    return facts && { ...found, facts };
-  },
-};
 
 /** The hooks `execution.batch` of kinds that edit a file and keep its mode and owner. */
 export const editBatch = {

@@ -155,10 +155,6 @@ export function writeRemainder(
   ];
 }
 
-/** Whether the file does not exist yet: the `makesHolder` of kinds that edit a part of one. */
-export const isMissing = (found: Found<TextFile>): boolean =>
-  found.state === "present" && found.facts.content === undefined;
-
 /** The hook `occupies.createsContainer` of kinds that edit a part of a file. */
 export const createsFile = ({ facts }: { readonly facts: TextFile | undefined }): boolean =>
   facts !== undefined && facts.content === undefined;

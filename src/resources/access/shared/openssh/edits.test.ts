@@ -23,7 +23,7 @@ test.each([
   ],
   ["absent whatever its options are", 'from="a b" A me\n#A\n', { key: "A", state: "absent" }, "#A\n"],
   ["exclusive keeps only comments", "# keys\nB\nnonsense\n", { key: "A", exclusive: true }, "# keys\nA\n"],
-])("authorized_keys: %s", (_, before, want, after) => {
+] as const)("authorized_keys: %s", (_, before, want, after) => {
   expect(textOf(editKeys(linesOf(before), { ...want, key: keyed(want.key) }))).toBe(keyed(after));
 });
 

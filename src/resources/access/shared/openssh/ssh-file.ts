@@ -5,22 +5,21 @@
 
 import { lines, type Script, script } from "../../../../host/shell/script.ts";
 import { plainPath } from "../../../../values/host-path.ts";
-import type { PlainObject } from "../../../../values/plain.ts";
-import { type AttributeSchema, string } from "../../../../values/schema/schema.ts";
+import type { MaybeUnknown } from "../../../../values/plain.ts";
+import { string } from "../../../../values/schema/schema.ts";
 import { badAccountName, conventionalHome, fileUnlessAbsent } from "../../../framework/accounts/settings.ts";
 import { goToHolder } from "../../../framework/directories/enter.ts";
-import type { Identifier } from "../../../framework/name-id.ts";
 import { asRefusal } from "../../../framework/obstacles.ts";
 import type { Operation } from "../../../framework/operation.ts";
 import { printablePath } from "../../../framework/paths/checks.ts";
 import { mostOfContents } from "../../../framework/paths/file-contents.ts";
-import { setting } from "../../../framework/paths/settings.ts";
 import type { FactQuery, Found } from "../../../framework/reading.ts";
 import { askRecords, parseRecords, type Sections } from "../../../framework/sections.ts";
 import { insertLine, joinLines, newLine, splitLines, type TextLine } from "../../../framework/text/lines.ts";
 import { parseTextFile, textFunction } from "../../../framework/text/read-located.ts";
 import type { TextFile } from "../../../framework/text/text-file.ts";
-import { cannotEdit, writeRemainder, writeText } from "../../../framework/text/write.ts";
+import { writeRemainder, writeText } from "../../../framework/text/write.ts";
+import { definite } from "../../../framework/typed-settings.ts";
 
 export interface SshFile extends TextFile {
   /** Undefined where the user or its home does not exist. */
@@ -32,17 +31,23 @@ export interface SshFile extends TextFile {
   readonly lines: readonly TextLine[];
 }
 
-/** The file's path, or `~USER/.ssh/NAME`. */
-export type Locate = (object: PlainObject) => string;
+/** The settings that select a file. An unknown one counts as unset. */
+export type SshLocation = {
+  readonly user?: MaybeUnknown<string> | null;
+  readonly path?: MaybeUnknown<string> | null;
+};
+
+/** Returns the file's path, or `~USER/.ssh/NAME`. */
+export type Locate = (settings: SshLocation) => string;
 
 /** @param name in `~/.ssh` @param system the file of an object without `user` and `path` */
 export const locator =
   (name: string, system = ""): Locate =>
-  (object) =>
-    setting(object, "path") ?? (typeof object.user === "string" ? `~${object.user}/.ssh/${name}` : system);
+  ({ user, path }) =>
+    definite(path) ?? (typeof user === "string" ? `~${user}/.ssh/${name}` : system);
 
 /** `user` and `path` of a kind that has a file of the system by default. */
-export const locationSettings = (name: string, system: string): Record<string, AttributeSchema> => ({
+export const locationSettings = (name: string, system: string) => ({
   user: string({
     optional: true,
     identity: true,
@@ -83,16 +88,11 @@ export const inHome = (location: string): readonly string[] | undefined =>
   /^~([^/]+)(.*)$/.exec(location)?.slice(1);
 
 /**
- * Returns the identifier of an entry in a file that a step names by `user` or by `path`. Both name the same entry if the user has
- * the conventional home.
- *
- * @param of returns the id, which starts with the file's location
+ * Replaces `~USER` at the start of an id with the user's conventional home. A step that names a file by `user` then has the same id
+ * as one that names it by `path`.
  */
-export const sshEntryId = (from: readonly string[], of: (object: PlainObject) => string): Identifier => ({
-  from: ["user", "path", ...from],
-  of,
-  equivalent: (object) => of(object).replace(/^~([^/]*)/, (_, user: string) => conventionalHome(user)),
-});
+export const expandHome = (id: string): string =>
+  id.replace(/^~([^/]*)/, (_, user: string) => conventionalHome(user));
 
 /** The definitions that {@link askSshFile} needs. */
 export const sshFileFunctions: Script = lines([textFunction, homeFunction]);
@@ -106,7 +106,7 @@ export function askSshFile(location: string): Script {
 export const parseSshFile = (record: Sections, location: string): Found<SshFile> =>
   inHome(location) ? parseInHome(record) : parseFile(record, plainPath(location));
 
-export const sshFileFacts = (locate: Locate): FactQuery<SshFile> => ({
+export const sshFileFacts = (locate: Locate): FactQuery<SshFile, string, SshLocation> => ({
   subject: locate,
   hidesAnswer: true,
   most: mostOfContents,
@@ -142,6 +142,13 @@ export function parseFile(
   };
 }
 
+/**
+ * Returns whether an entry is to be present but has no value. This happens only under `drift.ignore = ["state"]`, if an entry that
+ * was to be absent has been added on the host. The entry is then externally managed.
+ */
+export const isExternalEntry = (state: MaybeUnknown<string>, value: MaybeUnknown<string> | null): boolean =>
+  !value && state !== "absent";
+
 /** The key under which edits take turns on a host: which file `~USER` is, is not known before it is read. */
 export const sshFilesLock = (): string => "/~/.ssh";
 
@@ -151,12 +158,10 @@ export const sshFilesLock = (): string => "/~/.ssh";
  */
 export function editSshFile(
   location: string,
-  found: Found<SshFile>,
+  facts: SshFile,
   edit: (lines: readonly TextLine[]) => readonly TextLine[],
   fileMade = false,
 ): readonly Operation[] {
-  if (found.state !== "present") return [cannotEdit(location, found)];
-  const { facts } = found;
   const { path, account } = facts;
   const content = joinLines(edit(facts.lines));
   if (content.equals(facts.content ?? Buffer.alloc(0))) return [];

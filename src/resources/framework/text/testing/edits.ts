@@ -2,13 +2,11 @@
  * @module What a kind makes of a file's content, for tests.
  */
 import { expect } from "vitest";
-import type { PlainObject } from "../../../../values/plain.ts";
+import type { Plain, PlainObject } from "../../../../values/plain.ts";
 import type { StepKind } from "../../kind.ts";
-import type { PathSubject } from "../../paths/subject.ts";
-import type { TextFile } from "../text-file.ts";
 import { textFile } from "./files.ts";
 
-export function editsOf(kind: StepKind<TextFile, PathSubject>, standard: PlainObject = {}) {
+export function editsOf(kind: StepKind<unknown, Plain>, standard: PlainObject = {}) {
   const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
   const want = (settings: PlainObject) => ({ ...unset, id: "id", path: "/f", ...standard, ...settings });
   const found = (text: string) => ({ state: "present", facts: textFile(text) }) as const;
