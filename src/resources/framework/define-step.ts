@@ -216,7 +216,8 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 
   return {
     // Without a check, a plan does not have to read the host for an update.
-    planCheck: (preconditions ?? plan?.check ?? read.onFailure) && planCheck,
+    planCheck:
+      plan?.checksHost === false ? undefined : (preconditions ?? plan?.check ?? read.onFailure) && planCheck,
     operate: (object, found, stored, changing, removals) =>
       withFacts(found, { object, phase: "apply" }, asRefusal, (facts) => {
         const desired = requests.settings.desired(object, stored !== undefined && found.state === "present");

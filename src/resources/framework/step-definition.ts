@@ -315,6 +315,11 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    * error, the error is dropped unless it is marked with `lasting` or `blocking`. The same holds for `preconditions`.
    */
   readonly check?: (request: CheckRequest<S, F | A>) => Problems;
+  /**
+   * Set to false if the plan of an update need not read the host again, although the kind has `read.onFailure`. A failed read
+   * is then only reported by the apply.
+   */
+  readonly checksHost?: false;
   /** Returns the users, groups and disk space that the apply needs. The plan reports those that are missing. */
   readonly needs?: (request: PlanRequest<S> & { readonly localFiles: LocalFiles }) => readonly Need<F>[];
   /** Returns the effects on objects that the step does not name. An empty `text` without `removes` means that there are none. */
