@@ -74,7 +74,7 @@ export const knownHostKind = defineStep({
         ? []
         : refuseUnreadableFile(locate(settings), { failure, phase }),
   },
-  plan: { needs: ({ planned }) => needsNamed(planned, "user", "user") },
+  plan: { checksHost: false, needs: ({ planned }) => needsNamed(planned, "user", "user") },
   apply: ({ desired, facts }) =>
     isExternalEntry(desired.state, desired.key)
       ? []
