@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { showValue } from "../../../values/show.ts";
-import { evaluate } from "../evaluate.ts";
-import { scopeOf } from "../scope.ts";
-import { parsed } from "../testing.ts";
-import { type FunctionTableOptions, functionTable } from "./table.ts";
+import { evaluate } from "../../../src/lang/eval/evaluate.ts";
+import { type FunctionTableOptions, functionTable } from "../../../src/lang/eval/functions/table.ts";
+import { scopeOf } from "../../../src/lang/eval/scope.ts";
+import { parsed } from "../../../src/lang/eval/testing.ts";
+import { showValue } from "../../../src/values/show.ts";
 
 /** What `tofu metadata functions -json` lists, without those for providers and the console. */
 const names =
