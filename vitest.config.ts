@@ -31,8 +31,8 @@ const common = {
 // The first hook that needs a program also bundles it.
 const withoutHosts = { ...common, testTimeout: 40_000, hookTimeout: 60_000 };
 
-/** Tests that mock a module or change V8's flags. Each of these files runs in a new process. */
-const isolatedTests = testsIn("test/integration/isolated");
+/** Tests that mock a module, change V8's flags or measure the memory of their process. Each of these files runs in a new process. */
+const isolatedTests = testsIn("test/integration/isolated", "test/integration/hostile-servers");
 
 const labTier = {
   ...common,

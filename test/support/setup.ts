@@ -2,13 +2,22 @@
  * @module Runs before each test file. Files share a process, so this resets the global state that the previous file may have left.
  */
 import fc from "fast-check";
-import { vi } from "vitest";
+import { afterAll, vi } from "vitest";
 import { clearSecretRegistry } from "../../src/values/secrets/secret-registry.ts";
 
 // A secret of one file would be masked in the messages of the next.
 clearSecretRegistry();
 vi.useRealTimers();
-vi.unstubAllEnvs();
+
+const environment = { ...process.env };
+const directory = process.cwd();
+// Hooks run in reverse order, so this one follows those of the test file.
+afterAll(() => {
+  vi.unstubAllEnvs();
+  for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];
+  Object.assign(process.env, environment);
+  process.chdir(directory);
+});
 
 // In CI, property tests always try the same cases, so that a failure is caused by the change under test.
 if (process.env.CI === "true") fc.configureGlobal({ seed: 20261130 });
