@@ -49,7 +49,10 @@ describe("the documented table", () => {
 
   test("marks exactly the variables that the embedded engine reads as honoured or refused", () => {
     const source = readdirSync(join(root, "src"), { recursive: true, encoding: "utf8" })
-      .filter((path) => /^(api|cli|engine)\/.*\.ts$/.test(path) && !/\.test\.ts$|\/testing\//.test(path))
+      .filter(
+        (path) =>
+          /^(sdk\/api|cli|engine(?!\/external))\/.*\.ts$/.test(path) && !/\.test\.ts$|\/testing\//.test(path),
+      )
       .map((path) => read(`src/${path}`))
       .join("\n");
     const used = new Set(source.match(/\b(?:TF|TOFU|OPENTOFU)_[A-Z_]+/g));
