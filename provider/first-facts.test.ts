@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlanRequest, PlanResponse, Provider } from "../src/core/index.ts";
-import { factsSchema } from "../src/resources/data/facts/schema.ts";
+import { factsKind } from "../src/resources/data/facts/facts.ts";
 import { fieldsOf } from "../src/revision/proposal.ts";
 import { fromPlain, type PlainObject } from "../src/values/plain.ts";
 import { schemaType } from "../src/values/schema/schema.ts";
@@ -13,10 +13,10 @@ test.each<[string, boolean, string, PlainObject | null, PlainObject]>([
   ["a resource with known_in_plan", true, "update", { skipped: true }, { known_in_plan: true }],
   ["a stored resource", true, "update", { hostname: "web1" }, {}],
 ])("the plan of %s has a known hostname: %s", async (_, isKnown, action, prior, settings) => {
-  const [type, objectType] = ["conn3x_facts", schemaType(factsSchema)];
+  const [type, objectType] = ["conn3x_facts", schemaType(factsKind.schema)];
   const planned = fromPlain({ ...settings, hostname: "web1" }, objectType);
   const provider = deferringChangeableFacts({
-    schema: { resources: new Map([[type, factsSchema]]) },
+    schema: { resources: new Map([[type, factsKind.schema]]) },
     planResource: async () => ({ planned, decision: { action } }) as PlanResponse,
   } as unknown as Provider);
   const response = await provider.planResource({ type, prior: fromPlain(prior, objectType) } as PlanRequest);

@@ -9,6 +9,7 @@ import { hostResource } from "./settings.ts";
 import type {
   CommonDefinition,
   DisplayHooks,
+  Explicitness,
   IdHooks,
   ModifyRequest,
   ValidateRequest,
@@ -16,7 +17,7 @@ import type {
 import type { SettingDeclarations, Settings } from "./typed-settings.ts";
 
 /** The input of {@link ActionDefinition.run}. */
-export interface RunRequest<S> {
+export interface RunRequest<S> extends Explicitness<S> {
   readonly settings: Settings<S>;
   /** Set if this run has started the service that the action restarts, and has changed nothing on the host since. */
   readonly started: Start | undefined;
@@ -62,8 +63,10 @@ export function defineAction<S extends SettingDeclarations>(definition: ActionDe
     ...commonMembers(definition, requests),
     id: idMember(name, settings, id, requests),
     planCheck: check && ((object) => check(requests.config(object))),
-    run: (object, started) => run({ settings: typed(object), started }),
-    runInParts: runInParts && ((object, started) => runInParts({ settings: typed(object), started })),
+    run: (object, started) => run({ settings: typed(object), isSet: requests.isSet(object), started }),
+    runInParts:
+      runInParts &&
+      ((object, started) => runInParts({ settings: typed(object), isSet: requests.isSet(object), started })),
     renewal: restarts && ((object) => restarts({ settings: typed(object) })),
   });
 }

@@ -13,10 +13,22 @@ export function hasUnknown(value: Plain | undefined): boolean {
 export const areKnown = (object: PlainObject, names: readonly string[] = Object.keys(object)): boolean =>
   !names.some((name) => hasUnknown(object[name]));
 
-/** The named settings, null for those that are missing; null if one of them is not known yet. */
-export function knownSettings(object: PlainObject, names: readonly string[]): PlainObject | null {
+/** The type `T` without unknown values, also in the elements of a list or map. */
+export type Known<T> = T extends Unknown
+  ? never
+  : T extends readonly (infer E)[]
+    ? readonly Exclude<E, Unknown>[]
+    : T extends object
+      ? { readonly [K in keyof T]: Exclude<T[K], Unknown> }
+      : T;
+
+/** Returns the named settings, or null if one of them is not known yet. A missing setting is null. */
+export function knownSettings<O extends PlainObject, K extends keyof O & string>(
+  object: O,
+  names: readonly K[],
+): { readonly [P in K]: Known<O[P]> } | null {
   const settings = Object.fromEntries(names.map((name) => [name, object[name] ?? null]));
-  return hasUnknown(settings) ? null : settings;
+  return hasUnknown(settings) ? null : (settings as { readonly [P in K]: Known<O[P]> });
 }
 
 /** The known elements of a list of strings; none for one that is not set. */

@@ -1,39 +1,45 @@
 /**
  * @module When something has to run again whose result cannot be compared (C13).
  */
-import { isDeepStrictEqual } from "node:util";
-import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import type { PlainObject } from "../../values/plain.ts";
-import { isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
 
-export interface RunCondition {
-  /** Whether it is new, or a setting that decides about it differs from what is stored. */
-  readonly hasToRun: (want: PlainObject, prior: PlainObject | undefined) => boolean;
-  /** Plan logic: the results of a run are not known before it; where it does not run, what is stored stands. */
-  readonly plan: (diff: ResourceDiff) => void;
+import { isDeepStrictEqual } from "node:util";
+import type { Plain } from "../../values/plain.ts";
+import { isConfigurable } from "../../values/schema/schema.ts";
+import type { ModifyRequest } from "./step-definition.ts";
+import type { Desired, SettingDeclarations, SettingName, Stored } from "./typed-settings.ts";
+
+/** Decides when a step without an observable result runs. */
+export interface RunCondition<S> {
+  /** Returns whether the step is new, or a setting that affects the host differs from the stored one. */
+  readonly hasToRun: (request: {
+    readonly desired: Desired<S>;
+    readonly prior: Stored<S> | undefined;
+  }) => boolean;
+  /** The hook `plan.modify`. It plans the results of a run as unknown, and keeps the stored ones if the step does not run. */
+  readonly modifyPlan: (request: ModifyRequest<S>) => void;
 }
 
 /**
- * @param schema every setting with an effect on the host decides, triggers among them
- * @param results computed attributes that a run gives
+ * Returns the condition under which a step runs whenever a setting that affects the host changes, including its triggers.
+ *
+ * @param results the computed attributes that a run sets
  */
-export function runsWhenChanged(schema: ResourceSchema, results: readonly string[]): RunCondition {
-  const decisive = Object.entries(schema.attributes)
+export function runsWhenChanged<S extends SettingDeclarations>(
+  settings: S,
+  results: readonly SettingName<NoInfer<S>>[],
+): RunCondition<S> {
+  const decisive: readonly SettingName<S>[] = Object.entries(settings)
     .filter(([, attribute]) => isConfigurable(attribute) && attribute.hostEffect !== false)
     .map(([name]) => name);
+  const differ = (name: string, before: unknown, after: unknown): boolean =>
+    !isDeepStrictEqual(before ?? null, after ?? null) &&
+    (before == null ||
+      after == null ||
+      settings[name]!.equivalent?.(before as Plain, after as Plain) !== true);
   return {
-    hasToRun: (want, prior) => {
-      if (prior === undefined) return true;
-      return decisive.some((name) => {
-        const { standard = null, equivalent } = schema.attributes[name]!;
-        const [before, after] = [prior[name] ?? standard, want[name] ?? standard];
-        return (
-          !isDeepStrictEqual(before, after) &&
-          (before === null || after === null || equivalent?.(before, after) !== true)
-        );
-      });
-    },
-    plan(diff) {
+    hasToRun: ({ desired, prior }) =>
+      prior === undefined || decisive.some((name) => differ(name, prior[name], desired[name])),
+    modifyPlan({ diff }) {
       if (!decisive.some((name) => diff.meansOther(name))) return;
       for (const name of results) diff.setNewComputed(name);
     },

@@ -1,11 +1,13 @@
 /**
  * @module `triggers`: values whose change makes something run again (C7, C9, C13).
  */
+
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { storedHostKey } from "../../values/address.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
 import { dynamic, stringMap } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
+import type { ModifyRequest } from "./step-definition.ts";
 
 /** The triggers of a handler's action: what the compiler makes of `notify`. */
 export const actionTriggers = dynamic({
@@ -26,7 +28,11 @@ export const stepTriggers = stringMap({
  * An action's plan: only triggers run it again, and running is being created (C9). Where nothing is left that could
  * trigger it, no new instance would know that it is to run: the old one runs for the last time.
  */
-export function runAgainOnTriggers(diff: ResourceDiff): void {
+export function runAgainOnTriggers<S extends { readonly triggers: typeof actionTriggers }>(
+  request: ModifyRequest<S>,
+): void {
+  // The rule also uses `when`, `skipped` and `revision`, which are not among a kind's own declarations.
+  const diff = request.diff as unknown as ResourceDiff;
   if (diff.creating || !diff.hasChange("triggers")) return;
   const [before, after] = [diff.prior("triggers"), diff.get("triggers")];
   if (sameTriggers(before, after)) return;

@@ -16,7 +16,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isPlainObject, type MaybeUnknown, type Plain, type PlainObject } from "../../values/plain.ts";
 import type { Attribute, AttributeSchema } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
-import { hasUnknown, stringsOf } from "./plain-settings.ts";
+import { hasUnknown, type Known, stringsOf } from "./plain-settings.ts";
 
 /** The declarations of a kind's settings and computed attributes, by name. */
 export type SettingDeclarations = { readonly [name: string]: Attribute<Plain> };
@@ -83,13 +83,7 @@ export type SomeValues<S> = { readonly [K in keyof S]?: ValueType<S[K]> | null |
 /** The name of a setting. */
 export type SettingName<S> = keyof S & string;
 
-type WhollyKnown<T> = T extends Unknown | Ignored | null | undefined
-  ? never
-  : T extends readonly (infer E)[]
-    ? readonly Exclude<E, Unknown>[]
-    : T extends object
-      ? { readonly [K in keyof T]: Exclude<T[K], Unknown> }
-      : T;
+type WhollyKnown<T> = Known<Exclude<T, Ignored | null | undefined>>;
 
 /** Returns the value of a setting, or undefined if it is null, ignored, or unknown in any part. */
 export function definite<T extends Plain | Ignored | undefined>(value: T): WhollyKnown<T> | undefined {

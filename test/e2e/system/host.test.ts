@@ -3,7 +3,7 @@
  */
 
 import { beforeAll, expect, test } from "vitest";
-import { askFacts } from "../../../src/resources/data/facts/ask.ts";
+import { askFacts } from "../../../src/resources/data/facts/facts.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { systemStage } from "./stage.ts";

@@ -7,53 +7,51 @@
  * Reported in grafana/grafana-ansible-collection#398.
  */
 
-import type { Plain } from "../../../values/plain.ts";
 import { bool, string } from "../../../values/schema/schema.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { nothingToRead } from "../../framework/nothing-to-read.ts";
-import { hostResource } from "../../framework/settings.ts";
+import { definite } from "../../framework/typed-settings.ts";
 
-const schema = hostResource(
-  "Stops a host on which a condition does not hold. The plan warns of it; the apply fails there at this step, leaves out the later ones, and goes on with other hosts.",
-  {
-    condition: bool({
-      required: true,
-      describe: "What has to be true: of facts, variables, or results of earlier steps.",
-    }),
-    message: string({ optional: true, hostEffect: false, describe: "What is reported where it is false." }),
-  },
-);
+const assertSettings = {
+  condition: bool({
+    required: true,
+    describe: "What has to be true: of facts, variables, or results of earlier steps.",
+  }),
+  message: string({ optional: true, hostEffect: false, describe: "What is reported where it is false." }),
+};
 
-const reported = (message: Plain | undefined): string =>
-  typeof message === "string" ? message : "The condition is false.";
+const defaultMessage = "The condition is false.";
 
-export const assertKind: StepKind<null, null> = {
-  role: "step",
+export const assertKind = defineStep({
   name: "assert",
-  type: "conn3x_assert",
+  description:
+    "Stops a host on which a condition does not hold. The plan warns of it; the apply fails there at this step, leaves out the later ones, and goes on with other hosts.",
   example: `step "enough_memory" {
   assert {
     condition = host.facts.memory_mib >= 2048
     message   = "The database needs 2 GiB of memory."
   }
 }`,
-  schema,
-  id: { from: [], of: () => "assert" },
-  title: ({ condition }) => (condition === false ? "fails" : ""),
-  plan(diff) {
-    if (diff.get("condition") === false)
-      diff.warn(
-        "condition",
-        "assertion-will-fail",
-        "Assertion will stop the host",
-        reported(diff.get("message")),
-      );
+  settings: assertSettings,
+  occupies: { id: { from: [], format: () => "assert" } },
+  read: { query: nothingToRead, values: () => ({}) },
+  plan: {
+    modify({ diff }) {
+      if (diff.get("condition") !== false) return;
+      const detail = definite(diff.get("message")) ?? defaultMessage;
+      diff.warn("condition", "assertion-will-fail", "Assertion will stop the host", detail);
+    },
   },
-  facts: nothingToRead,
-  observe: (_, object) => object,
-  operate: ({ condition, message }) =>
-    condition === true
+  apply: ({ desired: { condition, message } }) =>
+    condition
       ? []
-      : [{ do: "refuse", code: "assertion-failed", summary: "Assertion failed", detail: reported(message) }],
-  remove: () => [],
-};
+      : [
+          {
+            do: "refuse",
+            code: "assertion-failed",
+            summary: "Assertion failed",
+            detail: message ?? defaultMessage,
+          },
+        ],
+  display: { title: ({ settings }) => (settings.condition === false ? "fails" : "") },
+});

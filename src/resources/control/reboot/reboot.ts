@@ -6,29 +6,36 @@
  * Faults of its peers that it avoids: the lost connection counts as a failure (hashicorp/terraform#17844); the old boot still
  * answers and counts as the new one (ansible/ansible#78007); a login that is refused while the host boots ends the waiting.
  */
-import { raw, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import type { CommandAnswer, Operation } from "../../framework/operation.ts";
-import { numberOr } from "../../framework/plain-settings.ts";
-import { AnswerError, type FollowUpQuery, type Found } from "../../framework/reading.ts";
-import { runsWhenChanged } from "../../framework/run-condition.ts";
-import { rebootRequired } from "../../framework/system/detection.ts";
-import { rebootSchema, standardTimeout } from "./schema.ts";
 
-/** Undefined until it is to be acted. */
+import { raw, script } from "../../../host/shell/script.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import type { CommandAnswer, Operation, Refusal } from "../../framework/operation.ts";
+import { AnswerError, type FactQuery } from "../../framework/reading.ts";
+import { runsWhenChanged } from "../../framework/run-condition.ts";
+import type { ApplyRequest, FollowUpHooks } from "../../framework/step-definition.ts";
+import { rebootRequired } from "../../framework/system/detection.ts";
+import { type RebootSettings, rebootSettings, standardTimeout } from "./schema.ts";
+
+/** The members are only read right before an apply. */
 interface BootFacts {
   readonly bootId?: string;
   readonly isRoot?: boolean;
   readonly isRequired?: boolean;
 }
 
-const condition = runsWhenChanged(rebootSchema, ["boot_id"]);
+const condition = runsWhenChanged(rebootSettings, ["boot_id"]);
 
-export const rebootKind: StepKind<BootFacts, null> = {
-  role: "step",
+/** A refresh reads nothing, because a reboot by another party is not drift. */
+const noBootFacts: FactQuery<BootFacts, null, unknown> = {
+  subject: () => null,
+  ask: () => raw(""),
+  parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: {} })),
+};
+
+export const rebootKind = defineStep({
   name: "reboot",
-  type: "conn3x_reboot",
+  description:
+    "Reboots the host when it is created and again whenever `triggers` change, and waits until commands work again. Needs root, so `become`.",
   example: `step "kernel" {
   package {
     name = "linux-image-amd64"
@@ -41,24 +48,26 @@ step "boot" {
     triggers         = { kernel = step.kernel.revision }
   }
 }`,
-  schema: rebootSchema,
-  id: { from: [], of: () => "reboot" },
-  // A refresh asks nothing: that a host was rebooted by somebody else is no drift.
-  facts: {
-    subject: () => null,
-    ask: () => raw(""),
-    parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: {} })),
+  settings: rebootSettings,
+  occupies: { id: { from: [], format: () => "reboot" } },
+  read: {
+    query: noBootFacts,
+    followUp: bootFacts(),
+    values: () => ({}),
+    onFailure: ({ failure, phase }) =>
+      phase === "apply"
+        ? [refuse(`the host ${failure.state === "absent" ? "cannot be seen" : failure.why}.`)]
+        : [],
   },
-  closer: bootFacts(),
-  observe: (_, object) => object,
-  plan: condition.plan,
-  operate: operateReboot,
-  outcome: (_, answers, prior) => ({
-    attributes: { boot_id: bootIdOf(answers.at(-1)) ?? prior?.boot_id ?? null },
-    changed: true,
-  }),
-  remove: () => [],
-};
+  plan: { modify: condition.modifyPlan, checksHost: false },
+  apply: rebootIfNeeded,
+  execution: {
+    result: ({ responses, prior }) => ({
+      attributes: { boot_id: bootIdOf(responses.at(-1)) ?? prior?.boot_id ?? null },
+      changed: true,
+    }),
+  },
+});
 
 const uuid = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
@@ -67,10 +76,10 @@ const bootIdOf = (answer: CommandAnswer | undefined): string | undefined => {
   return id !== undefined && uuid.test(id) ? id : undefined;
 };
 
-function bootFacts(): FollowUpQuery<BootFacts> {
+function bootFacts(): FollowUpHooks<RebootSettings, BootFacts> {
   return {
-    ask: (_, __, look) =>
-      look === "act"
+    ask: ({ purpose }) =>
+      purpose === "act"
         ? {
             ask: "script",
             script: script`cat /proc/sys/kernel/random/boot_id
@@ -78,7 +87,7 @@ id -u
 ${rebootRequired}`,
           }
         : undefined,
-    parse({ stdout }) {
+    parse({ response: { stdout } }) {
       const [bootId, uid, need] = stdout.toString("utf8").split("\n");
       if (!uuid.test(bootId ?? ""))
         throw new AnswerError("has no boot id that could tell one boot from another");
@@ -87,23 +96,17 @@ ${rebootRequired}`,
   };
 }
 
-function operateReboot(
-  want: PlainObject,
-  found: Found<BootFacts>,
-  prior?: PlainObject,
-): readonly Operation[] {
-  if (!condition.hasToRun(want, prior)) return [];
-  if (found.state !== "present") {
-    return [refuse(`the host ${found.state === "absent" ? "cannot be seen" : found.why}.`)];
-  }
-  const { bootId, isRoot, isRequired } = found.facts;
-  if (want.only_if_required === true && isRequired === false) return [];
+function rebootIfNeeded(request: ApplyRequest<RebootSettings, BootFacts>): readonly Operation[] {
+  const {
+    desired,
+    facts: { bootId, isRoot, isRequired },
+  } = request;
+  if (!condition.hasToRun(request) || (desired.only_if_required && isRequired === false)) return [];
   if (isRoot !== true) return [refuse("only root can reboot it: set become in the ssh block.")];
-  const timeout = numberOr(want.timeout, standardTimeout);
-  return [begin, comeBack(bootId!, timeout)];
+  return [begin, comeBack(bootId!, desired.timeout ?? standardTimeout)];
 }
 
-const refuse = (why: string): Operation => ({
+const refuse = (why: string): Refusal => ({
   do: "refuse",
   code: "reboot-unavailable",
   summary: "Cannot reboot the host",

@@ -5,41 +5,44 @@
  * is over; every run waits again; with nothing to wait for it sleeps and succeeds (ansible/ansible#9983,
  * ansible-modules-core#400); one attempt that hangs outlasts the timeout (ansible/ansible#12305).
  */
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+
+import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type Script, script } from "../../../host/shell/script.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { nothingToRead } from "../../framework/nothing-to-read.ts";
 import type { Operation, Question } from "../../framework/operation.ts";
-import { numberOr } from "../../framework/plain-settings.ts";
 import { runsWhenChanged } from "../../framework/run-condition.ts";
-import { answers, noClient, standardStatuses } from "./http.ts";
-import { standard, waitForSchema } from "./schema.ts";
+import type { Problems, ValidateRequest } from "../../framework/step-definition.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
+import { answers, noClient } from "./http.ts";
+import { standard, type WaitForSettings, waitForSettings } from "./schema.ts";
 
-const condition = runsWhenChanged(waitForSchema, []);
+type Wait = Desired<WaitForSettings>;
 
-export const waitForKind: StepKind<null, null> = {
-  role: "step",
+const condition = runsWhenChanged(waitForSettings, []);
+
+export const waitForKind = defineStep({
   name: "wait_for",
-  type: "conn3x_wait_for",
+  description:
+    "Waits for something on the host: when it is created, and again whenever its settings or `triggers` change. It changes nothing there, and nothing is read in between.",
   example: `step "listens" {
   wait_for {
     port    = 8080
     timeout = 60
   }
 }`,
-  schema: waitForSchema,
-  id: { from: ["port", "path", "command", "http"], of: describe },
-  check: checkWaitFor,
-  facts: nothingToRead,
-  observe: (_, object) => object,
-  operate: (want, _, prior) => (condition.hasToRun(want, prior) ? [wait(want)] : []),
-  remove: () => [],
-};
+  settings: waitForSettings,
+  validate: validateCondition,
+  occupies: {
+    id: { from: ["port", "path", "command", "http"], format: ({ settings }) => describe(settings) },
+  },
+  read: { query: nothingToRead, values: () => ({}) },
+  apply: (request) => (condition.hasToRun(request) ? [wait(request.desired)] : []),
+});
 
-function checkWaitFor(config: PlainObject): readonly Diagnostic[] {
+function validateCondition({ config, isSet }: ValidateRequest<WaitForSettings>): Problems {
   const { port, path, command, http } = config;
   if (port === null && path === null && command === null && http === null) {
     const detail = "Set one of port, path, command and http.";
@@ -47,8 +50,8 @@ function checkWaitFor(config: PlainObject): readonly Diagnostic[] {
       errorDiagnostic("missing-wait-condition", "Nothing to wait for", detail, { attribute: at("port") }),
     ];
   }
-  const idle = ["http_status", "http_from"].find(
-    (name) => config[name] !== null && !(config[name] instanceof Unknown),
+  const idle = (["http_status", "http_from"] as const).find(
+    (name) => isSet(name) && !(config[name] instanceof Unknown),
   );
   if (http !== null || idle === undefined) return [];
   return [
@@ -63,55 +66,52 @@ function checkWaitFor(config: PlainObject): readonly Diagnostic[] {
   ];
 }
 
-function describe({ port, path, http }: PlainObject): string {
-  if (typeof port === "number") return `TCP port ${port}`;
-  if (typeof http === "string") return withoutLogin(http);
-  return typeof path === "string" ? path : "command";
+function describe({ port, path, http }: Wait): string {
+  if (port !== null) return `TCP port ${port}`;
+  if (http !== null) return withoutLogin(http);
+  return path !== null ? path : "command";
 }
 
-function wait(want: PlainObject): Operation {
+function wait(desired: Wait): Operation {
   return {
     do: "wait",
-    question: question(want),
-    interval: numberOr(want.interval, standard.interval),
-    timeout: numberOr(want.timeout, standard.timeout),
-    purpose: purpose(want, want.state === "absent"),
-    ...(typeof want.http === "string" ? { hopeless: noClient } : {}),
+    question: question(desired),
+    interval: desired.interval ?? standard.interval,
+    timeout: desired.timeout ?? standard.timeout,
+    purpose: purpose(desired, desired.state === "absent"),
+    ...(desired.http !== null ? { hopeless: noClient } : {}),
   };
 }
 
 /** Messages and the id are shown: what logs in there is not. */
 const withoutLogin = (url: string): string => url.replace(/\/\/[^/@]*@/, "//").replace(/\?.*/, "?…");
 
-const statusesOf = ({ http_status: statuses }: PlainObject): readonly number[] =>
-  Array.isArray(statuses) ? statuses.map(Number) : standardStatuses;
-
-function purpose(want: PlainObject, absent: boolean): string {
-  const { port, path, http } = want;
-  if (typeof http === "string") {
+function purpose(desired: Wait, absent: boolean): string {
+  const { port, path, http } = desired;
+  if (http !== null) {
     const word = absent ? "not to answer" : "to answer";
-    return `${withoutLogin(http)} ${word} with status ${statusesOf(want).join(" or ")}`;
+    return `${withoutLogin(http)} ${word} with status ${desired.http_status.join(" or ")}`;
   }
-  if (typeof port === "number") return `TCP port ${port} to be ${absent ? "closed" : "open"}`;
-  if (typeof path === "string") return `${path} to ${absent ? "vanish" : "exist"}`;
+  if (port !== null) return `TCP port ${port} to be ${absent ? "closed" : "open"}`;
+  if (path !== null) return `${path} to ${absent ? "vanish" : "exist"}`;
   return `the command to ${absent ? "fail" : "succeed"}`;
 }
 
 /** Status 0 when it is as wanted. The user's command has a subshell: its failure does not end the script. */
-function question(want: PlainObject): Question {
-  const { command, path, port, state } = want;
-  if (typeof command === "string") {
+function question(desired: Wait): Question {
+  const { command, path, port, state } = desired;
+  if (command !== null) {
     return { ask: "command", script: state === "absent" ? `! (\n${command}\n)` : command };
   }
-  if (typeof want.http === "string") return urlQuestion(want, want.http);
-  const test = typeof path === "string" ? exists(path) : listens(Number(port));
+  if (desired.http !== null) return urlQuestion(desired, desired.http);
+  const test = path !== null ? exists(path) : listens(port!);
   return { ask: "script", script: state === "absent" ? script`! { ${test}; }` : test };
 }
 
-function urlQuestion(want: PlainObject, url: string): Question {
-  const statuses = statusesOf(want);
-  const wanted = want.state !== "absent";
-  return want.http_from === "controller"
+function urlQuestion(desired: Wait, url: string): Question {
+  const statuses = desired.http_status;
+  const wanted = desired.state !== "absent";
+  return desired.http_from === "controller"
     ? { ask: "url", url, statuses, wanted }
     : { ask: "slow", script: answers(url, statuses, wanted), timeout: 30 };
 }

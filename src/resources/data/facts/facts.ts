@@ -4,35 +4,51 @@
  * Faults of Ansible's `setup` that it avoids (test/e2e/system/host.test.ts): it enters every mount point, so that it hangs on
  * an NFS server that is down (ansible/ansible#25046, #48312) and sets off automounts (#11005).
  */
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { askFacts } from "./ask.ts";
-import { parseFacts } from "./parse.ts";
-import { factsSchema } from "./schema.ts";
 
-export const factsKind: StepKind<PlainObject, null> = {
-  role: "step",
+import { raw, type Script, script } from "../../../host/shell/script.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import type { FactQuery } from "../../framework/reading.ts";
+import { detectInitSystem, detectPackageManager, rebootRequired } from "../../framework/system/detection.ts";
+import type { SomeValues } from "../../framework/typed-settings.ts";
+import printFacts from "./facts.sh";
+import { parseFacts } from "./parse.ts";
+import { type FactsSettings, factsSettings } from "./schema.ts";
+
+/** The script that prints the facts of a host. */
+export const askFacts: Script = script`${detectPackageManager}
+${detectInitSystem}
+${raw(printFacts)}
+printf 'reboot '; ${rebootRequired}`;
+
+/** Reads the facts of a host, for the step and for the data source. */
+export const factsQuery: FactQuery<SomeValues<FactsSettings>, null, unknown> = {
+  subject: () => null,
+  ask: () => askFacts,
+  parse(stdout, subjects) {
+    const facts = parseFacts(stdout.toString("utf8"));
+    return subjects.map(() => ({ state: "present", facts }));
+  },
+};
+
+export const factsKind = defineStep({
   name: "facts",
-  type: "conn3x_facts",
+  description:
+    "Facts about a host. It changes nothing there. Each refresh reads them again; for a host that does not answer the stored facts are kept. A name, version or address with an invalid syntax is reported as empty, or left out of its list. For facts of your own there is the step `custom_facts`.",
   example: `step "web" {
   package {
     name = host.facts.os.family == "rhel" ? "httpd" : "apache2"
   }
 }`,
-  schema: factsSchema,
-  id: { from: [], of: () => "facts" },
-  facts: {
-    subject: () => null,
-    ask: () => askFacts,
-    parse(stdout, subjects) {
-      const facts = parseFacts(stdout.toString("utf8"));
-      return subjects.map(() => ({ state: "present", facts }));
-    },
+  settings: factsSettings,
+  occupies: { id: { from: [], format: () => "facts" } },
+  read: {
+    query: factsQuery,
+    values: ({ facts }) => facts,
+    // Every host has facts, so a plan must not report them as adopted.
+    isPresent: () => false,
+    // There is nothing to change. The core reports a failed read when it verifies the apply.
+    onFailure: () => [],
   },
-  observe: (facts, object) => ({ ...object, ...facts }),
-  // A host always has facts: there is nothing that could be taken over.
-  isThere: () => false,
-  predict: (found) => (found.state === "present" ? found.facts : {}),
-  operate: () => [],
-  remove: () => [],
-};
+  plan: { predict: ({ facts }) => facts ?? {}, checksHost: false },
+  apply: () => [],
+});

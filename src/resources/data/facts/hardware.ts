@@ -1,7 +1,9 @@
 /**
  * @module Facts about a host's machine: processors, memory, disks, and who runs it.
  */
-import type { PlainObject } from "../../../values/plain.ts";
+
+import type { SomeValues } from "../../framework/typed-settings.ts";
+import type { FactsSettings } from "./schema.ts";
 import { isName, nameOrEmpty } from "./syntax.ts";
 
 /** By vendor, product, asset tag and BIOS version, each followed by a `|`: the marks that cloud-init's documentation names. */
@@ -30,7 +32,7 @@ const hypervisors: Readonly<Record<string, RegExp>> = {
 };
 
 /** @param reported the lines of the answer that start with a word */
-export function hardwareFacts(reported: (word: string) => readonly string[]): PlainObject {
+export function hardwareFacts(reported: (word: string) => readonly string[]): SomeValues<FactsSettings> {
   const count = (word: string) => Number.parseInt(reported(word)[0] ?? "", 10) || 0;
   const [dmi = ""] = reported("dmi");
   const [vendor = "", product = ""] = dmi.split("|");
@@ -51,7 +53,7 @@ export function hardwareFacts(reported: (word: string) => readonly string[]): Pl
 }
 
 /** sysfs counts in sectors of 512 bytes, whatever the disk's own are. */
-function disk(line: string): readonly [string, PlainObject] {
+function disk(line: string): readonly [string, Disk] {
   const [name = "", sectors, rotational, removable, model = ""] = line.split("|");
   return [
     name,
@@ -63,3 +65,10 @@ function disk(line: string): readonly [string, PlainObject] {
     },
   ];
 }
+
+type Disk = {
+  readonly size_mib: number;
+  readonly rotational: boolean;
+  readonly removable: boolean;
+  readonly model: string;
+};

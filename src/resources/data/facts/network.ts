@@ -1,16 +1,18 @@
 /**
  * @module Facts about a host's network: interfaces, addresses, default route and resolver.
  */
+
 import { isIP, isIPv4 } from "node:net";
 import { groupBy } from "../../../values/group-by.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { SomeValues } from "../../framework/typed-settings.ts";
+import type { FactsSettings } from "./schema.ts";
 import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./syntax.ts";
 
 /** The loopback, and those that come and go with each container or virtual machine. */
 const unlisted = /^(?:lo$|veth|vnet\d|cali|lxc[0-9a-f]{6})/;
 
 /** @param reported the lines of the answer that start with a word */
-export function networkFacts(reported: (word: string) => readonly string[]): PlainObject {
+export function networkFacts(reported: (word: string) => readonly string[]): SomeValues<FactsSettings> {
   const assigned = reported("ip").flatMap(assignedAddress);
   const byInterface = groupBy(assigned, ({ name }) => name);
   const addresses = [
@@ -56,7 +58,7 @@ function assignedAddress(line: string): readonly Assigned[] {
 }
 
 /** `default via 10.0.0.1 dev eth0 src 10.0.0.5 metric 100`: the kernel lists the one in use first. */
-function defaultRoute(routes: readonly string[], assigned: readonly Assigned[]): PlainObject {
+function defaultRoute(routes: readonly string[], assigned: readonly Assigned[]) {
   const route = routes.find((line) => line.startsWith("default ")) ?? "";
   const after = (word: string) => new RegExp(`\\b${word} (?:inet6 )?(\\S+)`).exec(route)?.[1] ?? "";
   const [device, gateway] = [nameOrEmpty(after("dev")), addressOrEmpty(after("via"))];
@@ -66,7 +68,7 @@ function defaultRoute(routes: readonly string[], assigned: readonly Assigned[]):
 }
 
 /** resolv.conf(5). Behind the stub of systemd-resolved are the servers that it asks. */
-function resolver(lines: readonly string[], upstream: readonly string[]): PlainObject {
+function resolver(lines: readonly string[], upstream: readonly string[]) {
   const values = (from: readonly string[], keyword: RegExp) =>
     from.filter((line) => keyword.test(line)).map((line) => line.split(/\s+/).slice(1));
   const servers = (from: readonly string[]) => values(from, /^nameserver\s/).map(([address = ""]) => address);

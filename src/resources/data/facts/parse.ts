@@ -1,15 +1,17 @@
 /**
- * @module Reads the answer to the script in `ask.ts`.
+ * @module Parses the output of `facts.sh`.
  */
+
 import { groupBy } from "../../../values/group-by.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { AnswerError } from "../../framework/reading.ts";
+import type { SomeValues } from "../../framework/typed-settings.ts";
 import { hardwareFacts } from "./hardware.ts";
 import { networkFacts } from "./network.ts";
+import type { FactsSettings } from "./schema.ts";
 import { isName, nameOrEmpty } from "./syntax.ts";
 
 /** @throws AnswerError when it is no such answer */
-export function parseFacts(answer: string): PlainObject {
+export function parseFacts(answer: string): SomeValues<FactsSettings> {
   const byWord = groupBy(answer.matchAll(/(?<=^|\n)(\S+?):? +([^\n]*)/g), ([, word]) => word);
   const reported = (word: string) => (byWord.get(word) ?? []).map(([, , rest]) => rest!.trim());
   const text = (word: string) => reported(word)[0] ?? "";
@@ -37,7 +39,7 @@ export function parseFacts(answer: string): PlainObject {
 }
 
 /** os-release(5): assignments as a shell has them. */
-function operatingSystem(lines: readonly string[]): PlainObject {
+function operatingSystem(lines: readonly string[]) {
   const values = new Map(
     lines
       .map((line) => /^([A-Z_]+)=(?:"(.*)"|'(.*)'|(.*))$/.exec(line))
@@ -68,7 +70,7 @@ const isUserMount = (line: string): boolean =>
   /^[^ ]+ [^ ]+ fuse(?:\.[^ ]*)? [^ ]*\buser_id=[1-9]/.test(line);
 
 /** One for each path: a later mount hides an earlier one. */
-const mounts = (lines: readonly string[]): readonly PlainObject[] => [
+const mounts = (lines: readonly string[]) => [
   ...new Map(
     lines
       .filter((line) => !isUserMount(line))
@@ -78,7 +80,7 @@ const mounts = (lines: readonly string[]): readonly PlainObject[] => [
 ];
 
 /** proc(5): device, path, type, with blanks in octal. */
-function mount(line: string): PlainObject {
+function mount(line: string) {
   const [device = "", path = "", type = ""] = line
     .split(" ")
     .map((field) =>

@@ -3,101 +3,99 @@
  */
 import { bool, number, ofType, string, stringList } from "../../../values/schema/schema.ts";
 import { boolType, listOf, mapOf, numberType, objectOf, stringType } from "../../../values/type.ts";
-import { hostResource } from "../../framework/settings.ts";
 import { clouds } from "./hardware.ts";
 
 const fact = { computed: true, observed: true } as const;
 
-export const factsSchema = hostResource(
-  "Facts about a host. It changes nothing there. Each refresh reads them again; for a host that does not answer the stored facts are kept. A name, version or address with an invalid syntax is reported as empty, or left out of its list. For facts of your own there is the step `custom_facts`.",
-  {
-    known_in_plan: bool({
-      optional: true,
-      hostEffect: false,
-      describe:
-        "For OpenTofu and Terraform without `conn3x`: whether a host's first plan also knows the facts that steps can change, such as `hostname`, `addresses` and `mounts`. A `for_each` needs that, and circuits set it where one uses facts. If one of them then changes before it is recorded, the apply stops and has to be repeated. Default false.",
+export type FactsSettings = typeof factsSettings;
+
+export const factsSettings = {
+  known_in_plan: bool({
+    optional: true,
+    hostEffect: false,
+    describe:
+      "For OpenTofu and Terraform without `conn3x`: whether a host's first plan also knows the facts that steps can change, such as `hostname`, `addresses` and `mounts`. A `for_each` needs that, and circuits set it where one uses facts. If one of them then changes before it is recorded, the apply stops and has to be repeated. Default false.",
+  }),
+  os: ofType(
+    objectOf({
+      family: stringType,
+      name: stringType,
+      version: stringType,
+      major: numberType,
+      codename: stringType,
     }),
-    os: ofType(
-      objectOf({
-        family: stringType,
-        name: stringType,
-        version: stringType,
-        major: numberType,
-        codename: stringType,
-      }),
-      {
-        ...fact,
-        describe:
-          "Operating system: `family` (`debian`, `rhel`, `suse`, `alpine`, `arch`, or the name), `name`, `version` and `codename` as in os-release(5), empty if it has none; `major` is the first number of the version, or 0.",
-      },
-    ),
-    kernel: string({ ...fact, describe: "Release of the kernel, as of `uname -r`." }),
-    architecture: string({ ...fact, describe: "Architecture, as of `uname -m`: `x86_64`, `aarch64`." }),
-    hostname: string({ ...fact, describe: "The host's own name." }),
-    fqdn: string({ ...fact, describe: "The host's name with its domain, if it has one." }),
-    cpus: number({ ...fact, describe: "Number of processors in use." }),
-    memory_mib: number({ ...fact, describe: "Memory, in MiB." }),
-    swap_mib: number({ ...fact, describe: "Swap space, in MiB." }),
-    disks: ofType(
-      mapOf(objectOf({ size_mib: numberType, rotational: boolType, removable: boolType, model: stringType })),
-      {
-        ...fact,
-        describe: "Whole disks by name (`sda`, `nvme0n1`): `size_mib`, `rotational`, `removable`, `model`.",
-      },
-    ),
-    hardware: ofType(objectOf({ vendor: stringType, product: stringType }), {
-      ...fact,
-      describe: "`vendor` and `product` of the machine, from DMI; empty without that.",
-    }),
-    cloud: string({
-      ...fact,
-      describe: `Who runs the machine, from DMI and without a request on the network: ${Object.keys(clouds)
-        .map((name) => `\`${name}\``)
-        .join(", ")}; else empty.`,
-    }),
-    addresses: stringList({
-      ...fact,
-      describe: "IP addresses that other machines can reach: IPv4, then IPv6, each sorted.",
-    }),
-    interfaces: ofType(
-      mapOf(objectOf({ mac: stringType, mtu: numberType, up: boolType, addresses: listOf(stringType) })),
-      {
-        ...fact,
-        describe:
-          "Network interfaces by name, without the loopback and those of single containers: `mac`, `mtu`, `up`, and `addresses` such as `10.0.1.5/24`.",
-      },
-    ),
-    default_route: ofType(objectOf({ interface: stringType, gateway: stringType, address: stringType }), {
+    {
       ...fact,
       describe:
-        "The default route of IPv4, else of IPv6: `interface`, `gateway`, and the host's own `address` on it; all empty without one.",
-    }),
-    dns: ofType(objectOf({ servers: listOf(stringType), search: listOf(stringType) }), {
+        "Operating system: `family` (`debian`, `rhel`, `suse`, `alpine`, `arch`, or the name), `name`, `version` and `codename` as in os-release(5), empty if it has none; `major` is the first number of the version, or 0.",
+    },
+  ),
+  kernel: string({ ...fact, describe: "Release of the kernel, as of `uname -r`." }),
+  architecture: string({ ...fact, describe: "Architecture, as of `uname -m`: `x86_64`, `aarch64`." }),
+  hostname: string({ ...fact, describe: "The host's own name." }),
+  fqdn: string({ ...fact, describe: "The host's name with its domain, if it has one." }),
+  cpus: number({ ...fact, describe: "Number of processors in use." }),
+  memory_mib: number({ ...fact, describe: "Memory, in MiB." }),
+  swap_mib: number({ ...fact, describe: "Swap space, in MiB." }),
+  disks: ofType(
+    mapOf(objectOf({ size_mib: numberType, rotational: boolType, removable: boolType, model: stringType })),
+    {
       ...fact,
-      describe: "Name `servers` (behind systemd-resolved, those that it asks) and `search` domains.",
-    }),
-    mounts: ofType(listOf(objectOf({ path: stringType, device: stringType, type: stringType })), {
+      describe: "Whole disks by name (`sda`, `nvme0n1`): `size_mib`, `rotational`, `removable`, `model`.",
+    },
+  ),
+  hardware: ofType(objectOf({ vendor: stringType, product: stringType }), {
+    ...fact,
+    describe: "`vendor` and `product` of the machine, from DMI; empty without that.",
+  }),
+  cloud: string({
+    ...fact,
+    describe: `Who runs the machine, from DMI and without a request on the network: ${Object.keys(clouds)
+      .map((name) => `\`${name}\``)
+      .join(", ")}; else empty.`,
+  }),
+  addresses: stringList({
+    ...fact,
+    describe: "IP addresses that other machines can reach: IPv4, then IPv6, each sorted.",
+  }),
+  interfaces: ofType(
+    mapOf(objectOf({ mac: stringType, mtu: numberType, up: boolType, addresses: listOf(stringType) })),
+    {
       ...fact,
       describe:
-        "Mounted file systems on devices: mount point, device and type. FUSE mounts of other users than root are left out.",
-    }),
-    virtualization: string({
-      ...fact,
-      describe: "Virtualization: `kvm`, `lxc`, `docker`, …, `none`; empty if unknown.",
-    }),
-    package_manager: string({
-      ...fact,
-      describe: "`apt`, `dnf`, `yum`, `zypper`, `apk`, `pacman` or `none`.",
-    }),
-    init_system: string({ ...fact, describe: "`systemd`, `openrc`, `sysv` or `none`." }),
-    machine_id: string({ ...fact, describe: "Content of `/etc/machine-id`; empty if there is none." }),
-    selinux: string({ ...fact, describe: "`enforcing`, `permissive` or `disabled`." }),
-    timezone: string({ ...fact, describe: "Its time zone, such as `Europe/Berlin`; empty if unknown." }),
-    logged_in_users: stringList({
-      ...fact,
-      volatile: true,
-      describe: "Users with a terminal, as of `who`; sorted. Not known in a host's first plan.",
-    }),
-    reboot_required: bool({ ...fact, describe: "Whether the host reports that it needs a reboot." }),
-  },
-);
+        "Network interfaces by name, without the loopback and those of single containers: `mac`, `mtu`, `up`, and `addresses` such as `10.0.1.5/24`.",
+    },
+  ),
+  default_route: ofType(objectOf({ interface: stringType, gateway: stringType, address: stringType }), {
+    ...fact,
+    describe:
+      "The default route of IPv4, else of IPv6: `interface`, `gateway`, and the host's own `address` on it; all empty without one.",
+  }),
+  dns: ofType(objectOf({ servers: listOf(stringType), search: listOf(stringType) }), {
+    ...fact,
+    describe: "Name `servers` (behind systemd-resolved, those that it asks) and `search` domains.",
+  }),
+  mounts: ofType(listOf(objectOf({ path: stringType, device: stringType, type: stringType })), {
+    ...fact,
+    describe:
+      "Mounted file systems on devices: mount point, device and type. FUSE mounts of other users than root are left out.",
+  }),
+  virtualization: string({
+    ...fact,
+    describe: "Virtualization: `kvm`, `lxc`, `docker`, …, `none`; empty if unknown.",
+  }),
+  package_manager: string({
+    ...fact,
+    describe: "`apt`, `dnf`, `yum`, `zypper`, `apk`, `pacman` or `none`.",
+  }),
+  init_system: string({ ...fact, describe: "`systemd`, `openrc`, `sysv` or `none`." }),
+  machine_id: string({ ...fact, describe: "Content of `/etc/machine-id`; empty if there is none." }),
+  selinux: string({ ...fact, describe: "`enforcing`, `permissive` or `disabled`." }),
+  timezone: string({ ...fact, describe: "Its time zone, such as `Europe/Berlin`; empty if unknown." }),
+  logged_in_users: stringList({
+    ...fact,
+    volatile: true,
+    describe: "Users with a terminal, as of `who`; sorted. Not known in a host's first plan.",
+  }),
+  reboot_required: bool({ ...fact, describe: "Whether the host reports that it needs a reboot." }),
+};

@@ -1,25 +1,22 @@
 /**
  * @module `data "conn3x_facts"`: facts about a host, outside of circuits.
  */
-import { isConfigurable } from "../../../values/schema/schema.ts";
-import { dataSchema, dataSource } from "../../framework/data-source.ts";
-import { factsKind } from "../facts/facts.ts";
+import { defineDataSource } from "../../framework/data-source.ts";
+import { factsQuery } from "../facts/facts.ts";
+import { factsSettings } from "../facts/schema.ts";
 
-const attributes = Object.entries(factsKind.schema.attributes).filter(
-  ([, one]) => one.observed && !isConfigurable(one),
-);
+const { known_in_plan: _onlyForSteps, ...settings } = factsSettings;
 
-export const factsData = dataSource({
-  type: "conn3x_facts",
+export const factsData = defineDataSource({
+  name: "facts",
+  description:
+    "Facts about a host. In circuits prefer `host.facts`, which keeps the stored facts of a host that is down.",
   example: `data "conn3x_facts" "db" {
   ssh {
     address = "db1.example.org"
   }
 }`,
-  schema: dataSchema(
-    "Facts about a host. In circuits prefer `host.facts`, which keeps the stored facts of a host that is down.",
-    Object.fromEntries(attributes),
-  ),
-  facts: factsKind.facts,
-  result: (_, facts) => Object.fromEntries(attributes.map(([name]) => [name, facts[name] ?? null])),
+  settings,
+  query: factsQuery,
+  result: ({ facts: { known_in_plan: _unset, ...facts } }) => facts,
 });

@@ -1,16 +1,21 @@
 /**
  * @module Settings of a command that exclude each other, or that look like a mistake.
  */
+
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
+import type { ValidateRequest } from "../../framework/step-definition.ts";
+import type { CommonCommandSettings } from "./settings.ts";
 
-export function checkCommand(config: PlainObject): readonly Diagnostic[] {
+export function checkCommand({
+  config,
+  isSet,
+}: ValidateRequest<CommonCommandSettings>): readonly Diagnostic[] {
   const { run, script } = config;
-  // What is not known yet may turn out to be null.
-  const [interpreter, stdin] = [config.interpreter, config.stdin].map((value) =>
-    value instanceof Unknown ? null : value,
+  // An unknown value may turn out to be null.
+  const [hasInterpreter, hasStdin] = (["interpreter", "stdin"] as const).map(
+    (name) => isSet(name) && !(config[name] instanceof Unknown),
   );
   if (run === null && script === null) {
     return [
@@ -19,7 +24,7 @@ export function checkCommand(config: PlainObject): readonly Diagnostic[] {
       }),
     ];
   }
-  if (interpreter !== null && script === null) {
+  if (hasInterpreter && script === null) {
     return [
       errorDiagnostic(
         "interpreter-requires-script",
@@ -31,7 +36,7 @@ export function checkCommand(config: PlainObject): readonly Diagnostic[] {
       ),
     ];
   }
-  if (interpreter !== null && stdin !== null) {
+  if (hasInterpreter && hasStdin) {
     return [
       errorDiagnostic(
         "stdin-conflict",
@@ -41,7 +46,7 @@ export function checkCommand(config: PlainObject): readonly Diagnostic[] {
       ),
     ];
   }
-  return ["run", "script"].filter((name) => hasCarriageReturns(config[name])).map(carriageReturns);
+  return (["run", "script"] as const).filter((name) => hasCarriageReturns(config[name])).map(carriageReturns);
 }
 
 const hasCarriageReturns = (text: unknown): boolean => typeof text === "string" && /\r\n/.test(text);

@@ -2,17 +2,17 @@
  * @module `data "conn3x_command"`: what a command prints on a host.
  */
 
-import { dataSchema, dataSource } from "../../framework/data-source.ts";
+import { defineDataSource } from "../../framework/data-source.ts";
 import { nothingToRead } from "../../framework/nothing-to-read.ts";
 import { checkCommand } from "./check.ts";
-import { resultOf, runCommand } from "./operation.ts";
-import { commandSchema } from "./schema.ts";
+import { configuredCommand, resultOf, runCommand } from "./operation.ts";
+import { commandStepSettings } from "./schema.ts";
 import { commandSettings } from "./settings.ts";
 
-const { stdout, stderr, exit_code } = commandSchema.attributes;
+const { stdout, stderr, exit_code } = commandStepSettings;
 
-export const commandData = dataSource({
-  type: "conn3x_command",
+export const commandData = defineDataSource({
+  name: "command",
   example: `data "conn3x_command" "kernel" {
   run = "uname -r"
 
@@ -20,20 +20,21 @@ export const commandData = dataSource({
     address = "db1.example.org"
   }
 }`,
-  schema: dataSchema("The output of a command. Every plan runs it, so it must change nothing.", {
+  description: "The output of a command. Every plan runs it, so it must change nothing.",
+  settings: {
     ...commandSettings(),
     stdout: {
-      ...stdout!,
+      ...stdout,
       describe: "Standard output, at most the last 256 KiB; null if `sensitive` is set.",
     },
-    stderr: { ...stderr!, describe: "Standard error, like `stdout`." },
-    exit_code: { ...exit_code!, describe: "Exit status: one of `success_codes`." },
-  }),
-  check: checkCommand,
-  facts: nothingToRead,
-  run: (config) => [runCommand(config)],
-  result(config, _, [answer]) {
-    const { ran: _ran, ...result } = resultOf(config, answer!);
+    stderr: { ...stderr, describe: "Standard error, like `stdout`." },
+    exit_code: { ...exit_code, describe: "Exit status: one of `success_codes`." },
+  },
+  validate: checkCommand,
+  query: nothingToRead,
+  run: ({ settings, isSet }) => [runCommand(configuredCommand(settings, isSet))],
+  result({ settings, responses: [response] }) {
+    const { ran: _ran, ...result } = resultOf(settings, response!);
     return result;
   },
 });

@@ -7,7 +7,6 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { showValues } from "../../../values/schema/schema.ts";
 import type { CommandAnswer } from "../../framework/operation.ts";
 import { AnswerError, type Found } from "../../framework/reading.ts";
-import { checkCommand } from "./check.ts";
 import { commandKind } from "./command.ts";
 import type { GuardFacts } from "./guards.ts";
 import { commandText, invocation, writtenInvocation } from "./invocation.ts";
@@ -223,7 +222,7 @@ describe("check", () => {
     ["Standard input is taken", { run: null, script: "x", interpreter: ["bash"], stdin: "in" }],
     ["Line ends with carriage returns", { run: "a\r\nb" }],
   ])("%s", (summary, settings) => {
-    expect(checkCommand(want(settings))).toMatchObject([{ summary }]);
+    expect(commandKind.check!(want(settings))).toMatchObject([{ summary }]);
   });
   test.each<[string, unknown]>([
     ["run", " "],

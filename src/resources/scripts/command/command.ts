@@ -4,14 +4,15 @@
  * Faults of its peers that it avoids: a child in the background keeps the run waiting (pyinfra-dev/pyinfra#947); secrets show
  * in the process list or in an error; it runs again on every run; a `creates` that it never creates goes unnoticed.
  */
-import type { PlainObject } from "../../../values/plain.ts";
+
 import { needsNamed } from "../../framework/accounts/settings.ts";
-import type { Effect, StepKind } from "../../framework/kind.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { asOptional } from "../../framework/needs/need.ts";
-import type { CommandAnswer, Operation } from "../../framework/operation.ts";
-import type { Found } from "../../framework/reading.ts";
+import type { Operation } from "../../framework/operation.ts";
 import { compile } from "../../framework/regexp.ts";
 import { runsWhenChanged } from "../../framework/run-condition.ts";
+import type { ApplyRequest, ApplyResult, ResultRequest } from "../../framework/step-definition.ts";
+import { definite } from "../../framework/typed-settings.ts";
 import { checkCommand } from "./check.ts";
 import {
   findUntrustedResult,
@@ -22,17 +23,16 @@ import {
   isInPlace,
   isPossible,
 } from "./guards.ts";
-import { resultOf, runCommand } from "./operation.ts";
-import { commandSchema } from "./schema.ts";
-import { commandTitle, shownCommand } from "./title.ts";
+import { configuredCommand, resultOf, runCommand } from "./operation.ts";
+import { type CommandStepSettings, commandStepSettings } from "./schema.ts";
+import { commandTitle, describeGuards } from "./title.ts";
 
-const results = ["stdout", "stderr", "exit_code", "ran"];
-const condition = runsWhenChanged(commandSchema, results);
+const condition = runsWhenChanged(commandStepSettings, ["stdout", "stderr", "exit_code", "ran"]);
 
-export const commandKind: StepKind<GuardFacts, string | null> = {
-  role: "step",
+export const commandKind = defineStep({
   name: "command",
-  type: "conn3x_command",
+  description:
+    "A command that runs once, and again whenever its settings or `triggers` change. With `creates` or `unless` it also runs again when its result is gone. Removing it does nothing on the host.",
   example: `step "database" {
   command {
     run     = "createdb app"
@@ -40,66 +40,60 @@ export const commandKind: StepKind<GuardFacts, string | null> = {
     creates = "/var/lib/postgresql/app.created"
   }
 }`,
-  schema: commandSchema,
-  id: {
-    from: ["creates"],
-    of: ({ creates }) => (typeof creates === "string" ? `command for ${creates}` : "command"),
+  settings: commandStepSettings,
+  validate: checkCommand,
+  occupies: {
+    id: {
+      from: ["creates"],
+      format: ({ settings: { creates } }) => (creates === null ? "command" : `command for ${creates}`),
+    },
   },
-  title: commandTitle,
-  shown: shownCommand,
-  check: checkCommand,
-  facts: guardFacts,
-  closer: guardCommands,
-  isOurs: isInPlace,
-  observe: (_, object) => object,
-  plan: condition.plan,
-  // Its guards may keep it from running.
-  needs: (object) => needsNamed(object, "user", "user").map(asOptional),
-  operate: operateCommand,
-  outcome: outcomeOf,
-  explainMismatch: (want, after) =>
-    after.state === "present" ? findUntrustedResult(after.facts, want) : undefined,
-  remove: () => [],
-};
+  read: {
+    query: guardFacts,
+    followUp: guardCommands,
+    exists: isInPlace,
+    values: () => ({}),
+    onFailure({ settings, failure, phase }) {
+      if (phase !== "apply") return [];
+      const cause = failure.state === "absent" ? "cannot be seen" : failure.why;
+      const detail = `On the host, ${definite(settings.creates) ?? "what it depends on"} ${cause}.`;
+      return [{ do: "refuse", code: "command-blocked", summary: "Cannot run the command", detail }];
+    },
+  },
+  plan: {
+    modify: condition.modifyPlan,
+    checksHost: false,
+    // The user is optional because a guard may prevent the run.
+    needs: ({ planned }) => needsNamed(planned, "user", "user").map(asOptional),
+  },
+  apply: runUnlessGuarded,
+  display: { title: commandTitle, condition: describeGuards },
+  execution: {
+    result: recordOutput,
+    explainMismatch: ({ settings, after }) =>
+      after.state === "present" ? findUntrustedResult(after.facts, settings) : undefined,
+  },
+});
 
-function operateCommand(
-  want: PlainObject,
-  found: Found<GuardFacts>,
-  prior?: PlainObject,
-): readonly Operation[] {
-  if (found.state !== "present") {
-    const why = found.state === "absent" ? "cannot be seen" : found.why;
-    return [
-      {
-        do: "refuse",
-        code: "command-blocked",
-        summary: "Cannot run the command",
-        detail: `On the host, ${typeof want.creates === "string" ? want.creates : "what it depends on"} ${why}.`,
-      },
-    ];
-  }
-  const { facts } = found;
-  const untrusted = findUntrustedResult(facts, want);
-  if (untrusted !== undefined)
-    return [
-      {
-        do: "refuse",
-        code: "untrusted-path-owner",
-        summary: "Path belongs to another user",
-        detail: untrusted,
-      },
-    ];
+function runUnlessGuarded(request: ApplyRequest<CommandStepSettings, GuardFacts>): readonly Operation[] {
+  const { desired, facts, isSet } = request;
+  const detail = findUntrustedResult(facts, desired);
+  if (detail !== undefined)
+    return [{ do: "refuse", code: "untrusted-path-owner", summary: "Path belongs to another user", detail }];
   if (isDone(facts) === true || !isPossible(facts)) return [];
-  return condition.hasToRun(want, prior) ? [runCommand(want)] : [];
+  return condition.hasToRun(request) ? [runCommand(configuredCommand(desired, isSet))] : [];
 }
 
-function outcomeOf(want: PlainObject, answers: readonly CommandAnswer[], prior?: PlainObject): Effect {
-  const [answer] = answers;
-  if (answer === undefined) {
-    const stored = Object.fromEntries(results.map((name) => [name, prior?.[name] ?? null]));
-    return { attributes: { ...stored, ran: prior?.ran ?? false }, changed: true };
+function recordOutput({
+  settings,
+  prior,
+  responses: [response],
+}: ResultRequest<CommandStepSettings>): ApplyResult<CommandStepSettings> {
+  if (response === undefined) {
+    const { stdout = null, stderr = null, exit_code = null, ran = null } = prior ?? {};
+    return { attributes: { stdout, stderr, exit_code, ran: ran ?? false }, changed: true };
   }
-  const changed =
-    typeof want.changed_when !== "string" || compile(want.changed_when).test(answer.stdout.toString("utf8"));
-  return { attributes: resultOf(want, answer), changed };
+  const { changed_when: pattern } = settings;
+  const changed = pattern === null || compile(pattern).test(response.stdout.toString("utf8"));
+  return { attributes: resultOf(settings, response), changed };
 }

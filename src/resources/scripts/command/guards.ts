@@ -3,15 +3,19 @@
  */
 
 import { quote, raw } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { askPaths, type DanglingLink, type PathFacts, parsePaths } from "../../framework/paths/path-facts.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { findSquatted, type Squatter } from "../../framework/paths/squatted.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
-import { AnswerError, type FactQuery, type FollowUpQuery, isOfPlan } from "../../framework/reading.ts";
+import { knownSettings } from "../../framework/plain-settings.ts";
+import { AnswerError, type FactQuery, isOfPlan } from "../../framework/reading.ts";
+import type { ExistsRequest, FollowUpHooks } from "../../framework/step-definition.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { invocation, writtenInvocation } from "./invocation.ts";
+import type { CommandStepSettings } from "./schema.ts";
 
-/** What the guards that are set say. */
+type PlannedCommand = Planned<CommandStepSettings>;
+
+/** The results of the guards that are set. */
 export interface GuardFacts {
   /** Whether what `creates` names exists. */
   readonly created?: boolean;
@@ -33,8 +37,8 @@ export function isDone({ created, unless }: GuardFacts): boolean | undefined {
 export const isPossible = ({ onlyIf }: GuardFacts): boolean => onlyIf === undefined || onlyIf === 0;
 
 /** What `creates` names, of all commands at once. */
-export const guardFacts: FactQuery<GuardFacts, string | null> = {
-  subject: ({ creates }) => (typeof creates === "string" ? creates : null),
+export const guardFacts: FactQuery<GuardFacts, string | null, PlannedCommand> = {
+  subject: ({ creates }) => definite(creates) ?? null,
   ask(subjects) {
     const paths = pathsOf(subjects);
     return paths.length === 0 ? raw("") : askPaths(paths.map(itself), false);
@@ -63,8 +67,11 @@ function squatterIn(facts: PathFacts | DanglingLink): GuardFacts["squatter"] {
 }
 
 /** Returns the reason why `creates` is no evidence that the command has run, or undefined if it is. */
-export function findUntrustedResult({ squatter }: GuardFacts, object: PlainObject): string | undefined {
-  const squatted = findSquatted(String(object.creates), squatter, setting(object, "user"));
+export function findUntrustedResult(
+  { squatter }: GuardFacts,
+  { creates, user }: Pick<PlannedCommand, "creates" | "user">,
+): string | undefined {
+  const squatted = findSquatted(definite(creates) ?? "", squatter, definite(user));
   return (
     squatted &&
     `On the host, ${squatted} is in a directory that every user can write to, and its owner may have created it to skip the command. Remove it, or use a path that other users cannot create. If tar gave it to that user, remove it and add --no-same-owner. If you trust that user, use unless instead of creates.`
@@ -78,24 +85,34 @@ const pathsOf = (subjects: readonly (string | null)[]): readonly string[] =>
   subjects.filter((path) => path !== null);
 
 /** `unless` and `only_if`, which run what the user wrote. */
-export const guardCommands: FollowUpQuery<GuardFacts> = {
-  ask({ created }, object, look) {
-    if (isOfPlan(look) || look === "in_place" || created === true) return undefined;
+export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
+  ask({ facts, settings, purpose }) {
+    if (isOfPlan(purpose) || purpose === "in_place" || facts.created === true) return undefined;
+    const known = knownSettings(settings, [
+      "unless",
+      "only_if",
+      "timeout",
+      "environment",
+      "secret_environment",
+      "cwd",
+      "user",
+    ]);
+    if (known === null) return undefined;
     const guards = (["unless", "only_if"] as const).flatMap((name) => {
-      const text = object[name];
-      return typeof text === "string" ? [guardLine(name, text)] : [];
+      const text = known[name];
+      return text !== null ? [guardLine(name, text)] : [];
     });
     if (guards.length === 0) return undefined;
-    const timeout = typeof object.timeout === "number" ? { timeout: object.timeout } : {};
+    const timeout = known.timeout === null ? {} : { timeout: known.timeout };
     const text = [...guards, `echo ${end}`].join("\n");
     return {
       ask: "command",
-      script: invocation(object, text),
-      written: writtenInvocation(object, text),
+      script: invocation(known, text),
+      written: writtenInvocation(known, text),
       ...timeout,
     };
   },
-  parse({ stdout, stderr }, facts) {
+  parse({ response: { stdout, stderr }, facts }) {
     const reported = new Map(
       [...stdout.toString("utf8").matchAll(/^conn3x-(unless|only_if) (\d+)$/gm)].map(([, name, status]) => [
         name,
@@ -125,9 +142,9 @@ const guardLine = (name: "unless" | "only_if", text: string): string =>
   `( eval ${quote(` ${text}\n`)} ) </dev/null >/dev/null 2>&1; echo "conn3x-${name} $?"`;
 
 /** A command whose guards say that it has to be run stands for nothing on the host. */
-export function isInPlace(facts: GuardFacts, object: PlainObject): boolean {
-  if (findUntrustedResult(facts, object) !== undefined) return false;
+export function isInPlace({ facts, settings }: ExistsRequest<CommandStepSettings, GuardFacts>): boolean {
+  if (findUntrustedResult(facts, settings) !== undefined) return false;
   const done = isDone(facts);
   if (!isPossible(facts)) return true;
-  return done === undefined ? object.ran !== false : done;
+  return done === undefined ? settings.ran !== false : done;
 }

@@ -5,23 +5,38 @@
  */
 
 import { quote, raw } from "../../../host/shell/script.ts";
-import { isPlainObject, type Plain, type PlainObject } from "../../../values/plain.ts";
 import { asUser } from "../../framework/as-user.ts";
 import { requireUnsquattedCwd } from "../../framework/paths/squatted-cwd.ts";
 import { mask } from "./secrets.ts";
 
-/** What the settings want run. */
-export function commandText(settings: PlainObject): string {
-  const { run, script, interpreter } = settings;
+/** Environment variables. One with a null value is left out. */
+export type Variables = Readonly<Record<string, string | null>>;
+
+/** The settings that determine where, and as which user, a script runs. */
+export interface Surroundings {
+  readonly environment?: Variables | null;
+  readonly secret_environment?: Variables | null;
+  readonly cwd?: string | null;
+  readonly user?: string | null;
+}
+
+/** The settings that contain the text of a command. */
+export interface CommandSource {
+  readonly run?: string | null;
+  readonly script?: string | null;
+  /** Null if the setting is unset. The host's shell then runs `script` itself, and leaves standard input to it. */
+  readonly interpreter?: readonly string[] | null;
+}
+
+/** Returns the shell text that runs a command. */
+export function commandText({ run, script, interpreter }: CommandSource): string {
   if (typeof run === "string") return run;
-  const program = Array.isArray(interpreter) ? interpreter.map(String) : [];
-  return program.length === 0
-    ? String(script)
-    : `printf '%s\\n' ${quote(String(script))} | ${program.map(quote).join(" ")}`;
+  const text = script ?? "";
+  return interpreter?.length ? `printf '%s\\n' ${quote(text)} | ${interpreter.map(quote).join(" ")}` : text;
 }
 
 /** `text` in the environment, the directory and as the user that the settings say. */
-export function invocation(settings: PlainObject, text: string): string {
+export function invocation(settings: Surroundings, text: string): string {
   // The check comes first, because the environment may replace PATH.
   const lines = typeof settings.cwd === "string" ? [requireUnsquattedCwd(settings.cwd)] : [];
   lines.push(...exports(settings.environment), ...exports(settings.secret_environment));
@@ -32,20 +47,18 @@ export function invocation(settings: PlainObject, text: string): string {
 }
 
 /** The same, as a log may show it. */
-export function writtenInvocation(settings: PlainObject, text: string): string {
+export function writtenInvocation(settings: Surroundings, text: string): string {
   const { secret_environment: secrets } = settings;
-  const masked = isPlainObject(secrets)
+  const masked = secrets
     ? Object.fromEntries(Object.entries(secrets).map(([name, value]) => [name, value === null ? null : mask]))
     : null;
   return invocation({ ...settings, secret_environment: masked }, text);
 }
 
-const exports = (variables: Plain | undefined): readonly string[] =>
-  isPlainObject(variables)
-    ? Object.entries(variables).flatMap(([name, value]) =>
-        value === null ? [] : `export ${name}=${quote(String(value))}`,
-      )
-    : [];
+const exports = (variables: Variables | null | undefined): readonly string[] =>
+  Object.entries(variables ?? {}).flatMap(([name, value]) =>
+    value === null ? [] : `export ${name}=${quote(value)}`,
+  );
 
 const readAndRun = `conn3x_text=$(cat); exec <&3 3<&-; eval "unset conn3x_text
 $conn3x_text

@@ -1,12 +1,27 @@
-/**
- * @module The operation that runs a command, and the attributes that result from it.
- */
-import type { PlainObject } from "../../../values/plain.ts";
 import type { CommandAnswer, CommandOperation } from "../../framework/operation.ts";
-import { commandText, invocation, writtenInvocation } from "./invocation.ts";
-import { masker } from "./secrets.ts";
+import {
+  type CommandSource,
+  commandText,
+  invocation,
+  type Surroundings,
+  writtenInvocation,
+} from "./invocation.ts";
+import { masker, type Secrets } from "./secrets.ts";
 
-export function runCommand(settings: PlainObject): CommandOperation {
+/** Everything that determines how a command runs. */
+export interface Command extends CommandSource, Surroundings, Secrets {
+  /** In seconds. */
+  readonly timeout?: number | null;
+  readonly success_codes?: readonly number[] | null;
+  readonly creates?: string | null;
+}
+
+/** Returns the command that a step, handler or data source configures. */
+export const configuredCommand = (settings: Command, isSet: (name: "interpreter") => boolean): Command =>
+  isSet("interpreter") ? settings : { ...settings, interpreter: null };
+
+/** Returns the operation that runs a command. */
+export function runCommand(settings: Command): CommandOperation {
   const { stdin, timeout, success_codes: codes } = settings;
   return {
     do: "command",
@@ -17,7 +32,7 @@ export function runCommand(settings: PlainObject): CommandOperation {
     // What makes the same is the same work, though its text was edited meanwhile.
     ...(typeof settings.creates === "string" ? { work: `creates ${settings.creates}` } : {}),
     purpose: "run the command",
-    accept: Array.isArray(codes) ? codes.map(Number) : [0],
+    accept: codes ?? [0],
     shown: masker(settings),
   };
 }
@@ -35,7 +50,7 @@ function endOf(text: string): string {
 }
 
 /** The computed attributes: what it printed, unless that is secret, and its status. */
-export function resultOf(settings: PlainObject, answer: CommandAnswer): PlainObject {
+export function resultOf(settings: Secrets, answer: CommandAnswer) {
   const mask = masker(settings);
   // Masked before it is cut: the cut may go through a secret.
   const text = (stream: Buffer) =>

@@ -3,12 +3,18 @@
  */
 import { createHiddenTexts, type HiddenTexts, shortestHidden } from "../../../diagnostics/hidden-texts.ts";
 import { secretForms } from "../../../diagnostics/secret-forms.ts";
-import { isPlainObject, type PlainObject } from "../../../values/plain.ts";
 
 export const mask = "(secret)";
 
-/** What of a command's output may be shown or stored. */
-export function masker(settings: PlainObject): (output: string) => string {
+/** The settings that contain secrets, or that make all output secret. */
+export interface Secrets {
+  readonly sensitive?: boolean | null;
+  readonly secret_environment?: Readonly<Record<string, string | null>> | null;
+  readonly stdin?: string | null;
+}
+
+/** Returns a function that replaces the secrets in a command's output, so that it can be shown or stored. */
+export function masker(settings: Secrets): (output: string) => string {
   if (settings.sensitive === true) return (output) => (output === "" ? "" : "(not shown: it is sensitive)");
   const secrets = secretsOf(settings);
   if (secrets.some((secret) => secret.length < shortestHidden)) {
@@ -28,9 +34,9 @@ function hiding(secrets: readonly string[]): HiddenTexts {
   return hidden;
 }
 
-function secretsOf({ secret_environment: variables, stdin }: PlainObject): readonly string[] {
-  const values = isPlainObject(variables) ? Object.values(variables) : [];
+function secretsOf({ secret_environment: variables, stdin }: Secrets): readonly string[] {
+  const values = Object.values(variables ?? {});
   const lines =
     typeof stdin === "string" ? stdin.split(/\r?\n/).filter(({ length }) => length >= shortestHidden) : [];
-  return [...values, ...lines].filter((value) => typeof value === "string" && value !== "") as string[];
+  return [...values, ...lines].filter((value): value is string => value !== null && value !== "");
 }

@@ -3,7 +3,6 @@
  */
 
 import {
-  type AttributeSchema,
   bool,
   number,
   numberList,
@@ -27,12 +26,13 @@ const badNames = (environment: { readonly [name: string]: unknown }, show: Show)
 export const notEmpty = (text: string): string | undefined =>
   text.trim() === "" ? "must not be empty" : undefined;
 
+/** The declarations that {@link commandSettings} returns. */
+export type CommonCommandSettings = ReturnType<typeof commandSettings>;
+
 /**
  * @param flags of each setting that says what is run: those of a handler's command have no effect of their own
  */
-export const commandSettings = (
-  flags: { readonly hostEffect?: false } = {},
-): Readonly<Record<string, AttributeSchema>> => ({
+export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => ({
   run: string({
     ...flags,
     optional: true,

@@ -1,11 +1,17 @@
 /**
  * @module What a plan calls a command, and what it says of its guards.
  */
-import type { PlainObject } from "../../../values/plain.ts";
-import type { ShownInPlan } from "../../framework/shown.ts";
+
+import type { Displayed } from "../../framework/typed-settings.ts";
+import type { CommandStepSettings } from "./schema.ts";
+import type { CommonCommandSettings } from "./settings.ts";
 
 /** `bin/migrate --up`; of several lines the first, of a script what it is for and its length. */
-export function commandTitle({ run, script, interpreter }: PlainObject): string {
+export function commandTitle({
+  settings: { run, script, interpreter },
+}: {
+  readonly settings: Displayed<CommonCommandSettings>;
+}): string {
   if (typeof run === "string") return shortened(run);
   if (typeof script !== "string") return "";
   const words = Array.isArray(interpreter) ? interpreter.join(" ") : "/bin/sh";
@@ -20,12 +26,14 @@ function shortened(text: string): string {
     : `${first} (and ${rest.length} more ${rest.length === 1 ? "line" : "lines"})`;
 }
 
-/** The guards are asked when it is its turn: what comes before it may decide them. */
-export const shownCommand: ShownInPlan = {
-  condition: ({ creates, unless, only_if }) =>
-    [
-      ...(typeof creates === "string" ? [`unless ${creates} exists`] : []),
-      ...(typeof unless === "string" ? [`unless ${shortened(unless)}`] : []),
-      ...(typeof only_if === "string" ? [`only if ${shortened(only_if)}`] : []),
-    ].join(", "),
-};
+/** Describes the guards. They are evaluated when the step is applied, so earlier steps may change their result. */
+export const describeGuards = ({
+  settings: { creates, unless, only_if },
+}: {
+  readonly settings: Displayed<CommandStepSettings>;
+}): string =>
+  [
+    ...(typeof creates === "string" ? [`unless ${creates} exists`] : []),
+    ...(typeof unless === "string" ? [`unless ${shortened(unless)}`] : []),
+    ...(typeof only_if === "string" ? [`only if ${shortened(only_if)}`] : []),
+  ].join(", ");

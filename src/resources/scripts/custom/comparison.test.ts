@@ -2,7 +2,9 @@ import { expect, test } from "vitest";
 import { comparisonOf } from "./comparison.ts";
 import { parsePath } from "./json-path.ts";
 
-test.each<[string, string[], string, string]>([
+type Mode = "text" | "json" | "json_subset";
+
+test.each<[Mode, string[], string, string]>([
   ["text", [], "on", "on\r\n\n"],
   ["text", [], "é\n", "e\u0301"],
   ["json", [], '{"a":1,"b":2}', '{ "b": 2.0,\n"a": 1 }'],
@@ -16,7 +18,7 @@ test.each<[string, string[], string, string]>([
   expect(comparisonOf({ compare, ignore }).observed(wanted, present)).toBe(wanted);
 });
 
-test.each<[string, string[], string, string, string, string]>([
+test.each<[Mode, string[], string, string, string, string]>([
   ["text", [], "on", "on \n", "on ", "on"],
   ["json", [], "9007199254740993", "9007199254740992", "9007199254740992", "9007199254740993"],
   ["json", [], '{"a": 1}', "broken\n", "broken", '{"a": 1}'],

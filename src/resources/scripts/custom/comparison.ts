@@ -1,13 +1,15 @@
 /**
  * @module Compares a wanted state with a present one, as text or as JSON. Numbers keep all of their digits.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
 import { isJsonArray, isJsonObject, type Json } from "../../../values/json/json-tree.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
 import { oneOf, stringList } from "../../../values/schema/schema.ts";
 import { obstacle } from "../../framework/obstacles.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
+import type { Config, Settings } from "../../framework/typed-settings.ts";
 import { badPath, child, graft, parsePath } from "./json-path.ts";
 
 /** The settings `compare` and `ignore`. @param standard the default of `compare` */
@@ -45,10 +47,12 @@ const asText: Comparison = {
   canonical: trimmed,
 };
 
-/** By the settings `compare` (null: `text`) and `ignore`. A present state that is not JSON differs as a whole. */
-export function comparisonOf({ compare, ignore }: PlainObject): Comparison {
+type ComparisonSettings = ReturnType<typeof comparisonSettings>;
+
+/** Returns the comparison that `compare` and `ignore` select. A present state that is not JSON differs as a whole. */
+export function comparisonOf({ compare, ignore }: Settings<ComparisonSettings>): Comparison {
   if (compare !== "json" && compare !== "json_subset") return asText;
-  const paths = stringsOf(ignore).map((path) => parsePath(path)!);
+  const paths = ignore.map((path) => parsePath(path)!);
   const withIgnored = (target: Json, source: Json | undefined): string =>
     jsonText(paths.reduce<Json | undefined>((json, path) => graft(json, source, path), target) ?? null);
   return {
@@ -90,9 +94,16 @@ function merged(have: Json | undefined, want: Json): Json {
   return { ...have, ...Object.fromEntries(members) };
 }
 
-/** @param setting the one with the wanted state */
-export function checkComparison(config: PlainObject, setting: string): readonly Diagnostic[] {
-  const compare = config.compare ?? "text";
+/**
+ * Checks that the comparison fits the desired state.
+ *
+ * @param setting the name of the setting that contains the desired state
+ */
+export function checkComparison<N extends string>(
+  config: Config<ComparisonSettings> & { readonly [K in NoInfer<N>]: MaybeUnknown<string | null> },
+  setting: N,
+): readonly Diagnostic[] {
+  const { compare } = config;
   if (compare === "text") {
     return stringsOf(config.ignore).length === 0
       ? []

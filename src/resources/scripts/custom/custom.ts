@@ -7,31 +7,43 @@
  *
  * Reported in saltstack/salt#15350.
  */
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+
 import { quoted } from "../../../diagnostics/quoted.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { Show } from "../../../values/schema/schema.ts";
 import { needsNamed } from "../../framework/accounts/settings.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
-import { guarded, obstacle } from "../../framework/obstacles.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import { obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
+import { entriesOf, knownSettings } from "../../framework/plain-settings.ts";
 import type { Found } from "../../framework/reading.ts";
+import type { ApplyRequest, Problems, ValidateRequest } from "../../framework/step-definition.ts";
+import type { Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
 import { invocation } from "../command/invocation.ts";
-import { runCommand } from "../command/operation.ts";
+import { type Command, runCommand } from "../command/operation.ts";
 import { masker } from "../command/secrets.ts";
 import { checkComparison, comparisonOf } from "./comparison.ts";
 import { failedRead, readByScripts, type ScriptResult } from "./read-scripts.ts";
-import { customSchema, scriptSettings } from "./schema.ts";
+import { type CustomSettings, customSettings, scriptSettingNames } from "./schema.ts";
 
 /** What `read` printed; null where the object is absent. */
 type CustomFacts = { readonly printed: string; readonly canonical: string } | null;
 
-export const customKind: StepKind<CustomFacts, PlainObject | null> = {
-  role: "step",
+const readSettings = [
+  "name",
+  "read",
+  "compare",
+  "ignore",
+  "sensitive",
+  "secret_intact",
+  ...scriptSettingNames,
+] as const;
+
+type CustomSubject = Pick<Stored<CustomSettings>, (typeof readSettings)[number]>;
+
+export const customKind = defineStep({
   name: "custom",
-  type: "conn3x_custom",
+  description:
+    "Anything that a script can read, with plan and drift. Scripts are for `/bin/sh` and get `$CONN3X_NAME`; those that change something also get `$CONN3X_WANT` and `$CONN3X_PRESENT`, each up to 100 kB. There are [ten worked cases](../../custom.md). Imported by the name; the next apply is the first to read it.",
   example: `step "default_target" {
   custom {
     name   = "default target"
@@ -40,42 +52,35 @@ export const customKind: StepKind<CustomFacts, PlainObject | null> = {
     update = "systemctl set-default $CONN3X_WANT"
   }
 }`,
-  schema: customSchema,
-  id: nameId,
-  imported: importName,
-  shown: {
-    json: ["want"],
-    removal: (object) => (object.delete === null ? "stays on the host: it has no delete script" : undefined),
+  settings: customSettings,
+  validate: validateScripts,
+  occupies: { id: { from: ["name"], format: ({ settings }) => settings.name } },
+  read: {
+    query: readByScripts<CustomFacts, CustomSubject, Planned<CustomSettings>>({
+      subject: (settings) => knownSettings(settings, readSettings),
+      // An import has no configuration, and so no script. The object counts as present until its first apply reads it.
+      script: (subject) => invocation(asCommand(subject), subject.read ?? ":"),
+      interpret,
+    }),
+    exists: ({ facts }) => facts !== null,
+    values: ({ facts, settings }) => observe(facts, settings),
+    fingerprint: ({ facts }) => facts?.canonical,
+    onFailure: reportReadFailure("object"),
   },
-  check: checkCustom,
-  facts: readByScripts({
-    settings: [
-      "name",
-      "read",
-      "compare",
-      "ignore",
-      "sensitive",
-      "secret_intact",
-      ...Object.keys(scriptSettings),
-    ],
-    // An import gets no configuration, so no script: the object counts as present until its first apply reads it.
-    script: (settings) => invocation(asCommand(settings), String(settings.read ?? ":")),
-    interpret,
-  }),
-  isOurs: (facts) => facts !== null,
-  observe,
-  fingerprint: (facts) => facts?.canonical,
-  explainMismatch,
-  needs: (object) => needsNamed(object, "user", "user"),
-  ...guarded<CustomFacts>({
-    noun: "object",
-    operate,
-    remove: (prior, facts) =>
-      facts === null || prior.delete === null ? [] : [run(prior, "delete", "", facts.printed)],
-  }),
-};
+  plan: { needs: ({ planned }) => needsNamed(planned, "user", "user") },
+  apply: createOrUpdate,
+  delete: ({ prior, facts }) =>
+    facts === null || prior.delete === null ? [] : [run(prior, "delete", "", facts.printed)],
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  display: {
+    json: ["want"],
+    removal: ({ settings }) =>
+      settings.delete === null ? "stays on the host: it has no delete script" : undefined,
+  },
+  execution: { explainMismatch: ({ settings, after, show }) => explainMismatch(settings, after, show) },
+});
 
-function checkCustom(config: PlainObject): readonly Diagnostic[] {
+function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems {
   if (config.create === null && config.update === null)
     return [
       obstacle(
@@ -105,21 +110,21 @@ function checkCustom(config: PlainObject): readonly Diagnostic[] {
 /** Linux starts no program with a variable of more than 128 KiB: execve(2). */
 const largestVariable = 100_000;
 
-/** The object as the settings of a command. */
-function asCommand(object: PlainObject, states: Readonly<Record<string, string>> = {}): PlainObject {
+/** Returns the command that runs one of the object's scripts. @param states further environment variables */
+function asCommand(subject: CustomSubject, states: Readonly<Record<string, string>> = {}): Command {
+  const { name, environment, secret_environment, cwd, user, timeout, sensitive, secret_intact } = subject;
   const variables = Object.entries(states).filter(([, text]) => Buffer.byteLength(text) <= largestVariable);
   return {
-    ...object,
-    sensitive: object.sensitive === true || typeof object.secret_intact === "boolean",
-    environment: Object.fromEntries([
-      ...entriesOf(object.environment),
-      ["CONN3X_NAME", object.name],
-      ...variables,
-    ]),
+    secret_environment,
+    cwd,
+    user,
+    timeout,
+    sensitive: sensitive === true || secret_intact !== null,
+    environment: Object.fromEntries([...entriesOf(environment), ["CONN3X_NAME", name], ...variables]),
   };
 }
 
-function interpret(result: ScriptResult, settings: PlainObject): Found<CustomFacts> {
+function interpret(result: ScriptResult, settings: CustomSubject): Found<CustomFacts> {
   const { status, stdout: printed } = result;
   if (status === 1) return { state: "present", facts: null };
   if (status !== 0) return failedRead("read", result, asCommand(settings));
@@ -131,44 +136,49 @@ function interpret(result: ScriptResult, settings: PlainObject): Found<CustomFac
   return { state: "present", facts: { printed, canonical: comparisonOf(settings).canonical(printed) } };
 }
 
-function observe(facts: CustomFacts, object: PlainObject): PlainObject {
-  const wanted = object.want ?? object.secret_want;
-  if (facts === null || typeof wanted !== "string") return object;
-  const seen = comparisonOf(object).observed(wanted, facts.printed);
-  if (object.want === null) return { ...object, secret_intact: seen === wanted };
-  return seen === wanted ? object : { ...object, want: masker(object)(seen) };
+function observe(facts: CustomFacts, settings: Stored<CustomSettings>): SomeValues<CustomSettings> {
+  const wanted = settings.want ?? settings.secret_want;
+  if (facts === null || wanted === null) return {};
+  const seen = comparisonOf(settings).observed(wanted, facts.printed);
+  if (settings.want === null) return { secret_intact: seen === wanted };
+  return seen === wanted ? {} : { want: masker(settings)(seen) };
 }
 
-function operate(want: PlainObject, facts: CustomFacts): readonly Operation[] {
-  const wanted = want.want ?? want.secret_want;
-  if (facts === null)
-    return [run(want, want.create === null ? "update" : "create", String(wanted ?? ""), "")];
-  const { observed, written } = comparisonOf(want);
-  if (typeof wanted !== "string" || observed(wanted, facts.printed) === wanted) return [];
+function createOrUpdate({ desired, facts }: ApplyRequest<CustomSettings, CustomFacts>): readonly Operation[] {
+  const wanted = desired.want ?? desired.secret_want;
+  if (facts === null) return [run(desired, desired.create === null ? "update" : "create", wanted ?? "", "")];
+  const { observed, written } = comparisonOf(desired);
+  if (wanted === null || observed(wanted, facts.printed) === wanted) return [];
   return [
-    run(want, want.update === null ? "create" : "update", written(wanted, facts.printed), facts.printed),
+    run(
+      desired,
+      desired.update === null ? "create" : "update",
+      written(wanted, facts.printed),
+      facts.printed,
+    ),
   ];
 }
 
 function run(
-  object: PlainObject,
+  settings: Stored<CustomSettings>,
   action: "create" | "update" | "delete",
   wanted: string,
   present: string,
 ): Operation {
-  const command = { ...object, run: object[action]! };
+  const text = { run: settings[action] };
   const states = { CONN3X_WANT: wanted, CONN3X_PRESENT: present.replace(/\n$/, "") };
   return {
-    ...runCommand(asCommand(command, states)),
+    ...runCommand({ ...asCommand(settings, states), ...text }),
     // The states are contents of the host, which no log shows.
-    written: runCommand(asCommand(command)).written,
+    written: runCommand({ ...asCommand(settings), ...text }).written,
     stdin: Buffer.from(action === "delete" ? present : wanted),
     purpose: `run the ${action} script`,
   };
 }
 
-function explainMismatch(want: PlainObject, after: Found<CustomFacts>, show: Show): string {
+function explainMismatch(settings: Stored<CustomSettings>, after: Found<CustomFacts>, show: Show): string {
   const rule = "After create and update, read has to end with status 0 and print what is wanted.";
-  if (after.state !== "present" || after.facts === null || want.want === null) return rule;
-  return `${rule}${show(` It printed ${quoted(String(observe(after.facts, want).want).slice(0, 500))}.`)}`;
+  if (after.state !== "present" || after.facts === null || settings.want === null) return rule;
+  const printed = observe(after.facts, settings).want ?? settings.want;
+  return `${rule}${show(` It printed ${quoted(printed.slice(0, 500))}.`)}`;
 }

@@ -3,12 +3,12 @@
  */
 
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain.ts";
 import { notKnownYet } from "../../framework/obstacles.ts";
-import { knownSettings } from "../../framework/plain-settings.ts";
 import { AnswerError, type FactQuery, type Found } from "../../framework/reading.ts";
 import { askRecords, parseRecords } from "../../framework/sections.ts";
-import { masker } from "../command/secrets.ts";
+import { masker, type Secrets } from "../command/secrets.ts";
+import readFunction from "./read-scripts.sh";
 
 export interface ScriptResult {
   readonly status: number;
@@ -16,36 +16,35 @@ export interface ScriptResult {
   readonly stderr: string;
 }
 
-interface Reader<F> {
-  /** Names of the settings that the other two get; objects in which these are equal are read once. */
-  readonly settings: readonly string[];
-  /** Text for `/bin/sh`. */
-  readonly script: (settings: PlainObject) => string;
-  readonly interpret: (result: ScriptResult, settings: PlainObject) => Found<F>;
+/** The settings that a read script depends on. Objects in which they are equal are read once. */
+export type ScriptSubject = { readonly timeout: number | null; readonly user?: string | null };
+
+interface Reader<F, Q, O> {
+  /** Returns the subject, or null while one of its settings is unknown. */
+  readonly subject: (settings: O) => Q | null;
+  /** Returns the text for `/bin/sh`. */
+  readonly script: (subject: Q) => string;
+  readonly interpret: (result: ScriptResult, subject: Q) => Found<F>;
 }
 
 /** Seconds for a read where `timeout` is not set. */
 export const readTimeout = 20;
 
-const defineRead = script`c3x_read() {
-  c3x_section stdout
-  { c3x_errors=$(eval "set --; $1" 2>&1 >&3 3>&- </dev/null); c3x_status=$?; } 3>&1
-  c3x_section status "$c3x_status"; c3x_section stderr "$c3x_errors"
-}`;
-
 /** Another user gets a pipe of its own: a process of theirs that kept ours could write into the answers of later objects. */
-const isolation = ({ user }: PlainObject): Script => raw(typeof user === "string" ? " | cat" : "");
+const isolation = ({ user }: ScriptSubject): Script => raw(typeof user === "string" ? " | cat" : "");
 
-export const readByScripts = <F>(reader: Reader<F>): FactQuery<F, PlainObject | null> => ({
-  subject: (object) => knownSettings(object, [...reader.settings, "timeout"]),
+export const readByScripts = <F, Q extends ScriptSubject & Plain, O>(
+  reader: Reader<F, Q, O>,
+): FactQuery<F, Q | null, O> => ({
+  subject: reader.subject,
   ownChannel: (subjects) => ({
-    timeout: Math.max(...subjects.map((subject) => Number(subject?.timeout ?? readTimeout))),
+    timeout: Math.max(...subjects.map((subject) => subject?.timeout ?? readTimeout)),
   }),
   ask(subjects) {
     const reads = subjects.flatMap((subject) =>
-      subject === null ? [] : script`c3x_read ${reader.script(subject)}${isolation(subject)}`,
+      subject === null ? [] : script`c3x_run_read_script ${reader.script(subject)}${isolation(subject)}`,
     );
-    return reads.length === 0 ? raw("") : askRecords(reads, defineRead);
+    return reads.length === 0 ? raw("") : askRecords(reads, raw(readFunction));
   },
   parse(answer, subjects) {
     const results = parseResults(answer, subjects.filter((subject) => subject !== null).length).values();
@@ -68,11 +67,7 @@ function parseResults(answer: Buffer, count: number): readonly ScriptResult[] {
 }
 
 /** The result of a read that failed, with the last lines of its errors and without the secrets of `settings`. */
-export function failedRead(
-  what: string,
-  { status, stderr }: ScriptResult,
-  settings: PlainObject,
-): Found<never> {
+export function failedRead(what: string, { status, stderr }: ScriptResult, settings: Secrets): Found<never> {
   const errors = masker(settings)(stderr).trim().split("\n").slice(-3).join("; ").replace(/\.$/, "");
   return {
     state: "unreadable",

@@ -10,47 +10,50 @@
 import { BigFloat } from "../../../values/big-float.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
 import { isJsonArray, isJsonObject, type Json } from "../../../values/json/json-tree.ts";
-import { type Plain, type PlainObject, toPlain } from "../../../values/plain.ts";
+import { type Plain, toPlain } from "../../../values/plain.ts";
 import { dynamic, string } from "../../../values/schema/schema.ts";
 import { numberValue } from "../../../values/value.ts";
 import { needsNamed } from "../../framework/accounts/settings.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { guarded } from "../../framework/obstacles.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import { knownSettings } from "../../framework/plain-settings.ts";
 import type { Found } from "../../framework/reading.ts";
 import { runsWhenChanged } from "../../framework/run-condition.ts";
-import { hostResource } from "../../framework/settings.ts";
 import { stepTriggers } from "../../framework/triggers.ts";
+import type { Planned, Stored } from "../../framework/typed-settings.ts";
 import { invocation } from "../command/invocation.ts";
 import { masker } from "../command/secrets.ts";
 import { notEmpty } from "../command/settings.ts";
 import { failedRead, readByScripts, type ScriptResult } from "../custom/read-scripts.ts";
-import { scriptSettings } from "../custom/schema.ts";
+import { scriptSettingNames, scriptSettings } from "../custom/schema.ts";
 
-const schema = hostResource(
-  "Facts of your own, from a script that prints JSON. They are first known when the step has been applied, so that earlier steps can install what the script needs; from then on each refresh reads them again, and keeps the stored ones if that fails.",
-  {
-    read: string({
-      required: true,
-      describe:
-        "Script for `/bin/sh` that prints one JSON value. Every plan runs it, so it must change nothing.",
-      check: notEmpty,
-    }),
-    ...scriptSettings,
-    triggers: stepTriggers,
-    facts: dynamic({
-      computed: true,
-      observed: true,
-      volatile: true,
-      reveals: ["read", "environment"],
-      describe: "What the script printed, decoded.",
-    }),
-  },
-);
+type CustomFactsSettings = typeof customFactsSettings;
 
-export const customFactsKind: StepKind<Plain, PlainObject | null> = {
-  role: "step",
+const customFactsSettings = {
+  read: string({
+    required: true,
+    describe:
+      "Script for `/bin/sh` that prints one JSON value. Every plan runs it, so it must change nothing.",
+    check: notEmpty,
+  }),
+  ...scriptSettings,
+  triggers: stepTriggers,
+  facts: dynamic({
+    computed: true,
+    observed: true,
+    volatile: true,
+    reveals: ["read", "environment"],
+    describe: "What the script printed, decoded.",
+  }),
+};
+
+const readSettings = ["read", ...scriptSettingNames] as const;
+
+type FactsSubject = Pick<Stored<CustomFactsSettings>, (typeof readSettings)[number]>;
+
+export const customFactsKind = defineStep({
   name: "custom_facts",
-  type: "conn3x_custom_facts",
+  description:
+    "Facts of your own, from a script that prints JSON. They are first known when the step has been applied, so that earlier steps can install what the script needs; from then on each refresh reads them again, and keeps the stored ones if that fails.",
   example: `step "site" {
   custom_facts {
     read = "cat /etc/site.json"
@@ -63,21 +66,26 @@ step "motd" {
     content = "Rack \${step.site.facts.rack}\\n"
   }
 }`,
-  schema,
-  id: { from: [], of: () => "custom_facts" },
-  facts: readByScripts({
-    settings: ["read", ...Object.keys(scriptSettings)],
-    script: (settings) => invocation(settings, String(settings.read)),
-    interpret,
-  }),
-  observe: (facts, object) => ({ ...object, facts }),
-  isThere: () => false,
-  needs: (object) => needsNamed(object, "user", "user"),
-  plan: runsWhenChanged(schema, ["facts"]).plan,
-  ...guarded<Plain>({ noun: "facts", operate: () => [], remove: () => [] }),
-};
+  settings: customFactsSettings,
+  occupies: { id: { from: [], format: () => "custom_facts" } },
+  read: {
+    query: readByScripts<Plain, FactsSubject, Planned<CustomFactsSettings>>({
+      subject: (settings) => knownSettings(settings, readSettings),
+      script: (subject) => invocation(subject, subject.read ?? ":"),
+      interpret,
+    }),
+    values: ({ facts }) => ({ facts }),
+    isPresent: () => false,
+    onFailure: reportReadFailure("facts"),
+  },
+  plan: {
+    modify: runsWhenChanged(customFactsSettings, ["facts"]).modifyPlan,
+    needs: ({ planned }) => needsNamed(planned, "user", "user"),
+  },
+  apply: () => [],
+});
 
-function interpret(result: ScriptResult, settings: PlainObject): Found<Plain> {
+function interpret(result: ScriptResult, settings: FactsSubject): Found<Plain> {
   if (result.status !== 0) return failedRead("read", result, settings);
   const json = tryParseJson(result.stdout);
   return json === undefined

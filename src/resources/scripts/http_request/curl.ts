@@ -1,12 +1,14 @@
 /**
  * @module Requests by the host's curl(1). URL, headers and body reach it through pipes: none is an argument or in a file.
  */
+
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { squattedTest } from "../../../host/shell/walk/squatted-test.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { printHeld } from "../../framework/paths/held.ts";
 import { checkAuthorityFiles, checkOwnedPath } from "../../framework/paths/owned-inputs.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
+import type { Stored } from "../../framework/typed-settings.ts";
+import type { HttpRequestSettings } from "./schema.ts";
 
 export interface Request {
   readonly method: string;
@@ -23,10 +25,12 @@ export const curlSettings = [
   "unix_socket",
   "ca_file",
   "insecure",
-];
+] as const;
+
+type CurlSettings = Pick<Stored<HttpRequestSettings>, (typeof curlSettings)[number]>;
 
 /** Prints the body of the response, a line feed, and its status. */
-export const curl = (settings: PlainObject, request: Request): Script =>
+export const curl = (settings: CurlSettings, request: Request): Script =>
   script`command -v curl >/dev/null 2>&1 || { echo 'the host has no curl: install it in an earlier step' >&2; exit 127; }
 ${requireTrustedPaths(settings)}
 ${withHeadersOf(
@@ -35,7 +39,7 @@ ${withHeadersOf(
 )}`;
 
 /** Whoever controls the socket or the trusted certificates receives the request with its secrets, and chooses the response. */
-const requireTrustedPaths = ({ unix_socket: socket, ca_file: authorities, insecure }: PlainObject): Script =>
+const requireTrustedPaths = ({ unix_socket: socket, ca_file: authorities, insecure }: CurlSettings): Script =>
   lines([
     ...(typeof socket === "string" ? [script`${checkOwnedPath(socket)} || exit`] : []),
     ...(typeof authorities === "string" && insecure !== true
@@ -51,7 +55,7 @@ const requireUnsquatted = script`${squattedTest}
  * Runs the request with the file's content on descriptor 4. By name, curl would follow a user's link and send the lines of
  * `/etc/shadow`; and without the file some versions only warn and go on, which many servers answer with 404: "absent".
  */
-const withHeadersOf = (file: Plain | undefined, request: Script): Script =>
+const withHeadersOf = (file: string | null, request: Script): Script =>
   typeof file === "string"
     ? script`c3x_headers=$( ${printHeld(file, true, "", raw("cat"), requireUnsquatted)} 2>/dev/null) ||
   { echo 'headers_file cannot be read: write it in an earlier step, where no other user can create or replace it' >&2; exit 26; }
@@ -60,7 +64,7 @@ printf '%s\n' "$c3x_headers" | { ${request}; } 4<&0`
 
 /** Fails with the response unless its status is 2xx. */
 export const curlOrFail = (
-  settings: PlainObject,
+  settings: CurlSettings,
   request: Request,
 ): Script => script`c3x_response=$(${curl(settings, request)}) || exit
 c3x_status=\${c3x_response##*[!0-9]}
@@ -68,7 +72,7 @@ case $c3x_status in 2??) exit 0 ;; esac
 printf '%sHTTP status %s\n' "\${c3x_response%???}" "$c3x_status" >&2
 exit 22`;
 
-function configuration(settings: PlainObject, { method, url, body }: Request): string {
+function configuration(settings: CurlSettings, { method, url, body }: Request): string {
   const isText = settings.compare === "text";
   const headers = [
     ["Accept", isText ? "*/*" : "application/json"],
@@ -92,5 +96,5 @@ function configuration(settings: PlainObject, { method, url, body }: Request): s
 }
 
 /** A line as `--config` reads it; none for a setting that is not set. */
-const option = (name: string, value: Plain | undefined): string =>
+const option = (name: string, value: string | null): string =>
   typeof value === "string" ? `${name} = "${value.replace(/["\\]/g, "\\$&").replaceAll("\n", "\\n")}"\n` : "";

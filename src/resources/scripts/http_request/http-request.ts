@@ -7,74 +7,75 @@
  *
  * Reported in ansible/ansible#18935, #84386.
  */
+
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { Show } from "../../../values/schema/schema.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { guarded } from "../../framework/obstacles.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
+import { entriesOf, knownSettings } from "../../framework/plain-settings.ts";
 import type { Found } from "../../framework/reading.ts";
-import { masker } from "../command/secrets.ts";
+import type { ApplyRequest } from "../../framework/step-definition.ts";
+import { ignored, type Planned, type Stored } from "../../framework/typed-settings.ts";
+import { masker, type Secrets } from "../command/secrets.ts";
 import { checkComparison, comparisonOf } from "../custom/comparison.ts";
 import { child, parsePath } from "../custom/json-path.ts";
 import { failedRead, readByScripts, readTimeout, type ScriptResult } from "../custom/read-scripts.ts";
 import { curl, curlOrFail, curlSettings, type Request } from "./curl.ts";
-import { httpRequestSchema, standardComparison } from "./schema.ts";
+import { type HttpRequestSettings, httpRequestSettings } from "./schema.ts";
 
 /** The object as the server returned it; null where it is absent. */
 type Present = string | null;
 
-export const httpRequestKind: StepKind<Present, PlainObject | null> = {
-  role: "step",
+const readSettings = ["url", "select", "sensitive", ...curlSettings, "timeout"] as const;
+
+type HttpSubject = Pick<Stored<HttpRequestSettings>, (typeof readSettings)[number]>;
+
+export const httpRequestKind = defineStep({
   name: "http_request",
-  type: "conn3x_http_request",
+  description:
+    "An object in an HTTP API, as seen from the host. It is read with `GET`, written only when it differs, and removed with `DELETE`; status 404 or 410 means that it is absent. The host needs `curl`. Redirections are not followed.",
   example: `step "checkout_flag" {
   http_request {
     url  = "http://localhost:8080/flags/checkout"
     body = jsonencode({ enabled = true, percent = 25 })
   }
 }`,
-  schema: httpRequestSchema,
-  id: {
-    from: ["url", "unix_socket", "select"],
-    of: ({ url, unix_socket: socket, select }) =>
-      `${url}${select ? ` (${select})` : ""}${socket ? ` at ${socket}` : ""}`,
+  settings: httpRequestSettings,
+  validate: ({ config }) => checkComparison(config, "body"),
+  occupies: {
+    id: {
+      from: ["url", "unix_socket", "select"],
+      format: ({ settings: { url, unix_socket: socket, select } }) =>
+        `${url}${select ? ` (${select})` : ""}${socket ? ` at ${socket}` : ""}`,
+    },
   },
-  imported: (identity) => ({ url: identity.slice(1) }),
-  shown: { json: ["body"] },
-  check: (config) => checkComparison(withComparison(config), "body"),
-  facts: readByScripts({
-    settings: ["url", "select", "sensitive", ...curlSettings],
-    script: (settings) => curl(settings, { method: "GET", url: String(settings.url) }).text,
-    interpret,
-  }),
-  isOurs: (present) => present !== null,
-  observe,
-  explainMismatch,
-  ...guarded<Present>({
-    noun: "object",
-    operate,
-    remove: (prior, present) =>
-      present === null ? [] : [send(prior, { method: "DELETE", url: String(prior.url) })],
-  }),
-};
-
-const withComparison = (object: PlainObject): PlainObject => ({
-  ...object,
-  compare: object.compare ?? standardComparison,
+  read: {
+    query: readByScripts<Present, HttpSubject, Planned<HttpRequestSettings>>({
+      subject: (settings) => knownSettings(settings, readSettings),
+      script: (subject) => curl(subject, { method: "GET", url: subject.url }).text,
+      interpret,
+    }),
+    exists: ({ facts }) => facts !== null,
+    values: ({ facts, settings }) => (facts === null ? {} : { body: observedBody(facts, settings) }),
+    onFailure: reportReadFailure("object"),
+  },
+  apply: writeObject,
+  delete: ({ prior, facts }) => (facts === null ? [] : [send(prior, { method: "DELETE", url: prior.url })]),
+  import: { parse: ({ id }) => ({ url: id.slice(1) }) },
+  display: { json: ["body"] },
+  execution: { explainMismatch: ({ settings, after, show }) => explainMismatch(settings, after, show) },
 });
 
 /** The secrets as a command has them. Servers quote a token without its scheme. */
-const secretsOf = ({ sensitive = null, secret_headers: headers }: PlainObject): PlainObject => ({
+const secretsOf = ({ sensitive, secret_headers: headers }: HttpSubject): Secrets => ({
   sensitive,
   secret_environment: Object.fromEntries(
     entriesOf(headers).map(([name, value]) => [name, value.replace(/^(?:Bearer|Basic|Token) /i, "")]),
   ),
 });
 
-function interpret(result: ScriptResult, settings: PlainObject): Found<Present> {
+function interpret(result: ScriptResult, settings: HttpSubject): Found<Present> {
   if (result.status !== 0) return failedRead("the request", result, secretsOf(settings));
   const end = result.stdout.lastIndexOf("\n");
   const [body, status] = [result.stdout.slice(0, end), Number(result.stdout.slice(end + 1))];
@@ -98,41 +99,41 @@ function interpret(result: ScriptResult, settings: PlainObject): Found<Present> 
   };
 }
 
-function observe(present: Present, object: PlainObject): PlainObject {
-  if (present === null) return object;
-  const { body } = object;
-  const seen =
-    typeof body === "string" ? comparisonOf(withComparison(object)).observed(body, present) : present;
-  return seen === body ? object : { ...object, body: masker(secretsOf(object))(seen) };
+function observedBody(present: string, settings: Stored<HttpRequestSettings>): string {
+  const { body } = settings;
+  const seen = body === null ? present : comparisonOf(settings).observed(body, present);
+  return seen === body ? seen : masker(secretsOf(settings))(seen);
 }
 
-function operate(want: PlainObject, present: Present): readonly Operation[] {
-  const { body, create_url: collection } = want;
-  if (typeof body !== "string") return [];
-  const [url, method] = [String(want.url), String(want.method ?? "PUT")];
+function writeObject({
+  desired,
+  facts: present,
+}: ApplyRequest<HttpRequestSettings, Present>): readonly Operation[] {
+  const { url, body, create_url: collection } = desired;
+  if (body === ignored) return [];
+  const method = desired.method ?? "PUT";
   if (present === null) {
-    const creating = want.create_method ?? (collection === null ? method : "POST");
-    return [send(want, { method: String(creating), url: String(collection ?? url), body })];
+    const creating = desired.create_method ?? (collection === null ? method : "POST");
+    return [send(desired, { method: creating, url: collection ?? url, body })];
   }
-  const settings = withComparison(want);
-  if (comparisonOf(settings).observed(body, present) === body) return [];
-  const sendsOthers = method === "PUT" || settings.compare === "text";
-  const { written } = comparisonOf(sendsOthers ? settings : { ...settings, compare: "json" });
-  return [send(want, { method, url, body: written(body, present) })];
+  if (comparisonOf(desired).observed(body, present) === body) return [];
+  const sendsOthers = method === "PUT" || desired.compare === "text";
+  const { written } = comparisonOf(sendsOthers ? desired : { ...desired, compare: "json" });
+  return [send(desired, { method, url, body: written(body, present) })];
 }
 
-const send = (object: PlainObject, request: Request): Operation => ({
+const send = (settings: HttpSubject, request: Request): Operation => ({
   do: "command",
-  script: curlOrFail(object, request).text,
+  script: curlOrFail(settings, request).text,
   written: `${request.method} ${request.url}`,
   purpose: `send the ${request.method} request`,
-  timeout: Number(object.timeout ?? readTimeout),
+  timeout: settings.timeout ?? readTimeout,
   accept: [0],
-  shown: masker(secretsOf(object)),
+  shown: masker(secretsOf(settings)),
 });
 
-function explainMismatch(want: PlainObject, after: Found<Present>, show: Show): string {
+function explainMismatch(settings: Stored<HttpRequestSettings>, after: Found<Present>, show: Show): string {
   if (after.state !== "present" || after.facts === null) return "url has to be where GET returns the object.";
-  const returned = quoted(String(observe(after.facts, want).body).slice(0, 500));
+  const returned = quoted(observedBody(after.facts, settings).slice(0, 500));
   return `Name in ignore what the server rewrites or does not return, and set select if it wraps the object.${show(` It returned ${returned}.`)}`;
 }

@@ -41,7 +41,7 @@ handler "reload" {
   schema: serviceActionSchema,
   id: { from: ["name"], of: (object) => String(object.name) },
   title: ({ name, action }) => `${name} ${action === "reload" ? "reload" : "restart"}`,
-  plan: runAgainOnTriggers,
+  plan: (diff, localFiles) => runAgainOnTriggers({ diff: diff as never, localFiles, localTree: undefined }),
   renewal: ({ name, action }) => ({
     what: runningService(String(name)),
     wholly: action !== "reload",

@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { present, testObject } from "../../framework/testing/test-object.ts";
+import { assertKind } from "./assert.ts";
+
+const apply = (condition: boolean, message: string | null) =>
+  assertKind.operate(testObject(assertKind, { condition, message }), present(null));
+
+test("does nothing if the condition is true", () => {
+  expect(apply(true, "Too little memory.")).toEqual([]);
+});
+
+test.each([
+  ["Too little memory.", "Too little memory."],
+  [null, "The condition is false."],
+])("stops the host with the message %j if the condition is false", (message, detail) => {
+  expect(apply(false, message)).toMatchObject([{ do: "refuse", code: "assertion-failed", detail }]);
+});
+
+test("sends no query to the host", () => {
+  expect(assertKind.facts.ask([null]).text).toBe("");
+});

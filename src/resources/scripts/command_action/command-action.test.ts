@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { commandActionKind as kind } from "./command-action.ts";
+
+test("runs the command with its input, time limit and accepted statuses", () => {
+  const settings = { run: "newaliases", stdin: "in", timeout: 5, success_codes: [0, 3] };
+  expect(kind.run(testObject(kind, settings))).toMatchObject([
+    {
+      do: "command",
+      script: expect.stringMatching(/\nnewaliases$/),
+      stdin: Buffer.from("in"),
+      timeout: 5,
+      accept: [0, 3],
+    },
+  ]);
+});
+
+test.each([
+  // A pipe would take standard input away from the script.
+  [null, /\necho hi$/],
+  [["/bin/sh"], /'echo hi' \| \/bin\/sh$/],
+])("pipes a script to the interpreter %j only if the setting is set", (interpreter, expected) => {
+  expect(kind.run(testObject(kind, { script: "echo hi", interpreter }))).toMatchObject([
+    { script: expect.stringMatching(expected) },
+  ]);
+});
+
+test("requires run or script", () => {
+  expect(kind.check!(testObject(kind, {}))).toMatchObject([{ code: "missing-argument" }]);
+});

@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { customKind as kind } from "./custom.ts";
+
+const object = (settings: PlainObject = {}) =>
+  testObject(kind, {
+    name: "target",
+    read: "get",
+    want: "multi-user",
+    create: "add",
+    update: "set",
+    ...settings,
+  });
+
+const read = (stdout: string, status: number) =>
+  kind.facts.parse(answerOf({ stdout, status: String(status), stderr: "" }), [
+    kind.facts.subject(object()),
+  ])[0]!;
+
+test.each([
+  ["multi-user\n", 0, []],
+  ["graphical\n", 0, [{ purpose: "run the update script", stdin: Buffer.from("multi-user") }]],
+  ["", 1, [{ purpose: "run the create script" }]],
+  // POSIX shells exit with 127 if a command is missing, which does not mean that the object is absent.
+  ["", 127, [{ do: "refuse" }]],
+])("chooses the script if read prints %j and exits with %i", (stdout, status, operations) => {
+  expect(kind.operate(object(), read(stdout, status))).toMatchObject(operations);
+});
+
+test("leaves an externally managed state as it is", () => {
+  const desired = object({ want: null, drift: { mode: null, ignore: ["want"] } });
+  expect(kind.operate(desired, read("graphical\n", 0), object())).toEqual([]);
+});
+
+test("deletes the object only if there is a delete script", () => {
+  expect(kind.remove(object(), read("multi-user\n", 0))).toEqual([]);
+  expect(kind.remove(object({ delete: "drop" }), read("multi-user\n", 0))).toMatchObject([
+    { purpose: "run the delete script" },
+  ]);
+});

@@ -1,0 +1,9 @@
+# Runs a user's read script. It needs c3x_section.
+
+# c3x_run_read_script TEXT
+# Runs TEXT in a subshell, without arguments or input, and prints the sections "stdout", "status" and "stderr".
+c3x_run_read_script() {
+  c3x_section stdout
+  { c3x_errors=$(eval "set --; $1" 2>&1 >&3 3>&- </dev/null); c3x_status=$?; } 3>&1
+  c3x_section status "$c3x_status"; c3x_section stderr "$c3x_errors"
+}

@@ -1,0 +1,33 @@
+import { expect, test } from "vitest";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { customFactsKind as kind } from "./custom-facts.ts";
+
+const object = testObject(kind, {
+  read: "cat /etc/site.json",
+  secret_environment: { TOKEN: "hunter2hunter2" },
+});
+
+const read = (stdout: string, status = "0", stderr = "") =>
+  kind.facts.parse(answerOf({ stdout, status, stderr }), [kind.facts.subject(object)])[0]!;
+
+test("decodes the JSON that the script prints", () => {
+  const facts = { rack: 12, roles: ["db"], spare: null };
+  expect(read('{"rack": 12, "roles": ["db"], "spare": null}\n')).toEqual({ state: "present", facts });
+  expect(kind.observe(facts, object)).toEqual({ ...object, facts });
+});
+
+test("masks secrets in keys and values", () => {
+  expect(read('{"hunter2hunter2": "Bearer hunter2hunter2"}')).toEqual({
+    state: "present",
+    facts: { "(secret)": "Bearer (secret)" },
+  });
+});
+
+test.each([
+  ["prints something other than JSON", "rack=12", "0"],
+  ["prints nothing", "", "0"],
+  ["fails", "{}", "1"],
+])("fails the apply instead of storing empty facts if the script %s", (_, stdout, status) => {
+  expect(kind.operate(object, read(stdout, status))).toMatchObject([{ do: "refuse" }]);
+});

@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { timezoneKind as kind } from "./timezone.ts";
+
+const name = "Europe/Berlin";
+const berlin = testObject(kind, { name });
+const read = (sections: Record<string, string | string[]>) =>
+  kind.facts.parse(answerOf(sections), [name])[0]!;
+const inTokyo = read({
+  [`zone ${name}`]: "../usr/share/zoneinfo/Asia/Tokyo\n",
+  [`recorded ${name}`]: "Asia/Tokyo",
+});
+
+test("reads the zone from the target of /etc/localtime, as localtime(5) describes", () => {
+  expect(inTokyo.state === "present" && kind.observe(inTokyo.facts, berlin).name).toBe("Asia/Tokyo");
+});
+
+test("replaces the link and Debian's /etc/timezone", () => {
+  expect(kind.operate(berlin, inTokyo)).toMatchObject([
+    { script: { text: expect.stringContaining("ln -s -- /usr/share/zoneinfo/Europe/Berlin") } },
+    { do: "put", content: Buffer.from("Europe/Berlin\n") },
+  ]);
+});
+
+test("does not create /etc/timezone on a host without it", () => {
+  expect(kind.operate(berlin, read({ [`zone ${name}`]: name }))).toEqual([]);
+});
+
+test("leaves an externally managed zone as it is", () => {
+  const desired = testObject(kind, { drift: { mode: null, ignore: ["name"] } });
+  expect(kind.operate(desired, inTokyo, berlin)).toEqual([]);
+});
+
+test("refuses a zone that the host does not have, and keeps a likely misspelling in the plan", () => {
+  const found = read({ [`zone ${name}`]: "UTC", [`choices ${name}`]: ["Europe/Berlim", "UTC"] });
+  expect(kind.operate(berlin, found)).toMatchObject([{ do: "refuse", code: "unknown-time-zone" }]);
+  expect(kind.planCheck!(berlin, found)).toMatchObject([{ code: "unknown-time-zone", lasting: true }]);
+});
