@@ -1,0 +1,68 @@
+# Runs .ci/run, which defines all checks and tests. This file only provides a Debian system for it.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+    inputs:
+      all:
+        description: Include the exhaustive tests
+        type: boolean
+        default: false
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    container:
+      # Debian 12 with Git and the oldest supported major version of Node.js.
+      image: node:20-bookworm
+      # The lab boots systemd-nspawn hosts, which need mounts, a network bridge and their own control groups.
+      # --init reaps orphaned processes, so that tests can see that they have ended.
+      options: --privileged --cgroupns=host --init --tmpfs /run:exec,dev,suid,mode=755 --shm-size=1g
+      volumes:
+        # The lab's hosts are overlays on this directory, so it should not be on the container's own overlay.
+        - /var/cache/conn3x-lab
+        - /lib/modules:/lib/modules:ro
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+
+      - name: Prepare the container
+        run: |
+          # The checkout belongs to the runner's user, but root clones it.
+          git config --system --add safe.directory '*'
+          # Ubuntu's kernel restricts the user namespaces of ordinary users. Debian's does not.
+          setting=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
+          [ ! -e "$setting" ] || echo 0 >"$setting"
+          # The container's /dev does not receive the loop devices that the storage tests create later.
+          for minor in $(seq 0 63); do [ -e "/dev/loop$minor" ] || mknod "/dev/loop$minor" b 7 "$minor"; done
+
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: scripts/tofu/go.mod
+          cache: false
+
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+
+      - name: Cache the OpenTofu build
+        uses: actions/cache@v4
+        with:
+          path: ~/.cache/conn3x/tofu-*
+          key: tofu-${{ runner.arch }}-${{ hashFiles('scripts/tofu/go.sum') }}
+
+      - name: Run the checks and tests
+        run: .ci/run ${{ inputs.all && '--all' || '' }}
