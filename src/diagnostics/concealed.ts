@@ -72,7 +72,7 @@ const shortest = 4;
  * Texts on the lines of a range that no message quotes: what is written out in parts that are not shown. A word whose
  * quotes were forgotten, where the range begins, may be of any length.
  */
-export function concealedTexts({ file, start, end, shown }: SourceRange): readonly string[] {
+function concealedTexts({ file, start, end, shown }: SourceRange): readonly string[] {
   if (shown === true) return [];
   const from = file.text.lastIndexOf("\n", start - 1) + 1;
   const lineEnd = file.text.indexOf("\n", Math.max(start, end - 1));

@@ -18,7 +18,7 @@ import type {
 
 const place = { file: new SourceFile("", ""), start: 0, end: 0 } as const;
 
-export const identifiers = fc
+const identifiers = fc
   .oneof(
     {
       weight: 3,

@@ -27,11 +27,7 @@ export interface Outcome {
 }
 
 /** The circuit that the story is about. */
-export function webCircuit(
-  lab: Lab,
-  hosts: readonly LabHost[],
-  greeting: Readonly<Record<string, string>>,
-): string {
+function webCircuit(lab: Lab, hosts: readonly LabHost[], greeting: Readonly<Record<string, string>>): string {
   const entries = hosts.map(
     ({ name, address, hostKey }) => `    ${name} = { address = "${address}", host_key = "${hostKey}" }\n`,
   );

@@ -10,7 +10,7 @@ import type { GivenLists } from "../command-line/option.ts";
 import { collectVariables } from "./variables.ts";
 
 /** The directory of the configuration: `-chdir` has changed to it. */
-export const directory = ".";
+const directory = ".";
 
 export interface ReadConfiguration {
   readonly configuration: Configuration;

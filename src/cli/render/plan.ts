@@ -182,7 +182,7 @@ function hostLines(changes: readonly PlannedChange[], width: number): string[] {
 }
 
 /** `Plan: 0 to create, 1 to update, 1 to replace, 0 to delete, 38 unchanged. Hosts: 1 of 20 change.` */
-export function summary(plan: Plan, colors: Colors): string {
+function summary(plan: Plan, colors: Colors): string {
   const { changes } = plan;
   const count = (action: Action): number =>
     changes.filter(({ decision }) => decision.action === action).length;

@@ -20,11 +20,11 @@ export const onHostRoot = "instances on host";
 export const byOwnKeyRoot = "instances by own key";
 
 /** @param resource its address within the module */
-export const instancesMeant = (resource: string, host: Expression, build: Builder): Expression =>
+const instancesMeant = (resource: string, host: Expression, build: Builder): Expression =>
   build.index(build.index(build.path(onHostRoot), build.string(resource)), host);
 
 /** @param resource its address within the module */
-export const onlyInstancesMeant = (resource: string, build: Builder): Expression =>
+const onlyInstancesMeant = (resource: string, build: Builder): Expression =>
   build.index(build.path(byOwnKeyRoot), build.string(resource));
 
 /** What resolving references to steps needs. */

@@ -100,4 +100,4 @@ export function expectStrings(scanner: JsonScanner, address: string, known: Know
   return list;
 }
 
-export const fromBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "base64"));
+const fromBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "base64"));

@@ -38,7 +38,7 @@ export const backendAt = (location: StateLocation): StateBackend =>
   typeof location === "string" ? fileBackend(location) : location;
 
 /** Keeps what was in a state file beside it, as readable for others as the file and no more. */
-export const backUp = (path: string, content: string | Uint8Array): Promise<void> =>
+const backUp = (path: string, content: string | Uint8Array): Promise<void> =>
   replaceFile(`${path}.backup`, content, { like: path, fresh: 0o600 });
 
 /** The default path of a state, as in OpenTofu's local backend. */

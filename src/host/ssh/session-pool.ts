@@ -162,7 +162,7 @@ const separator = /%.|[\s"'`$\\|&;<>()[\]=,:@]/;
  * Returns the strings that must be masked in messages about a login. A secret in `proxy_command` or `proxy_jump` is split
  * before a program sees it, so each of its words is included too.
  */
-export function sensitiveStrings(login: Login): readonly string[] {
+function sensitiveStrings(login: Login): readonly string[] {
   const settings = [login, ...(login.bastions ?? [])].flatMap((hop) => Object.values(hop));
   const parsed = [login.proxyCommand, login.proxyJump];
   const words = secretParts(parsed.filter(isString)).flatMap((secret) => secret.split(separator));

@@ -212,7 +212,7 @@ function serveSessions(attacker: Attacker, victim: Victim): void {
 }
 
 /** Runs a command of the victim's as a server should: an attacker may come in later. */
-export function runHonestly({ stream }: Channel, command: string): void {
+function runHonestly({ stream }: Channel, command: string): void {
   const child = spawn("/bin/sh", ["-c", command], { stdio: "pipe" });
   child.stdin.on("error", () => {});
   stream.on("data", (chunk: Buffer) => child.stdin.write(chunk));

@@ -31,7 +31,7 @@ const ofRun: LabsOfRun = inject("lab") ?? { why: "this vitest project has no lab
 const worker = Number(process.env.VITEST_POOL_ID) - 1;
 
 /** Why lab tests are skipped in this run; undefined when they are not. */
-export const labUnavailable: string | undefined = "why" in ofRun ? ofRun.why : undefined;
+const labUnavailable: string | undefined = "why" in ofRun ? ofRun.why : undefined;
 
 /** `describe`, skipped where there can be no lab. (With `CI=true` the whole run fails there instead.) */
 export const describeLab = describe.skipIf(labUnavailable !== undefined);

@@ -18,7 +18,7 @@ export interface Concealer {
   hasShort(): boolean;
 }
 
-export const mask = "(secret)";
+const mask = "(secret)";
 
 /** @param standsFor what the text has instead of a secret */
 export function createConcealer(standsFor = mask): Concealer {

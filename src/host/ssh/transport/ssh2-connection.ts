@@ -213,7 +213,7 @@ interface ClientInternals {
  *
  * @param onStream called for both streams of a channel when the host has opened it
  */
-export function watchStreams(
+function watchStreams(
   client: Client,
   onStream: (stream: ClientChannel | ClientChannel["stderr"]) => void,
 ): void {

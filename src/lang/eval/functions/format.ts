@@ -31,7 +31,7 @@ const verbPattern = /^%([ #+0-]*)([1-9]\d*)?(?:\.(\d*))?(?:\[(\d+)\])?(?:([A-Za-
 const widest = 1_000_000;
 
 /** The text, or what is wrong with the format or an argument. */
-export function formatText(format: string, args: readonly Value[]): string | FunctionError {
+function formatText(format: string, args: readonly Value[]): string | FunctionError {
   let result = "";
   let next = 0;
   let used = 0;

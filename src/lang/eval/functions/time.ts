@@ -82,7 +82,7 @@ const units: Readonly<Record<string, bigint>> = {
 };
 
 /** A duration as Go writes it, `-1h30m0.5s`, in nanoseconds: at most 64 bits of them, 292 years. */
-export function parseDuration(value: string): bigint | FunctionError {
+function parseDuration(value: string): bigint | FunctionError {
   const shown = JSON.stringify(value);
   const [, sign, body = ""] = /^([+-]?)(.*)$/s.exec(value)!;
   if (body === "0") return 0n;

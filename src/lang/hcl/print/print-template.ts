@@ -144,4 +144,4 @@ function sameTree(a: unknown, b: unknown): boolean {
 }
 
 /** Returns whether two templates are equal apart from their source ranges. */
-export const sameParts = (a: readonly TemplatePart[], b: readonly TemplatePart[]): boolean => sameTree(a, b);
+const sameParts = (a: readonly TemplatePart[], b: readonly TemplatePart[]): boolean => sameTree(a, b);
