@@ -93,6 +93,13 @@ export default defineConfig({
     globalSetup: ["test/support/bundles.ts"],
     // Many tests wait for a child process, so the core that Vitest leaves free by default would be idle.
     maxWorkers: "100%",
+    // `npm run coverage`. It measures only code that runs in the test process, not the bundles that tests start.
+    coverage: {
+      provider: "v8",
+      include: ["{src,provider}/**/*.ts"],
+      exclude: ["**/*.{test,test-d,test-helper,generated,d}.ts", "**/fixtures/**", "src/!(sdk)/**/testing/**"],
+      reporter: ["text-summary", "html"],
+    },
     sequence: { sequencer: LabFirstSequencer },
     // Keeps transformed modules in node_modules between runs, keyed by their content. `vitest --clearCache` removes them.
     experimental: { fsModuleCache: true },

@@ -1,9 +1,10 @@
-/** `npm run check`: types, lint and format, import graph. Runs them side by side and prints what failed. */
+/** `npm run check`: types, lint and format, unused code, import graph. Runs them side by side and prints what failed. */
 import { spawn } from "node:child_process";
 
 const checks = {
   types: ["tsc", "-p", "."],
   "lint and format": ["biome", "check", "--error-on-warnings", "."],
+  "unused files, exports and dependencies": ["knip", "--no-progress"],
   "imports and exports": [
     "vitest",
     "run",
