@@ -5,7 +5,7 @@
  * Facts that use it set `hidesAnswer: true` and `most: mostOfContents`.
  */
 
-import { lines, type Script, script } from "../../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
 import { largestContent } from "../paths/file-contents.ts";
@@ -13,6 +13,7 @@ import { takePaths } from "../paths/path-facts.ts";
 import { lookAtOne } from "../paths/path-survey.ts";
 import { AnswerError, type Found } from "../reading.ts";
 import type { Sections } from "../sections.ts";
+import printTextFileLibrary from "./print-text-file.sh";
 import { asTextFile, type TextFile } from "./text-file.ts";
 
 /**
@@ -23,12 +24,8 @@ export const textFunction: Script = lines([
   walk,
   held,
   lookAtOne,
-  script`c3x_print_text_file() {
-  c3x_follow=$2 c3x_hashes=n c3x_print_up_to=${largestContent}
-  c3x_section "\${3:-text}"
-  c3x_inspect_path "$1"
-  c3x_print_up_to=
-}`,
+  script`c3x_text_limit=${largestContent}`,
+  raw(printTextFileLibrary),
 ]);
 
 /**

@@ -3,7 +3,7 @@
  * hostile, so no link of theirs is followed.
  */
 
-import { lines, type Script, script } from "../../../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
 import { plainPath } from "../../../../values/host-path.ts";
 import type { MaybeUnknown } from "../../../../values/plain.ts";
 import { string } from "../../../../values/schema/schema.ts";
@@ -20,6 +20,7 @@ import { parseTextFile, textFunction } from "../../../framework/text/read-locate
 import type { TextFile } from "../../../framework/text/text-file.ts";
 import { writeRemainder, writeText } from "../../../framework/text/write.ts";
 import { definite } from "../../../framework/typed-settings.ts";
+import homeFileLibrary from "./home-file.sh";
 
 export interface SshFile extends TextFile {
   /** Undefined where the user or its home does not exist. */
@@ -65,24 +66,6 @@ export const locationSettings = (name: string, system: string) => ({
   }),
 });
 
-/**
- * `c3x_in_home USER PATH` prints `located`, which is `UID:GID:PATH`, and the file. Else it prints `missing` with the home, which
- * is empty without such a user (status 2 of getent(1), or no getent), or `failed` if the lookup did.
- */
-const homeFunction = script`c3x_in_home() {
-  c3x_entry=
-  while IFS= read -r c3x_line || [ -n "$c3x_line" ]; do
-    case $c3x_line in "$1":*) c3x_entry=$c3x_line; break ;; esac
-  done </etc/passwd
-  [ -n "$c3x_entry" ] || c3x_entry=$(getent passwd "$1" 2>/dev/null)
-  case $? in 0 | 2 | 127) ;; *) c3x_section failed; return ;; esac
-  c3x_entry=\${c3x_entry#*:*:} c3x_home=\${c3x_entry%:*}
-  c3x_home=\${c3x_home##*:}
-  [ -d "$c3x_home" ] || { c3x_section missing "$c3x_home"; return; }
-  c3x_section located "\${c3x_entry%:*:*:*}:\${c3x_home%/}$2"
-  c3x_print_text_file "\${c3x_home%/}$2" y
-}`;
-
 /** Splits `~USER/PATH` into the user and the path. Returns undefined for an absolute path. */
 export const inHome = (location: string): readonly string[] | undefined =>
   /^~([^/]+)(.*)$/.exec(location)?.slice(1);
@@ -95,12 +78,12 @@ export const expandHome = (id: string): string =>
   id.replace(/^~([^/]*)/, (_, user: string) => conventionalHome(user));
 
 /** The definitions that {@link askSshFile} needs. */
-export const sshFileFunctions: Script = lines([textFunction, homeFunction]);
+export const sshFileFunctions: Script = lines([textFunction, raw(homeFileLibrary)]);
 
 /** Prints the sections for {@link parseSshFile}. */
 export function askSshFile(location: string): Script {
   const parts = inHome(location);
-  return parts ? script`c3x_in_home ${parts}` : script`c3x_print_text_file ${plainPath(location)} y`;
+  return parts ? script`c3x_print_home_file ${parts}` : script`c3x_print_text_file ${plainPath(location)} y`;
 }
 
 export const parseSshFile = (record: Sections, location: string): Found<SshFile> =>

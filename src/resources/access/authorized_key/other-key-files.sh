@@ -1,0 +1,44 @@
+# Reads the files that sshd accepts a user's keys from. Needs the section functions, print-text-file.sh and home-file.sh.
+#
+# The tokens and the default are those of sshd_config(5). The default applies if sshd -T fails, as it does without root.
+# The client address is reserved for documentation (RFC 5737), so Match Address blocks do not apply. OpenSSH 10 expands globs.
+
+# c3x_print_other_key_files USER
+# Prints a section "other" with SCOPE PATH for each file except ~/.ssh/authorized_keys, and the content of each existing one as
+# "other N". Prints "ignored" if sshd does not read ~/.ssh/authorized_keys. Call it after c3x_print_home_file.
+c3x_print_other_key_files() {
+  [ -n "$c3x_entry" ] || return 0
+  c3x_login=$1 c3x_number=0 c3x_ignored=y c3x_own=${c3x_home%/}/.ssh/authorized_keys
+  c3x_patterns=$(sshd -T -C "user=$1,host=client.invalid,addr=192.0.2.1,laddr=192.0.2.2,lport=22" 2>/dev/null </dev/null |
+    sed -n 's/^authorizedkeysfile //p')
+  set -f
+  # shellcheck disable=SC2086 # The value is a list of patterns.
+  set -- ${c3x_patterns:-.ssh/authorized_keys .ssh/authorized_keys2}
+  set +f
+  for c3x_pattern do
+    case $c3x_pattern in none) continue ;; /* | %h*) ;; *) c3x_pattern=%h/$c3x_pattern ;; esac
+    c3x_expanded="" c3x_scope=shared
+    while [ "${c3x_pattern#*[%]}" != "$c3x_pattern" ]; do
+      c3x_expanded=$c3x_expanded${c3x_pattern%%[%]*} c3x_pattern=${c3x_pattern#*[%]}
+      case $c3x_pattern in
+        h*) c3x_expanded=$c3x_expanded${c3x_home%/} c3x_scope=user ;;
+        u*) c3x_expanded=$c3x_expanded$c3x_login c3x_scope=user ;;
+        U*) c3x_expanded=$c3x_expanded${c3x_entry%%:*} c3x_scope=user ;;
+        *) c3x_expanded=$c3x_expanded% ;;
+      esac
+      c3x_pattern=${c3x_pattern#?}
+    done
+    c3x_expanded=$c3x_expanded$c3x_pattern
+    # shellcheck disable=SC2086 # The glob must be expanded.
+    case $c3x_patterns in *[*?[]*) IFS=; set -- $c3x_expanded; unset IFS ;; *) set -- "$c3x_expanded" ;; esac
+    for c3x_keys do
+      if [ "$c3x_keys" = "$c3x_own" ]; then c3x_ignored=; continue; fi
+      # shellcheck disable=SC3013 # Every supported shell has -ef, and POSIX.1-2024 includes it.
+      if [ "$c3x_keys" -ef "$c3x_own" ] && [ "$(readlink -f "$c3x_keys")" = "$(readlink -f "$c3x_own")" ]; then c3x_ignored=; continue; fi
+      c3x_section other "$c3x_scope $c3x_keys"
+      [ ! -e "$c3x_keys" ] || c3x_print_text_file "$c3x_keys" y "other $c3x_number"
+      c3x_number=$((c3x_number + 1))
+    done
+  done
+  [ -z "$c3x_ignored" ] || c3x_section ignored
+}
