@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
 import { compile, unknownReference } from "../../framework/regexp.ts";
-import { checkLineLength } from "../../framework/text/line-length.ts";
+import { checkLineLength } from "../../framework/text/edit-settings.ts";
 import type { Config } from "../../framework/typed-settings.ts";
 import type { LineSettings } from "./schema.ts";
 

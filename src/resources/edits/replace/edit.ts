@@ -3,8 +3,8 @@
  */
 import type { Plain } from "../../../values/plain.ts";
 import { compile, expandMatch } from "../../framework/regexp.ts";
-import { EditError } from "../../framework/text/edit-error.ts";
 import { withPlainEnds } from "../../framework/text/lines.ts";
+import { EditError } from "../../framework/text/text-file.ts";
 
 /** The settings that determine the edit. */
 export type Replacement = {

@@ -14,11 +14,10 @@ import { defineStep } from "../../framework/define-step.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { compile, unknownReference } from "../../framework/regexp.ts";
 import type { CheckRequest } from "../../framework/step-definition.ts";
-import { attempt, decodeUtf8, EditError } from "../../framework/text/edit-error.ts";
 import { checkWrite, importByRegexp, refuseEdit } from "../../framework/text/file-part.ts";
 import { textFileFacts } from "../../framework/text/read.ts";
 import { editBatch } from "../../framework/text/series.ts";
-import { type TextFile, textOf } from "../../framework/text/text-file.ts";
+import { attempt, decodeUtf8, EditError, type TextFile, textOf } from "../../framework/text/text-file.ts";
 import {
   refuseUnreadableFile,
   toWriteOptions,

@@ -4,12 +4,12 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
+import { type Context, createContext, runInContext } from "node:vm";
 import { isPlainObject, type Plain } from "../../../values/plain.ts";
-import { attempt, decodeUtf8, EditError } from "../../framework/text/edit-error.ts";
 import type { FilePart } from "../../framework/text/file-part.ts";
 import { withPlainEnds } from "../../framework/text/lines.ts";
+import { attempt, decodeUtf8, EditError } from "../../framework/text/text-file.ts";
 import { type Key, nested, type Parse } from "./format.ts";
-import { withinTime } from "./time-limit.ts";
 
 export const valuePart = (parse: Parse): FilePart<{ readonly key: Key }, { readonly value: Plain }> => ({
   locatedBy: ["key"],
@@ -125,3 +125,24 @@ function besides(data: Plain | undefined, [name, ...rest]: Key): unknown {
 }
 
 const isHollow = (data: Plain): boolean => isPlainObject(data) && Object.values(data).every(isHollow);
+
+let context: Context | undefined;
+
+/**
+ * Limits the time that a parser gets, so that a file on one host cannot stall the run on all hosts. A YAML mapping takes time
+ * quadratic in its keys, and so does removing the members of an object. `node:vm` is used because it can interrupt synchronous code.
+ *
+ * @throws EditError when the time is over
+ */
+export function withinTime<T>(work: () => T, seconds = 20): T {
+  context ??= createContext();
+  context.work = work;
+  try {
+    return runInContext("work()", context, { timeout: seconds * 1000, displayErrors: false });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
+    throw new EditError(`takes more than ${seconds} seconds to read or edit. Manage it with a file step`);
+  } finally {
+    context.work = undefined;
+  }
+}

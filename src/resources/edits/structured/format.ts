@@ -3,7 +3,7 @@
  * parser reports, so that comments, order, quotes and numbers elsewhere keep their bytes.
  */
 import type { Plain } from "../../../values/plain.ts";
-import { EditError } from "../../framework/text/edit-error.ts";
+import { EditError } from "../../framework/text/text-file.ts";
 
 /** Names from the top of a document down to a value; digits for an element of a list. */
 export type Key = readonly string[];

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { EditError } from "../../framework/text/edit-error.ts";
-import { withinTime } from "./time-limit.ts";
+import { EditError } from "../../framework/text/text-file.ts";
+import { withinTime } from "./edit.ts";
 
 test("work without end is refused, and later work is done", () => {
   const endless = () => {

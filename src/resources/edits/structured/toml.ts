@@ -4,7 +4,7 @@
 import type { AST } from "toml-eslint-parser";
 import { groupBy } from "../../../values/group-by.ts";
 import { isPlainObject, type Plain } from "../../../values/plain.ts";
-import { EditError } from "../../framework/text/edit-error.ts";
+import { EditError } from "../../framework/text/text-file.ts";
 import { addMember, type Braces, removeMember } from "./braces.ts";
 import {
   appendLines,

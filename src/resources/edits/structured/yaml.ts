@@ -3,7 +3,7 @@
  */
 import type { Pair, ParsedNode, YAMLMap, YAMLSeq } from "yaml";
 import type { Plain } from "../../../values/plain.ts";
-import { EditError } from "../../framework/text/edit-error.ts";
+import { EditError } from "../../framework/text/text-file.ts";
 import { addMember, type Braces, removeMember } from "./braces.ts";
 import {
   appendLines,

@@ -2,9 +2,12 @@
  * @module Settings that the kinds share which edit a part of a file.
  */
 
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
 import { type AttributeSchema, bool, type Show, string } from "../../../values/schema/schema.ts";
 import { hasLineBreak } from "../checks.ts";
-import { fileMode, group, owner } from "../paths/settings.ts";
+import { obstacle } from "../obstacles.ts";
+import { fileMode, group, owner, simplePath } from "../paths/settings.ts";
 import { backup, follow, unsafeWrite, validate } from "../paths/writing.ts";
 import { badRegexp } from "../regexp.ts";
 import { presence } from "../settings.ts";
@@ -62,3 +65,26 @@ export const badName = (name: string): string | undefined =>
   name === "" || name !== name.trim() || hasLineBreak(name)
     ? "must be one line that is not empty, without white space around it"
     : undefined;
+
+/**
+ * Programs that read lines into a fixed buffer, and treat the rest of a longer line as another line. They split after 4094 and
+ * 1023 bytes. The limits leave room for the spacing that an edit keeps.
+ */
+const readers = [
+  { name: "MySQL and MariaDB", files: /\/(?:mysql|my\.cnf\.d)\/.*\.cnf$|[/.]my\.cnf$/, maxBytes: 4000 },
+  { name: "The shadow utilities", files: /\/etc\/(?:login\.defs|default\/useradd)$/, maxBytes: 900 },
+  { name: "PAM sessions", files: /\/etc\/security\/limits\.(?:conf$|d\/)/, maxBytes: 900 },
+];
+
+/** Returns an error at `attribute` if the program that reads the step's file could split `line`. */
+export function checkLineLength(
+  { path, state }: { readonly path: MaybeUnknown<string>; readonly state: MaybeUnknown<string> },
+  attribute: string,
+  line: string,
+): readonly Diagnostic[] {
+  if (typeof path !== "string" || state === "absent") return [];
+  const reader = readers.find(({ files }) => files.test(simplePath(path)));
+  if (reader === undefined || Buffer.byteLength(line) <= reader.maxBytes) return [];
+  const detail = `${reader.name} read the rest of a long line in this file as another setting. Shorten the line to at most ${reader.maxBytes} bytes.`;
+  return [obstacle(attribute, "line-too-long", "Line is too long", detail)];
+}

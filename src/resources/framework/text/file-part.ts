@@ -18,11 +18,11 @@ import { hasUnknown } from "../plain-settings.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definite } from "../typed-settings.ts";
 import { type Anchors, missedAnchor, nothingMatches } from "./anchors.ts";
-import { attempt, EditError } from "./edit-error.ts";
 import { splitLines } from "./lines.ts";
 import { textFileFacts } from "./read.ts";
 import { editBatch } from "./series.ts";
 import type { TextFile } from "./text-file.ts";
+import { attempt, EditError } from "./text-file.ts";
 import {
   cannotEdit,
   createsFile,

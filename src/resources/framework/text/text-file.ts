@@ -9,9 +9,10 @@
  * | write, edit or remove a file | `write.ts` |
  * | own a whole file that is rendered from the settings | `rendered.ts` |
  *
- * A kind that writes sets `exclusive` to the file's path, and declares the path in its schema (`occupies` or `paths`).
+ * A kind that writes sets `occupies.lock` to the file's path, and declares the path in its schema (`occupies` or `paths`).
  */
 
+import { isUtf8 } from "node:buffer";
 import { standInFor } from "../../../revision/other-content.ts";
 import type { Plain } from "../../../values/plain.ts";
 import { type ContentFacts, largestContent } from "../paths/file-contents.ts";
@@ -63,4 +64,26 @@ function classify(found: Found<ContentFacts>): Found<TextFile> {
   if (facts.hidden) return unreadable(notReadOn);
   if (facts.size > largestContent) return unreadable(`has more than ${largestContent} bytes`);
   return unreadable("must not be read by the user that acts");
+}
+
+/** An edit that must not be made to the content. Its message continues a sentence that begins with the file's path, and quotes nothing of the content. */
+export class EditError extends Error {
+  override readonly name = "EditError";
+}
+
+/** The result of an edit, or why it is impossible. */
+export function attempt<T>(edit: () => T): T | EditError {
+  try {
+    return edit();
+  } catch (error) {
+    if (error instanceof EditError) return error;
+    throw error;
+  }
+}
+
+/** @throws EditError for bytes that would not survive being decoded */
+export function decodeUtf8(content: Buffer): string {
+  if (!isUtf8(content))
+    throw new EditError("is not UTF-8 text, and an edit would damage it. Convert it first");
+  return content.toString("utf8");
 }
