@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { present, testObject } from "../../framework/testing/test-object.ts";
+import { sshFile, summarize, testKey } from "../shared/openssh/ssh-file.test-helper.ts";
+import { knownHostKind as kind } from "./known-host.ts";
+
+const [a, b] = [testKey("A"), testKey("B")];
+const object = (values: PlainObject = {}) => testObject(kind, { name: "Git", key: a, ...values });
+const file = (text: string) => sshFile("/etc/ssh/ssh_known_hosts", text);
+
+test.each<[string, string, PlainObject, PlainObject]>([
+  ["no drift for a name in another case", `git ${a}\n`, {}, { key: a, state: null }],
+  ["another key as drift", `git ${b}\n`, {}, { key: b }],
+  ["an entry that should be absent", `git ${b}\n`, { key: null, state: "absent" }, { state: "present" }],
+  ["the key of an imported entry", `git ${b}\n`, { key: null, id: null }, { key: b }],
+])("reports %s", (_, text, values, observed) => {
+  expect(kind.observe(file(text), object(values))).toMatchObject(observed);
+});
+
+test.each<[string, string, PlainObject, string[]]>([
+  ["replaces an old key", `git ${b}\n`, {}, [`git ${a}\n`]],
+  ["leaves an up-to-date file alone", `git ${a}\n`, {}, []],
+  ["removes an absent name", `web,git ${b}\n`, { state: "absent" }, [`web ${b}\n`]],
+  ["keeps an externally managed entry", `git ${b}\n`, { key: null, drift: { ignore: ["state"] } }, []],
+])("%s", (_, text, values, operations) => {
+  expect(summarize(kind.operate(object(values), present(file(text))))).toEqual(operations);
+});
+
+test("fails if the user has no home", () => {
+  const [found] = kind.facts.parse(answerOf({ missing: "" }), ["~bob/.ssh/known_hosts"]);
+  expect(summarize(kind.operate(object({ user: "bob" }), found!))).toEqual(["home-directory-not-found"]);
+});
+
+test("deletes only the declared key", () => {
+  expect(summarize(kind.remove(object(), present(file(`git ${a}\ngit ${b}\n`))))).toEqual([`git ${b}\n`]);
+});
+
+test("does not read the host again to plan an update", () => expect(kind.planCheck).toBeUndefined());
