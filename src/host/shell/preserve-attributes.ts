@@ -43,7 +43,7 @@ export function dropInheritedAcl({ mode, owner }: PutRequest): Script {
  * @param args the arguments of `c3x_copy_acl`
  */
 export const copyAclToBackup = (args: Script): Script =>
-  script`( c3x_copy_acl ${args} || ${aclLost} ) || { status=$?; rm -f -- "$kept"; exit $status; }`;
+  script`( c3x_copy_acl ${args} || ${aclLost} ) || { status=$?; rm -f -- "$kept"; exit "$status"; }`;
 
 /** Fails unless the temporary file has the expected mode, and the old owner and group where the request sets none. */
 export function verifyModeAndOwner({ mode, owner, group }: PutRequest): Script {
@@ -52,7 +52,9 @@ export function verifyModeAndOwner({ mode, owner, group }: PutRequest): Script {
       `[ "${actual}" = "${expected}" ] || c3x_refuse_loss ${what} "The new file got ${actual} instead of ${expected}"`,
     );
   return script`if [ -n "$like_owner" ]; then
+  # shellcheck disable=SC2046 # Each field of the output is an argument.
   set -- $(c3x_exec_stat "%u %g $c3x_f_perms" -L "$held") ${mode === undefined ? raw('"$like_mode"') : mode.toString(8)}
+  # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
   [ $# = 4 ] && [ $((0$3)) = $((0$4)) ] || c3x_refuse_loss mode "The new file got $3 instead of $4"
   ${owner === undefined ? expectSame("owner", "$1", "${like_owner%:*}") : raw("")}
   ${group === undefined ? expectSame("group", "$2", "${like_owner#*:}") : raw("")}

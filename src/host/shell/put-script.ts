@@ -80,7 +80,7 @@ export const produceFile = (request: PutRequest, produce: Script): Script =>
 function replaceFile(request: PutRequest, fill: Script): Script {
   const { path, mode, owner, group, follow, parents, validate, backup, inPlace = false } = request;
   return script`
-old= old_mode= old_owner= like_mode= like_owner= temp=
+old="" old_mode="" old_owner="" like_mode="" like_owner="" temp=
 refuse() { printf '%s\n' "$1" >&2; exit ${refusedStatus}; }
 c3x_refuse() { refuse "it $1"; }
 ${inPlace ? capabilities : raw("")}
@@ -175,7 +175,9 @@ const keepOld = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
     }
   else
     c3x_back_up_fd() {
+    # shellcheck disable=SC2046 # Each field of the output is an argument.
     set -- $(c3x_stat_fd)
+    # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
     [ "$1 $2 $3 $4 $6" = "$old" ] && c3x_is_fd_safe_to touch "$@" || c3x_refuse 'was changed while it was looked at'
     set -C
     exec 4>"$kept" || exit 1
@@ -215,7 +217,7 @@ fi`;
 
 /** A condition. */
 export const hasSelinux = raw(
-  "command -v selinuxenabled >/dev/null 2>&1 && selinuxenabled || [ -e /sys/fs/selinux/enforce ]",
+  "{ command -v selinuxenabled >/dev/null 2>&1 && selinuxenabled; } || [ -e /sys/fs/selinux/enforce ]",
 );
 
 /**
@@ -251,7 +253,7 @@ ${
         `  [ "\${old_owner%:*}" = "$c3x_owner" ] || refuse "it belongs to user \${old_owner%:*}, who may have put it there to get what is written: set owner, or give it to root by hand"`,
       )
     : script`  chown -- ${owner} "$held" || exit 1
-  [ "$(c3x_exec_stat %u -L "$held")" = "\${old_owner%:*}" ] || like_owner= like_mode=`
+  [ "$(c3x_exec_stat %u -L "$held")" = "\${old_owner%:*}" ] || like_owner="" like_mode=`
 }
 fi`;
 

@@ -59,6 +59,7 @@ c3x_start_timer() {
   [ -d /run/systemd/system ] && systemd-run --quiet --unit ${`conn3x-trial-${trial.id}`} /bin/sh ${directory}/timer $$ 2>/dev/null && return
   $(command -v setsid) sh ${directory}/timer $$ </dev/null >/dev/null 2>&1 &
 }
+# shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
 printf '%s\n' ${trial.undo.text} >${directory}/undo &&
   printf '%s\nexit 0\n' ${timer(trial).text} >${directory}/timer &&
   mkdir ${tokenOf(trial.id)} && c3x_start_timer || { rm -rf ${directory}; exit 1; }

@@ -53,8 +53,9 @@ const factsOf = (call: Call, { schema, queried }: Declaration): FactQuery<string
       service.query,
       { subjects: [...subjects], acts },
       (answer) =>
-        // After `&&` the shell would ignore a `set -e` in the query.
-        script`(eval ${shellText(answer.script)}); [ $? -eq 0 ] && printf ${complete}`,
+        script`(eval ${shellText(answer.script)})
+# shellcheck disable=SC2181 # Inside a condition, the shell would ignore set -e in the query.
+[ $? -eq 0 ] && printf ${complete}`,
     ),
   parse(output, subjects) {
     if (output.subarray(-complete.length).toString() !== complete)

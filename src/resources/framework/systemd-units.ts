@@ -49,6 +49,7 @@ const facts: FactQuery<readonly RunningUnit[]> = {
 for f in ${paths}; do
   for d in ${directories}; do
     d=$d/\${f##*/}
+    # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
     if [ "$d" != "$f" ] && [ -e "$d" ] && ! [ "$d" -ef "$f" ]; then echo "Replaced=$f"; break; fi
   done
 done

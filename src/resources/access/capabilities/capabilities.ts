@@ -85,7 +85,9 @@ function operateCapabilities(want: PlainObject, found: Found<CapabilityFacts>): 
   if (Object.keys(differences(found.facts, want)).length === 0) return [];
   const names = namesOf(want);
   // Writing to a file takes its capabilities away, and the next apply would give them to whatever was written.
-  const grant = script`set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
+  const grant = script`# shellcheck disable=SC2046 # Each field of the output is an argument.
+set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
+# shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 [ -z "$c3x_shared" ] && c3x_is_trusted "$1" && [ $((0x$2 & 0x12)) -eq 0 ] ||
   c3x_refuse 'can be changed or replaced by others than root, who would get the capabilities for any program. Give it and its directories to root, or use AmbientCapabilities of its systemd unit.'
 setcap ${`${names.join(",")}=${flagsOf(want)}`} "./$c3x_name"`;

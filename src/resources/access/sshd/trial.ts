@@ -18,6 +18,7 @@ ${cloneFile}
 c3x_replace() {
   file=$(readlink -f "$1") || return
   shift
+  # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
   { [ ! -e "$file" ] || c3x_clone_file "$file" "$file.conn3x~"; } && "$@" >"$file.conn3x~" && sync "$file.conn3x~" &&
     mv -f "$file.conn3x~" "$file" || { rm -f "$file.conn3x~"; return 1; }
 }

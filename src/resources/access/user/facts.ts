@@ -131,8 +131,10 @@ const userProcesses: FollowUpQuery<UserFacts> = {
     if (!mayBeRemoved && !needsNoProcesses(object, facts)) return undefined;
     return {
       ask: "script",
-      script: script`for file in $(grep -ls ${`^Uid:[[:space:]]${facts.user.uid}[[:space:]]`} /proc/[0-9]*/status); do
+      script: script`# shellcheck disable=SC2013 # Paths in /proc contain no white space.
+for file in $(grep -ls ${`^Uid:[[:space:]]${facts.user.uid}[[:space:]]`} /proc/[0-9]*/status); do
   process=\${file%/status}
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
   if [ "$process/root" -ef / ] && read -r name <"$process/comm"; then printf '%s (%s)' "\${process#/proc/}" "$name"; break; fi
 done`,
     };

@@ -64,6 +64,7 @@ export function replace(want: PlainObject, facts: ContainerFacts): Script {
   const restart = isActive(container) ? script`${engine} start ${name} >/dev/null` : raw(":");
   const putBack = script`${engine} rename ${old} ${name} && ${restart} && echo 'the previous container was put back' >&2`;
   return script`${discard(fresh)}; ${discard(old)}
+# shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
 ${create(want, facts, fresh)} && ${setAside} && ${engine} rename ${fresh} ${name} || { ${discard(fresh)}; exit 3; }
 if ${started}; then ${container ? discard(old) : raw(":")}; exit 0; else c3x_status=$?; fi
 ${discard(name)}

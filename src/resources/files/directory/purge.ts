@@ -34,6 +34,7 @@ export const removeExtra = (want: PlainObject): Script =>
     script`${notMovedHere}
 c3x_not_moved || exit
 ${noneMovedBelow}
+# shellcheck disable=SC2185 # The option --version needs no path.
 if ! [ -d /proc/1 ] || find --version 2>/dev/null | grep -q '(GNU findutils)'; then
   find . -mindepth 1 -xdev -depth "$@" ! -type d -delete || exit
   find . -mindepth 1 -xdev -depth "$@" -type d -empty -delete

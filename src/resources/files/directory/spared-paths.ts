@@ -82,6 +82,7 @@ done`);
 
 /** What is written through a link of its own. */
 const spareTargets = (paths: readonly string[], sparing: Sparing): Script => script`for i in ${paths}; do
+  # shellcheck disable=SC2015 # The loop goes on with this item only if all conditions hold.
   [ -L "$i" ] && i=$(readlink -f "$i" && echo .) || continue
   i=\${i%??}
   c3x_locate "\${i%/*}" "\${i##*/}" || continue

@@ -68,6 +68,7 @@ c3x_links() (
   while [ "$n" -gt 1 ]; do
     p=./$1 h=$2 n=$((n - 2))
     shift 2
+    # shellcheck disable=SC2012,SC3013 # ls only shows whether there is an entry. dash, bash and BusyBox have -ef.
     if [ -L "$p" ] && c3x_is_squatted . "$p"; then echo squatted
     elif [ -L "$p" ]; then echo link; set -- "$@" "$p"
     elif [ -d "$p" ]; then if [ -z "$(ls -A -- "$p" 2>/dev/null | head -n 1)" ]; then echo empty; else echo directory; fi

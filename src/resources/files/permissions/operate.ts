@@ -34,7 +34,9 @@ export function setPermissions(want: PlainObject, target: PathFacts): readonly O
 
 /** The new bits follow from those that were read: a user must not choose them on one object and then put another there. */
 const stillAsRead = ({ kind, mode, uid, gid }: PathFacts): Script =>
-  script`set -- "$1" $(c3x_stat "%u:%g $c3x_f_perms" -L "$1")
+  script`# shellcheck disable=SC2046 # Each field of the output is an argument.
+set -- "$1" $(c3x_stat "%u:%g $c3x_f_perms" -L "$1")
+# shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 [ "$2:$((0$3))" = ${`${uid}:${gid}:${mode}`} ] && [ ${raw(kind === "directory" ? "-d" : "! -d")} "$1" ] ||
   c3x_refuse 'was changed while it was looked at'`;
 

@@ -19,6 +19,7 @@ export const changeHeld = (
 ${held}
 ${into}
 ${action}
+# shellcheck disable=SC2046 # Each field of the output is an argument.
 c3x_on_file() { c3x_is_fd_safe_to ${operation} $(c3x_stat_fd) || c3x_refuse "$c3x_reason"; c3x_act /proc/self/fd/5; }
 if [ -d "./$c3x_name" ]; then
   c3x_cd_entry

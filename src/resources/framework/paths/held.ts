@@ -24,6 +24,7 @@ ${held}
 c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }
 ${goTo(path, follow)}
 ${check}
+# shellcheck disable=SC2046 # Each field of the output is an argument.
 c3x_print() { c3x_is_fd_safe_to read $(c3x_stat_fd) && printf %s ${word} && ${filter} <&5; }
 [ ! -L "./$c3x_name" ] && [ -f "./$c3x_name" ] && c3x_with_open_file c3x_print
 )`;

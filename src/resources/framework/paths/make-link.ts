@@ -56,6 +56,7 @@ const findTarget = (
 ${goTo(target, true)}
 ${requireNoSquattedParent(undefined)}
 c3x_target=$c3x_name
+# shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 [ -f "./$c3x_target" ] && ! [ -L "./$c3x_target" ] || c3x_refuse 'is not a file'
 if [ -n "$c3x_shared" ] && [ "$(c3x_stat %u "./$c3x_target")" != "$c3x_owner" ]; then
   c3x_refuse 'is not linked to: it is in a directory that others can change, and belongs to somebody else than that'
@@ -66,6 +67,7 @@ c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }`;
 
 const linkTarget = raw(`ln -- "$c3x_target" "./$t"
 exec 8<&-
+# shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 [ -f "./$t" ] && ! [ -L "./$t" ] || c3x_refuse 'is not made: what it is to be another name of was changed meanwhile'`);
 
 /** Only what is a link, or for a hard link a file. */

@@ -14,7 +14,7 @@ import { quote } from "../../../host/shell/script.ts";
 export const requireUnsquattedCwd = (
   cwd: string,
   user?: string,
-): string => `(entry= rest=${quote(`${posix.resolve(cwd).slice(1)}/`)}
+): string => `(entry="" rest=${quote(`${posix.resolve(cwd).slice(1)}/`)}
 while [ -n "$rest" ]; do
   parent=$entry/ entry=$entry/\${rest%%/*} rest=\${rest#*/}
   if [ -k "$parent" ] && [ -n "$(find "$parent" -prune -perm -002)" ]; then

@@ -18,7 +18,9 @@ export const requireTrustedContent = (path: string, reason: string): Script =>
     path,
     script`${goTo(simplePath(path), true)}
   [ -e "./$c3x_name" ] || c3x_refuse 'does not exist'
+  # shellcheck disable=SC2046 # Each field of the output is an argument.
   set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
+  # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
   [ -z "$c3x_shared" ] && c3x_is_trusted "$1" && [ $((0x$2 & 0x12)) -eq 0 ] || c3x_refuse ${reason}`,
   );
 

@@ -38,6 +38,7 @@ c3x_programs crontab
 if [ -d /etc/cron.d ]; then c3x_section directory; fi
 for user in ${[...new Set(subjects.map(([, user]) => user))].filter((user) => user !== "")}; do
   c3x_has crontab || break
+  # shellcheck disable=SC2069 # The second call prints only its error output.
   if table=$(c3x_crontab "$user" -l 2>/dev/null && printf .); then c3x_section "crontab $user" "\${table%.}"
   elif id "$user" >/dev/null 2>&1; then c3x_section "error $user"; c3x_crontab "$user" -l 2>&1 >/dev/null
   fi

@@ -123,6 +123,7 @@ while :; do
     *) break ;;
   esac
   case $now in *ActiveState=inactive*) break ;; esac
+  # shellcheck disable=SC2015 # The loop goes on only if both conditions hold.
   ${isWatched} && [ "$n" -lt ${looks} ] || break
   main=\${now#*MainPID=}
   main=\${main%%[!0-9]*}

@@ -73,6 +73,7 @@ export const removeUnits = (units: readonly string[]): Operation =>
   slowScript(
     `remove ${units.join(" and ")}`,
     script`for unit in ${units}; do
+  # shellcheck disable=SC2015 # The loop goes on with this item only if all conditions hold.
   [ -f ${unitDirectory}/"$unit" ] && ! [ -L ${unitDirectory}/"$unit" ] || continue
   if ! [ -e "/usr/lib/systemd/system/$unit" ] && ! [ -e "/lib/systemd/system/$unit" ]; then
     case $unit in *@.*) all="\${unit%@*}@*\${unit##*@}" ;; *) all=$unit ;; esac

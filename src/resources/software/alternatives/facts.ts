@@ -31,6 +31,7 @@ c3x_group() {
   fi
   c3x_show_as group "$admin/$1"
   { read -r line; IFS= read -r link; } <"$admin/$1"
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
   [ -L "/etc/alternatives/$1" ] && [ "$link" -ef "/etc/alternatives/$1" ] && c3x_section linked
 }
 set --`;

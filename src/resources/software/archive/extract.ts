@@ -83,6 +83,7 @@ while [ $level -lt ${levels} ]; do
   for f in tree/* tree/.[!.]* tree/..?*; do
     if [ -d "$f" ] && ! [ -L "$f" ]; then set -- "$@" "$f"; fi
   done
+  # shellcheck disable=SC2012 # The names only appear in a message.
   [ $# -eq 1 ] || c3x_fail "strip = ${levels} needs exactly one directory at level $level of the archive, which has:" "$(ls -Ap tree | head -n 10)"
   mv "$1" inner && rm -rf tree && mv inner tree || exit
 done`;
@@ -97,6 +98,7 @@ function keepOnly(patterns: readonly string[]): Script {
     `tree/${pattern}/*`,
   ]);
   return script`for pattern in ${patterns}; do
+  # shellcheck disable=SC2012 # The names only appear in a message.
   [ -n "$(find tree -path "tree/$pattern")" ] || c3x_fail "include: nothing matches $pattern in the archive, which has:" "$(ls -Ap tree | head -n 10)"
 done
 find tree ! -type d ${others} -exec rm -f {} + || exit

@@ -37,6 +37,7 @@ const staging = (
 ): Script => script`manifest=${manifest} prefix=${`.conn3x-unpack-${posix.basename(manifest)}-`}
 c3x_enter_private() {
   set -- "$PWD/$1" "./$1"
+  # shellcheck disable=SC2046 # Each field of the output is an argument.
   cd -P -- "$2" && [ "$PWD" = "$1" ] && set -- $(c3x_stat "$c3x_f_uid_mode" .) && [ "$1" = "$c3x_euid" ] && [ $((0x$2 & 0x3f)) -eq 0 ]
 }
 c3x_enter_new_private() {
@@ -144,6 +145,7 @@ const keepChangedExclusions = (patterns: readonly string[]): Script =>
     : script`while IFS= read -r line; do
     file=\${line#* }
     for pattern in ${patterns}; do
+      # shellcheck disable=SC2254 # The variable holds a pattern.
       case $file in "$c3x_root"/$pattern | "$c3x_root"/$pattern/*) ;; *) continue ;; esac
       [ -f "$file" ] && now=$(stat -c %s:%Y -- "$file") || break
       case \${line%% *} in *:"$now") break ;; *) continue 2 ;; esac
@@ -194,6 +196,7 @@ c3x_clean
 [ "$c3x_created" -eq 0 ] || [ -z "$owners" ] || chown -- "$owners" . || exit
 trap - EXIT
 source=${setting(want, "host_source") ?? ""}
+# shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
 if [ "$source" -nt "$manifest" ]; then touch -r "$source" "$manifest"; fi
 echo ${fingerprint} >"$manifest.done"
 )`;

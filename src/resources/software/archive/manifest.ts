@@ -62,6 +62,7 @@ c3x_archive() {
   [ -f "$m" ] && [ -d "$2" ] || return
   [ -f "$m.done" ] && read -r fingerprint <"$m.done" || fingerprint=incomplete
   c3x_section fingerprint "$fingerprint"
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
   if [ -n "$3" ] && [ "$3" -nt "$m" ]; then c3x_section newer "$3"; fi
 }
 set --`;

@@ -183,9 +183,11 @@ c3x_try c3x_register || exit`;
 
 /** After a failure the old answer is put back, so that the next apply tries again. */
 const reconfigure = (old: string, type: string): Script => script`c3x_is_installed || exit 0
+# shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 c3x_debconf "GET $question" && wanted=$c3x_out || exit
 c3x_try dpkg-reconfigure -f noninteractive "$package" || { ${setAnswer(old)}; exit 1; }
 case ${type} in password | multiselect) exit 0 ;; esac
+# shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 c3x_debconf "GET $question" && [ "$c3x_out" = "$wanted" ] ||
   c3x_fail "$package has replaced the answer: once installed, it takes this setting from its configuration files. Edit those instead."`;
 

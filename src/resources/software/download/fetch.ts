@@ -178,7 +178,7 @@ function get(settings: PlainObject, url: string, file: Script): Script {
  * itself only without them.
  */
 const withCurl = script`c3x_curl() {
-  case $1 in https:*) c3x_protocols==https ;; *) c3x_protocols==https,http,ftp ;; esac
+  case $1 in https:*) c3x_protocols="=https" ;; *) c3x_protocols="=https,http,ftp" ;; esac
   c3x_url=$1 c3x_headers=$2 c3x_redirects=0
   while [ $c3x_redirects -le 20 ]; do
     c3x_url=$(printf 'url = %s\n%s\n' "$c3x_url" "\${c3x_headers:-location}" |
@@ -228,6 +228,6 @@ c3x_get() {
     c3x_attempt=$((c3x_attempt + 1))
   done
   printf '%s\n' "$c3x_output" >&2
-  exit $c3x_status
+  exit "$c3x_status"
 }`;
 }

@@ -25,7 +25,7 @@ export function checkOut(want: PlainObject): Script {
 depth=${String(want.depth ?? "")} discard=${policy === "discard" ? "--force" : ""}`,
     begin,
     ...(policy === "refuse" ? [refuseEdits] : []),
-    isCommit(want.ref) ? raw("commit=$ref branch= source=") : resolve,
+    isCommit(want.ref) ? raw('commit=$ref branch="" source=') : resolve,
     ...(policy === "discard" ? [] : [findLocalCommits]),
     fetch,
     ...(keys.length === 0 ? [] : [verify(keys)]),
@@ -36,7 +36,7 @@ depth=${String(want.depth ?? "")} discard=${policy === "discard" ? "--force" : "
 }
 
 /** Until the tree is switched, a failure takes back the new repository, or the new URL. */
-const begin = script`keys= local_commits= old_url= created= interrupted= force=$discard
+const begin = script`keys="" local_commits="" old_url="" created="" interrupted="" force=$discard
 c3x_undo() {
   [ -z "$keys" ] || rm -rf -- "$keys"
   if [ -n "$created" ]; then rm -rf .git; elif [ -n "$old_url" ]; then git config remote.origin.url "$old_url"; fi
@@ -82,10 +82,12 @@ if [ -n "$source" ]; then
   if [ -n "$branch" ] && git show-ref -q --verify "refs/heads/$branch" && [ -z "$local_commits" ]; then
     git update-ref refs/conn3x/replaced "refs/heads/$branch" || exit
   fi
+  # shellcheck disable=SC2086 # The variable holds options, or is empty.
   c3x_fetch $history origin "+$source:$fetched" || exit
   if [ "$fetched" = "$source" ]; then git update-ref "refs/conn3x/tags/$(git rev-parse "$fetched")" "$fetched" || exit; fi
   [ -n "$commit" ] || commit=$(git rev-parse --verify "$fetched^{commit}") || exit
 fi
+# shellcheck disable=SC2046 # The function prints an option, or nothing.
 c3x_has_commit || c3x_fetch \${depth:+"--depth=$depth"} origin "$commit" 2>/dev/null || c3x_fetch $(c3x_unshallow) --tags origin || exit
 c3x_has_commit || c3x_fail "the repository has no commit $commit"
 for one in $local_commits; do
@@ -114,9 +116,10 @@ c3x_is_signed_tag || messages=$(c3x_verify verify-commit "$commit") ||
  * an ignored file, such as a `.env`, that the new commit tracks.
  */
 const switchTree = script`c3x_prepare_switch "$commit" "$force" "$interrupted"
-created= old_url= previous=$(git rev-parse -q --verify HEAD)
+created="" old_url="" previous=$(git rev-parse -q --verify HEAD)
 if [ -d .git ] && { [ -n "$overwrite" ] || c3x_is_clean; }; then echo "$commit" >.git/conn3x-switching; fi
 if [ -n "$branch" ]; then set -- -B "$branch"; else set -- --detach; fi
+# shellcheck disable=SC2086 # The variable holds options, or is empty.
 git checkout -q --no-overwrite-ignore --no-recurse-submodules $overwrite "$@" "$commit" -- ||
   { ! c3x_is_clean || rm -f .git/conn3x-switching; exit 1; }
 [ ! -d .git ] || rm -f .git/conn3x-switching

@@ -51,6 +51,7 @@ c3x_require_trusted_replaced() (
   IFS='
 '
   for path in $2; do
+    # shellcheck disable=SC2015 # The loop goes on with this item only if all conditions hold.
     [ -d "./$path" ] && ! [ -L "./$path" ] && [ "$(git cat-file -t "$1:$path" 2>/dev/null)" = blob ] || continue
     c3x_require_trusted_tree "./$path" || exit
   done
@@ -67,6 +68,7 @@ c3x_prepare_switch() {
     if [ -z "$overwrite" ] && git rev-parse -q --verify HEAD >/dev/null; then git diff-tree -r -z --name-only HEAD "$1" --
     else git ls-files -z && git ls-tree -rz --name-only "$1"; fi && printf '/end\0'
   } | ${namesToLines}) && written=$(printf '%s\n' "$changed" | awk ${parentDirectories}) || exit
+  # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
   printf '%s\n' "$written" | c3x_require_trusted_list c3x_require_trusted && c3x_require_trusted_replaced "$1" "$changed" ||
     c3x_fail 'Git has to write there to update tracked files or to discard edits. If that user must keep write access, stop tracking files in that directory and give it to the owner of the checkout for one apply.'
   blocking=$({
@@ -89,6 +91,7 @@ c3x_prepare_switch() {
  * A submodule that was moved or deinitialised is not cloned again: git reuses its repository in `.git/modules`, with any local commits.
  */
 export const updateSubmodules: Script = script`c3x_keep_commits() {
+  # shellcheck disable=SC2086 # The variable holds a commit ID, or is empty.
   [ -z "$discard" ] &&
     lost=$(git --git-dir="$1" --work-tree=. log -1 --oneline --ignore-missing HEAD --not --remotes --tags --branches --glob='refs/conn3x/*' "$commit" $recorded --) && [ -n "$lost" ] &&
     c3x_fail "$lost" "This commit was made on the host in the submodule $2 and would be lost. Push it, or set local_changes = \"discard\"."
@@ -106,6 +109,7 @@ c3x_switch_submodule() {
   c3x_has_commit || { c3x_require_trusted_url origin && git fetch -q --no-recurse-submodules \${depth:+"--depth=$depth"} origin; } || exit
   c3x_has_commit || git fetch -q --no-recurse-submodules \${depth:+"--depth=$depth"} origin "$1" || exit
   c3x_prepare_switch "$1" "$discard"
+  # shellcheck disable=SC2086 # The variable holds options, or is empty.
   [ "$current" = "$1" ] && [ -z "$overwrite" ] || git checkout -q --no-overwrite-ignore --no-recurse-submodules $overwrite --detach "$1" -- || exit
 }
 c3x_update_submodules() (

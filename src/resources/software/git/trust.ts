@@ -49,6 +49,7 @@ c3x_require_trusted_checkout() (
   git config --list --show-origin -z | ${namesToLines} | awk -F "$(printf '\001')" ${configuredPaths} |
     c3x_require_trusted_list c3x_require_trusted_tree || exit
   top=$(git rev-parse --show-toplevel) || exit
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
   [ "$top" -ef . ] || c3x_fail_unverifiable "$PWD" "git uses $top as its working tree. Unset core.worktree, or repair .git"
   submodules=$(c3x_submodules) || exit
   [ -z "$submodules" ] || printf '%s\n' "$submodules" | while IFS= read -r line; do

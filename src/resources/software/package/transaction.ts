@@ -182,6 +182,7 @@ c3x_fetch() {
 }
 c3x_is_fresh() {
   [ -e ${lists.stamp} ] || return
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
   for f in ${lists.sources}; do [ "$f" -nt ${lists.stamp} ] && return 1; done
   c3x_age=$(($(date +%s) - $(stat -c %Y ${lists.stamp})))
   [ "$c3x_age" -ge 0 ] && [ "$c3x_age" -lt ${age} ]

@@ -36,6 +36,7 @@ ${listRecordedFiles} |
   done || exit
 set --
 for file in bin/*; do
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
   if [ "$file" != bin/python ] && [ "$file" -ef bin/python ]; then set -- "$@" "$file"; fi
 done
 rm -f "$@" bin/python bin/python3 bin/python3.[0-9]* bin/activate bin/activate.csh bin/activate.fish bin/Activate.ps1 || exit
@@ -73,7 +74,8 @@ function venv(want: PlainObject, how: EnvironmentChange["venv"]): Script {
       return script`${requireEnsurepip}
 ${make} || { rm -rf bin include lib lib64 share .gitignore pyvenv.cfg; exit 1; }`;
     case "switch":
-      return script`if [ bin/python -ef "$(command -v ${python})" ]; then ${venv(want, "configure")}; else ${venv(want, "rebuild")}; fi`;
+      return script`# shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+if [ bin/python -ef "$(command -v ${python})" ]; then ${venv(want, "configure")}; else ${venv(want, "rebuild")}; fi`;
     case "rebuild":
       return script`${requireEnsurepip}
 rm -rf bin/python bin/python3 bin/python3.* bin/activate lib/python3.* && ${make} || exit`;
@@ -119,6 +121,7 @@ c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-vers
     // The time of the last installation; no earlier than that of the requirements, whose clock may have been ahead.
     script`${newestRequirements}
 newest=$(c3x_newest_requirements ${file ?? ""})
+# shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
 if touch pyvenv.cfg && [ "$newest" -nt pyvenv.cfg ]; then touch -r "$newest" pyvenv.cfg; fi`,
   ]);
 }

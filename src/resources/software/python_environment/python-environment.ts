@@ -158,6 +158,7 @@ function removeEnvironment(prior: PlainObject, facts: EnvironmentFacts): readonl
   if (!exists(facts)) return [];
   const remove = script`${runAsOwner({ path }, emptyEnvironment)}
 name=\${PWD##*/}
+# shellcheck disable=SC2015 # The directory is kept if either command fails.
 cd -P .. && rmdir -- "./$name" 2>/dev/null || ${reportKept}`;
   return [
     {

@@ -35,6 +35,7 @@ const text = (content: string): Script => script`printf %s ${content} >"$held"`;
 const downloadKey = (want: PlainObject): Script => script`key=$c3x_scratch/download
 ${fetchTo({ url: want.key_url!, checksum: want.key_checksum! }, raw('"$key"'))}
 if grep -Eq '^-----BEGIN (PGP )?PUBLIC KEY' "$key"; then cat "$key" >"$held"; exit; fi
+# shellcheck disable=SC2046 # Each byte is an argument.
 set -- $(od -An -v -tu1 "$key")
 case $1 in 152 | 153 | 154 | 198) ;; *) c3x_fail 'what is at key_url is not a public key' ;; esac
 crc=$((0xb704ce))
@@ -42,6 +43,7 @@ for byte do
   crc=$((crc ^ byte << 16))
   for bit in 1 2 3 4 5 6 7 8; do crc=$((crc << 1 ^ (crc >> 23) * 0x1864cfb)); done
 done
+# shellcheck disable=SC2059 # The format consists of octal escapes for three bytes.
 crc=$(printf "$(printf '\\%03o' $((crc >> 16)) $((crc >> 8 & 255)) $((crc & 255)))" | base64) && body=$(base64 <"$key") || exit
 printf '%s\n' '-----BEGIN PGP PUBLIC KEY BLOCK-----' '' "$body" "=$crc" '-----END PGP PUBLIC KEY BLOCK-----' >"$held"`;
 

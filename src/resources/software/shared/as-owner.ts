@@ -71,7 +71,8 @@ const runScript = asUser({
  * - `c3x_as_user SCRIPT` runs it as that user. The script travels by a pipe, and inherits neither our terminal nor another
  *   descriptor.
  */
-export const asOwner: Script = script`c3x_find_owner() {
+export const asOwner: Script = script`# shellcheck disable=SC2154 # Only scripts that include go.sh call this function.
+c3x_find_owner() {
   c3x_check_ancestors "$PWD" || c3x_refuse "$c3x_reason"
   c3x_user=
   if [ "$c3x_owner" = "$c3x_euid" ]; then

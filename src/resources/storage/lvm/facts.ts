@@ -56,6 +56,7 @@ fi
 set -f --
 for device in ${subjects.flat()}; do
   for row in $physical; do
+    # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
     if [ "$device" -ef "\${row%%|*}" ]; then c3x_section "member $device" "$row"; continue 2; fi
   done
   set -- "$@" "$device"

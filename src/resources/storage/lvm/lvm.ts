@@ -199,6 +199,7 @@ const removeVolume = (group: string, volume: string, { volumes }: VolumeGroup): 
   lvmScript(
     `remove the logical volume ${group}/${volume}`,
     script`others=$(lvs --noheadings -o lv_name -S ${`origin="${volume}" || pool_lv="${volume}"`} ${group}) || exit
+# shellcheck disable=SC2086 # Splitting the list joins the names on one line.
 [ -z "$others" ] || { echo 'remove the volumes that depend on it first:' $others >&2; exit 1; }
 ${requireLvmUuid(`${group}/${volume}`, volumes.get(volume)!)}
 lvremove --yes ${`${group}/${volume}`}`,

@@ -97,6 +97,7 @@ c3x_source() {
   for device in $devices; do
     image=/sys/block/\${device#/dev/}/loop/backing_file
     if [ -f "$image" ]; then IFS= read -r image <"$image"; fi
+    # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
     if [ "$device" -ef "$node" ] || [ "$image" -ef "$node" ]; then printf '%s\n' "$device"; fi
   done
 }`;
@@ -120,7 +121,8 @@ function askAbout([path, source, type, bind, hasOffset]: MountSubject) {
     script`c3x_programs ${`mount.${type}`}`,
     ...(node === source
       ? [
-          script`if ! [ -b ${source} ] && [ ${source} -ef ${path} ]; then c3x_section ${`bound ${source} ${path}`}; fi`,
+          script`# shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+if ! [ -b ${source} ] && [ ${source} -ef ${path} ]; then c3x_section ${`bound ${source} ${path}`}; fi`,
         ]
       : []),
   ]);

@@ -87,6 +87,7 @@ made=$c3x_created`,
     script`options=${options.join(",") || "defaults"}`,
     ...(isSplit ? [script`[ -z "$exact" ] || options=${bind.join(",")}`] : []),
     script`cd /
+# shellcheck disable=SC2086 # The variable holds options, or is empty.
 mount $exact -t ${type} -o "$options" "$source" "$target" || {
   status=$?
   c3x_cd ${path} && c3x_created=$made && c3x_remove_created
@@ -105,6 +106,7 @@ export const remountScript = (
 ): Script => script`${walk}
 exact=
 ${pin(path, "target", 7)}
+# shellcheck disable=SC2086 # The variable holds options, or is empty.
 mount $exact -o ${options.join(",")} ${source} "$target"`;
 
 /**

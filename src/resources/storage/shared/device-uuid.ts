@@ -27,7 +27,8 @@ const readUuid = (device: Device | undefined): string | undefined =>
 
 /** BusyBox's blkid cannot search: it succeeds without output. */
 const findDeviceWithTag = (tag: string): Script =>
-  script`found=$(blkid -c /dev/null -o device -t ${tag}) && { [ -n "$found" ] && echo "$found" || findfs ${tag} 2>/dev/null; } || :`;
+  script`# shellcheck disable=SC2015 # findfs is only a fallback, and every failure is ignored.
+found=$(blkid -c /dev/null -o device -t ${tag}) && { [ -n "$found" ] && echo "$found" || findfs ${tag} 2>/dev/null; } || :`;
 
 /** Returns a follow-up query that searches all devices for the object's `uuid`. It is sent only if the configured one lacks it. */
 export const searchForUuid = <F extends DeviceFacts>(): FollowUpQuery<F> => ({

@@ -35,6 +35,7 @@ for path in ${paths}; do
   for table in /proc/swaps ${fstabPath}; do
     [ -r "$table" ] || continue
     while read -r name rest || [ -n "$name" ]; do
+      # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
       case $table$rest in *swap*) if [ "$name" -ef "$path" ]; then printf '%s\n' "$name"; fi ;; esac
     done <"$table"
   done

@@ -82,6 +82,7 @@ trap 'rm -f -- "$new"' EXIT
 trap 'exit 1' HUP INT TERM PIPE
 (umask 077 && set -C && : >"$new") || exit
 chattr +C "$new" 2>/dev/null
+# shellcheck disable=SC2046 # Each field of the output is an argument.
 set -- $(stat -f -c '%f %S' .)
 [ $(($1 * $2)) -gt ${bytes} ] || c3x_refuse "does not fit: its file system has $(($1 * $2 / ${mebibyte})) MiB left"
 fallocate -l ${bytes} "$new" 2>/dev/null || dd if=/dev/zero of="$new" bs=${mebibyte} count=${bytes / mebibyte} || exit

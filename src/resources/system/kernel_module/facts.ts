@@ -25,7 +25,9 @@ export interface ModuleFacts {
   readonly installed?: ReadonlySet<string>;
 }
 
-const enterIndexes = script`read -r release </proc/sys/kernel/osrelease; cd "/lib/modules/$release" 2>/dev/null`;
+const enterIndexes = script`read -r release </proc/sys/kernel/osrelease
+# shellcheck disable=SC2164 # The callers test the exit status.
+cd "/lib/modules/$release" 2>/dev/null`;
 
 const moduleNames = (paths: string): ReadonlySet<string> =>
   new Set([...paths.matchAll(/([\w-]+)\.ko\b/g)].map(([, name]) => kernelName(name!)));

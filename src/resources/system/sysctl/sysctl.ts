@@ -168,7 +168,9 @@ function setParameter({ desired, facts }: ApplyRequest<SysctlSettings, SysctlFac
 const assigns = (name: string) => (line: string) => parseAssignment(line)?.[0] === name;
 
 const exitIfLive = (name: string, value: string): Script =>
-  script`set -f; set -- $(cat ${procPath(name)}); [ "$*" != ${value} ] || exit 0
+  script`set -f
+# shellcheck disable=SC2046 # The value is compared word by word, and pathname expansion is off.
+set -- $(cat ${procPath(name)}); [ "$*" != ${value} ] || exit 0
 `;
 
 /**
@@ -181,7 +183,9 @@ const setLive = (name: string, value: string, unless?: string): Operation =>
     `set the kernel parameter ${name}`,
     script`${unless === undefined ? script`` : exitIfLive(name, unless)}printf '%s\n' ${value} | cat >${procPath(name)} || exit
 now=$(cat ${procPath(name)} 2>/dev/null) || exit 0
-set -f; set -- $now
+set -f
+# shellcheck disable=SC2086 # The value is compared word by word, and pathname expansion is off.
+set -- $now
 printf '%s\n' "$*"
 [ "$*" = ${normalValue(value)} ] || printf '%s was set to %s and is %s\n' ${[name, value]} "$*" >&2`,
     {

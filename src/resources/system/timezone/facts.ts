@@ -28,6 +28,7 @@ export const timezoneFacts: FactQuery<TimezoneFacts, string, { readonly name: Ma
       askSections(script`zones=${zoneDirectory}
 for name in ${names}; do
   c3x_section "zone $name"
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
   if [ /etc/localtime -ef "$zones/$name" ]; then printf %s "$name"
   elif [ -L /etc/localtime ]; then readlink /etc/localtime
   elif ! [ -e /etc/localtime ]; then printf UTC
@@ -36,9 +37,11 @@ for name in ${names}; do
   fi
   if [ -f /etc/timezone ]; then
     read -r recorded </etc/timezone
+    # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
     if [ "$zones/$recorded" -ef "$zones/$name" ]; then recorded=$name; fi
     c3x_section "recorded $name" "$recorded"
   fi
+  # shellcheck disable=SC2015 # The loop goes on with this item only if all conditions hold.
   [ -n "$name" ] && ! [ -f "$zones/$name" ] || continue
   c3x_section "choices $name"
   for zone in "$zones"/[A-Z]* "$zones"/[A-Z]*/* "$zones"/[A-Z]*/*/*; do

@@ -35,6 +35,7 @@ c3x_is_current() {
   c3x_kept=/var/cache/apt/$1.bin
   shift
   for f in "$@" /var/lib/apt/lists /var/lib/dpkg/arch /etc/apt/*.conf /etc/apt/*.list /etc/apt/*.d /etc/apt/*.d/*; do
+    # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
     [ -e "$c3x_kept" ] && ! [ "$f" -nt "$c3x_kept" ] || return 1
   done
 }`);
@@ -53,6 +54,7 @@ c3x_simulated() {
       'Remv '* | 'Purg '*) c3x_a=\${c3x_a#?}; printf 'remove\t%s\t%s\n' "$c3x_name" "\${c3x_a%]}" ;;
       *) continue ;;
     esac
+    # shellcheck disable=SC2154 # The script that calls this function sets the variable.
     case "$c3x_holds" in *"
 $c3x_name
 "*) printf 'held\t%s\n' "$c3x_name" ;; esac

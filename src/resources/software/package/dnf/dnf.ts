@@ -169,7 +169,8 @@ printf '%s\n' "$c3x_out" | c3x_simulated`,
     act: lines([
       script`if [ -n "$c3x_removes" ]; then set --${erasing}; else set --; fi`,
       isExact
-        ? script`c3x_dnf "$@"${raw(over)} install ${specs} && rpm -q -- ${specs.map(withoutEpoch)} >/dev/null || c3x_dnf${raw(over)} downgrade ${specs}`
+        ? script`# shellcheck disable=SC2015 # A downgrade is needed if the installation fails or leaves another version.
+c3x_dnf "$@"${raw(over)} install ${specs} && rpm -q -- ${specs.map(withoutEpoch)} >/dev/null || c3x_dnf${raw(over)} downgrade ${specs}`
         : script`c3x_dnf "$@"${raw(over)} install ${specs}`,
     ]),
   };
