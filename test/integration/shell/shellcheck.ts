@@ -2,8 +2,9 @@
  * @module Runs ShellCheck, and lists the shell files of the repository.
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
 
 export const repositoryRoot = join(import.meta.dirname, "../../..");
 
@@ -45,4 +46,33 @@ export function runShellCheck(
     throw new Error("Failed to run ShellCheck. Install the package shellcheck.", { cause: error });
   if (status !== 0 && status !== 1) throw new Error(`ShellCheck exited with status ${status}: ${stderr}`);
   return JSON.parse(stdout).comments;
+}
+
+/**
+ * Checks shell code that is not in a file. Each finding refers to its script and to a line of that script's text.
+ *
+ * @param excluded as for {@link runShellCheck}
+ */
+export function checkScripts<S extends { readonly text: string }>(
+  scripts: readonly S[],
+  excluded: readonly string[],
+): readonly (Omit<Finding, "file"> & { readonly script: S })[] {
+  if (scripts.length === 0) return [];
+  const directory = mkdtempSync(join(tmpdir(), "conn3x-shellcheck-"));
+  try {
+    const files = scripts.map(({ text }, i) => {
+      const file = join(directory, String(i));
+      // A suppression before the first command would apply to the whole file.
+      writeFileSync(file, `:\n${text}\n`);
+      return file;
+    });
+    return runShellCheck(files, excluded).map(({ file, line, code, message }) => ({
+      script: scripts[Number(basename(file))]!,
+      line: line - 1,
+      code,
+      message,
+    }));
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
 }

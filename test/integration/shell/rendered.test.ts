@@ -1,0 +1,242 @@
+/**
+ * Runs ShellCheck on complete scripts as they are sent to a host: those of the contract cases, and the session's own shell code.
+ *
+ * A case that needs no lab host is created, edited, repaired and removed on the demo host. For every case, including those of the lab,
+ * the kind's query also runs on the demo host, and its operations are rendered without being run.
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { stripShell } from "../../../scripts/shell-text.mjs";
+import { createProvider } from "../../../src/core/create-provider.ts";
+import { plainObject } from "../../../src/core/objects.ts";
+import { putNewScript } from "../../../src/host/shell/put-new-script.ts";
+import { putScript } from "../../../src/host/shell/put-script.ts";
+import { raw, Script } from "../../../src/host/shell/script.ts";
+import { abortLeftTrial, abortTrial, beginTrial, confirmTrial } from "../../../src/host/shell/trial.ts";
+import { createBecomeDialogue } from "../../../src/host/ssh/auth/become-dialogue.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import type { Session } from "../../../src/host/ssh/session.ts";
+import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
+import { listMarks } from "../../../src/host/ssh/shell/operation-mark.ts";
+import { createRequestWriter } from "../../../src/host/ssh/shell/request-writer.ts";
+import * as shellLines from "../../../src/host/ssh/shell/shell-lines.ts";
+import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
+import type { Kind } from "../../../src/resources/framework/kind.ts";
+import { isAnswerError } from "../../../src/resources/framework/reading.ts";
+import { kinds } from "../../../src/resources/index.ts";
+import { demoStage } from "../../../src/sdk/testing/demo-stage.ts";
+import { asConfigured, createDriver } from "../../../src/sdk/testing/harness.ts";
+import type { LifeCase } from "../../../src/sdk/testing/life-case.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
+import { nullValue, Unknown } from "../../../src/values/value.ts";
+import { contracts } from "../../contract/kinds.ts";
+import { checkScripts, listFiles, repositoryRoot } from "./shellcheck.ts";
+
+/** The checks that do not apply to a rendered script. */
+const inapplicable = [
+  // Interpolated values are single-quoted on purpose, and many contain a dollar sign or a backslash.
+  ...["SC1003", "SC2016"],
+  // One rendering has constants where the template has values, may have lists of one element, and may omit optional arguments.
+  ...["SC2041", "SC2043", "SC2050", "SC2066", "SC2119", "SC2120", "SC2194", "SC2195"],
+  // The libraries are replaced, so their calls of a script's functions and the scopes of their variables are not visible.
+  ...["SC2030", "SC2031", "SC2317"],
+  // A variable may be set for a branch that this rendering omits. Concatenated queries each define the same functions again.
+  ...["SC2034", "SC2218"],
+];
+
+const libraries = listFiles("src/*.sh")
+  .map((file) => stripShell(readFileSync(join(repositoryRoot, file), "utf8")))
+  .sort((a, b) => b.length - a.length);
+
+/**
+ * Replaces each library with a command that sets and reads the same variables. `libraries.test.ts` checks the libraries themselves,
+ * whose suppressions are no longer part of the text.
+ */
+function replaceLibraries(text: string): string {
+  return libraries.reduce((rest, library) => {
+    if (!rest.includes(library)) return rest;
+    const assigned = new Set(library.match(/\b[a-z]\w*(?==)|(?<=\bfor )\w+/g));
+    const read = new Set(library.match(/(?<=\$\{?)[a-z]\w*/g));
+    const uses = [...read].map((name) => `\${${name}-}`).join("");
+    return rest.split(library).join(`export ${[...assigned].join(" ")} uses="${uses}"`);
+  }, text);
+}
+
+function findProblems(texts: Iterable<string>): readonly string[] {
+  // Scripts that differ only in their random names are checked once.
+  const distinct = new Map([...texts].map((text) => [text.replace(/[0-9a-f]{8,}/g, ""), text]));
+  const scripts = [...distinct.values()].map((text) => ({ text: replaceLibraries(text) }));
+  const findings = checkScripts(scripts, inapplicable).map(
+    ({ script, line, code, message }) => `SC${code} ${message} In: ${script.text.split("\n")[line - 1]}`,
+  );
+  return [...new Set(findings)];
+}
+
+const stage = demoStage({ units: ["web.service", "worker.service"] });
+const queryHost = demoSession();
+const pool = createSessionPool();
+afterAll(() => pool.close());
+
+/** Returns a provider whose sessions add each script to `texts`. */
+function createRecordingProvider(texts: Set<string>) {
+  const record = (session: Session): Session => ({
+    ...session,
+    ask(script, ...rest) {
+      texts.add(script.text);
+      return session.ask(script, ...rest);
+    },
+    act(script, ...rest) {
+      texts.add(script.text);
+      return session.act(script, ...rest);
+    },
+    run(request) {
+      texts.add(request.script);
+      return session.run(request);
+    },
+  });
+  return createProvider({
+    sessions: { session: (login) => record(pool.session(login)), close: async () => {} },
+  });
+}
+
+async function runLifeCycle(type: string, row: Omit<LifeCase, "type">, texts: Set<string>): Promise<void> {
+  const { ssh, shell, makeRoot } = stage();
+  const root = await makeRoot();
+  const driver = createDriver(createRecordingProvider(texts), type);
+  await shell(row.prepare?.(root) ?? "true");
+  const created = await driver.apply(undefined, { ...row.settings(root), ssh });
+  await shell(row.drift?.script(root) ?? "true");
+  const repaired = await driver.apply(await driver.read(created), { ...row.settings(root), ssh });
+  const edited = await driver.apply(repaired, { ...(row.edited ?? row.settings)(root), ssh });
+  await driver.apply(edited, undefined);
+}
+
+/** Returns the planned object, with null for each value that is known only after the apply. */
+async function planObject(kind: Kind, settings: PlainObject, texts: Set<string>): Promise<PlainObject> {
+  const type = schemaType(kind.schema);
+  const { planned } = await createRecordingProvider(texts).planResource({
+    type: kind.type,
+    prior: nullValue(type),
+    config: fromPlain(asConfigured(kind.schema, { ...settings, ssh: stage().ssh }), type),
+    priorPrivate: new Uint8Array(),
+  });
+  const entries = Object.entries(plainObject(planned));
+  return Object.fromEntries(entries.map(([name, value]) => [name, value instanceof Unknown ? null : value]));
+}
+
+/** Returns the queries and the operations of a kind for an object. Only the query that changes nothing is run. */
+async function renderHooks(kind: Kind, object: PlainObject): Promise<unknown> {
+  if (kind.role === "action") return kind.run(object);
+  const subjects = [kind.facts.subject(object)];
+  const query = kind.facts.ask(subjects, false);
+  const rendered = [query, kind.facts.ask(subjects, true), kind.operate(object, { state: "absent" })];
+  const { stdout } = await queryHost.session.ask(query);
+  try {
+    const [found] = kind.facts.parse(stdout, subjects);
+    if (found?.state !== "present") return rendered;
+    const followUp = kind.closer?.ask(found.facts, object, "act");
+    return [rendered, followUp, kind.operate(object, found), kind.remove(object, found)];
+  } catch (error) {
+    // This machine may lack the service that the kind manages, such as a database server.
+    if (isAnswerError(error)) return rendered;
+    throw error;
+  }
+}
+
+/** Returns the text of every script inside a value. */
+function findScripts(value: unknown): readonly string[] {
+  if (value instanceof Script) return [value.text];
+  if (typeof value !== "object" || value === null || Buffer.isBuffer(value)) return [];
+  return Object.entries(value).flatMap(([name, inner]) =>
+    name === "script" && typeof inner === "string" ? [inner] : findScripts(inner),
+  );
+}
+
+test.for([...contracts.values()].map((contract) => [contract.type, contract] as const))(
+  "ShellCheck accepts the scripts of %s",
+  { timeout: 180_000 },
+  async ([type, { life = [], labLife = [], owned = [], valid }]) => {
+    const kind = kinds.get(type)!;
+    const texts = new Set<string>();
+    for (const row of life) await runLifeCycle(type, row, texts);
+    const root = await stage().makeRoot();
+    const variants = [
+      ...labLife.flatMap(({ settings, edited = settings }) => [settings(root), edited(root)]),
+      ...owned.map(({ settings }) => settings(root)),
+      valid,
+    ];
+    for (const settings of new Map(variants.map((one) => [JSON.stringify(one), one])).values()) {
+      const rendered = await renderHooks(kind, await planObject(kind, settings, texts));
+      for (const text of findScripts(rendered)) texts.add(text);
+    }
+    expect(findProblems(texts)).toEqual([]);
+  },
+);
+
+test("ShellCheck accepts the scripts that write files", () => {
+  const file = { path: "/srv/a", content: Buffer.from("a"), follow: true, parents: true, backup: false };
+  const variants = [{}, { mode: 0o640, owner: "a" }, { group: "b", backup: true }, { validate: "true %s" }];
+  const requests = variants.map((variant) => ({ ...file, ...variant }));
+  const source = raw("printf a");
+  const scripts = [
+    ...requests.map((request) => putScript(request, source, "0")),
+    ...requests.map((request) => putScript({ ...request, inPlace: true }, source, "0")),
+    putNewScript(
+      requests.map((request) => ({ ...request, source })),
+      "0",
+    ),
+  ];
+  expect(findProblems(findScripts(scripts))).toEqual([]);
+});
+
+test("ShellCheck accepts the scripts of an automatic rollback", () => {
+  const begin = beginTrial({ id: "0", change: raw("true"), undo: raw("true"), seconds: 1 });
+  expect(findProblems(findScripts([begin, confirmTrial("0"), abortTrial("0"), abortLeftTrial]))).toEqual([]);
+});
+
+test("ShellCheck accepts the shell code of a session", () => {
+  const login = resolveLogin({ address: "localhost", become: true });
+  const ignoredEvents = { send() {}, up() {}, refused() {} };
+  const requests = [
+    { script: "true", isTidy: true },
+    { script: "true", isTidy: true },
+    { script: "true", link: { chain: 0, position: 0 } },
+  ];
+  const commands = [
+    shellLines.counted(1, shellLines.inSubshell("true", "channel")),
+    shellLines.inOwnShell("true", "nothing", "mark"),
+    shellLines.withTimeLimit("true", "channel", 1),
+    shellLines.withTimeLimit("true", "nothing", 1, "mark"),
+  ];
+  const scripts = [
+    shellLines.bootstrapLine("nonce", login, "facts"),
+    shellLines.prologue("token", "facts"),
+    shellLines.prologue("token", "host"),
+    createRequestWriter("token", false)(requests, 0),
+    createRequestWriter("token", true)(requests, 0),
+    ...commands.map((command) => shellLines.requestLine("token", 0, command, "; exit")),
+    listMarks.text,
+    ...(["sudo", "doas", "su"] as const).map(
+      (becomeMethod) =>
+        createBecomeDialogue({ ...login, becomeMethod }, "facts", false, ignoredEvents).command,
+    ),
+  ];
+  // A request is a single line, so it has no place for a directive.
+  const accepted = [
+    // These commands run only if BASH_VERSION is set.
+    /^SC3040 .* pipefail is undefined/,
+    /^SC3044 .* 'shopt' is undefined/,
+    // The variables are process IDs.
+    /^SC2086 .* In: .*; for conn3x_p in /,
+  ];
+  const problems = findProblems(scripts.flatMap(withNestedScripts));
+  expect(problems.filter((problem) => !accepted.some((pattern) => pattern.test(problem)))).toEqual([]);
+});
+
+/** Returns a script and the scripts that it passes to `/bin/sh -c` in single quotes. */
+function withNestedScripts(text: string): readonly string[] {
+  const nested = [...text.matchAll(/\/bin\/sh -c '((?:'\\''|[^'])*)'/g)];
+  return [text, ...nested.flatMap(([, quoted]) => withNestedScripts(quoted!.replaceAll("'\\''", "'")))];
+}
