@@ -22,6 +22,9 @@ const forTests = [
   "creationLock",
   "isSecretName",
   "clearSecretRegistry",
+  "askFacts",
+  "cachingAnswers",
+  "ProtobufError",
 ];
 
 const files = ["src", "provider", "test/bench", "test/support/lab", "scripts"].flatMap((folder) =>
