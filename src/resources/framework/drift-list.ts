@@ -29,5 +29,7 @@ export const shortened = (names: readonly string[]): string[] =>
     : [...names.slice(0, mostListed), `(and ${names.length - mostListed} more)`];
 
 /** Whether the object is new, or one of these settings changes its meaning. */
-export const changesAny = (diff: ResourceDiff, names: readonly string[]): boolean =>
-  diff.creating || names.some((name) => diff.meansOther(name));
+export const changesAny = <S>(
+  diff: ResourceDiff<S>,
+  names: readonly (keyof NoInfer<S> & string)[],
+): boolean => diff.creating || names.some((name) => diff.meansOther(name));

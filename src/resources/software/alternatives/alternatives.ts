@@ -10,63 +10,71 @@
 
 import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
 import { lines, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
-import { guarded, obstacle } from "../../framework/obstacles.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import { obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { requireTrustedParents, requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
-import { type AlternativesFacts, type AlternativesSubject, alternativesFacts } from "./facts.ts";
+import type {
+  ApplyRequest,
+  DeleteRequest,
+  PreconditionRequest,
+  Problems,
+  ReadRequest,
+} from "../../framework/step-definition.ts";
+import { type Desired, definite, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import { type AlternativesFacts, alternativesFacts } from "./facts.ts";
 import type { Group } from "./group.ts";
-import { alternativesSchema } from "./schema.ts";
+import { type AlternativesSettings, alternativesSettings } from "./schema.ts";
 
-export const alternativesKind: StepKind<AlternativesFacts, AlternativesSubject> = {
-  role: "step",
+export const alternativesKind = defineStep({
   name: "alternatives",
-  type: "conn3x_alternatives",
+  description:
+    "The choice of one program among the alternatives for a name, with `update-alternatives`. It holds when packages bring others of a higher priority. Removing the step returns the name to automatic mode, and unregisters the program if the step registered it.",
   example: `step "editor" {
   alternatives {
     name = "editor"
     path = "/usr/bin/vim.basic"
   }
 }`,
-  schema: alternativesSchema,
-  id: nameId,
-  shown: { removal: () => "returns to automatic mode" },
-  imported: importName,
-  facts: alternativesFacts,
-  isOurs: ({ group }) => group?.isManual === true,
-  observe: observeAlternatives,
-  exclusive: () => "packages",
-  makesHolder: (found) => found.state === "present" && !found.facts.isRegistered,
-  ...guarded<AlternativesFacts>({
-    noun: "group of alternatives",
-    obstacles,
-    operate: operateAlternatives,
-    remove: removeAlternatives,
-  }),
-};
+  settings: alternativesSettings,
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    lock: () => "packages",
+    createsContainer: ({ facts }) => facts?.isRegistered === false,
+  },
+  read: {
+    query: alternativesFacts,
+    exists: ({ facts }) => facts.group?.isManual === true,
+    values: readValues,
+    onFailure: reportReadFailure("group of alternatives"),
+  },
+  preconditions: checkCandidate,
+  apply: selectAlternative,
+  delete: restoreAutomaticMode,
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  display: { removal: () => "returns to automatic mode" },
+});
 
-function observeAlternatives({ group, selected }: AlternativesFacts, object: PlainObject): PlainObject {
-  const candidate = group?.candidates.get(setting(object, "path") ?? selected ?? "");
+function readValues({
+  settings,
+  facts: { group, selected },
+}: ReadRequest<AlternativesSettings, AlternativesFacts>): SomeValues<AlternativesSettings> {
+  const candidate = group?.candidates.get(settings.path ?? selected ?? "");
   return {
-    ...object,
     path: selected ?? "(a broken link)",
-    ...(candidate && object.priority !== null && { priority: candidate.priority }),
-    ...(candidate && object.followers !== null && { followers: candidate.followers }),
+    priority: settings.priority === null ? null : candidate?.priority,
+    followers: settings.followers === null ? null : candidate?.followers,
   };
 }
 
-function obstacles(
-  { name, path, link }: PlainObject,
-  { hasTool, group, names }: AlternativesFacts,
-): readonly Diagnostic[] {
+function checkCandidate({
+  planned: { name, path, link },
+  facts: { hasTool, group, names },
+}: PreconditionRequest<AlternativesSettings, AlternativesFacts>): Problems {
   if (!hasTool) return [missingProgram("name", "update-alternatives")];
   if (link !== null) return [];
   if (group === undefined)
@@ -75,7 +83,7 @@ function obstacles(
         "name",
         "unknown-alternatives-group",
         "No such alternatives",
-        `The host has no alternatives for "${String(name)}".${didYouMean(String(name), names)} Set link to create them.`,
+        `The host has no alternatives for "${name}".${didYouMean(name, names)} Set link to create them.`,
       ),
     ];
   if (typeof path !== "string" || group.candidates.has(path)) return [];
@@ -85,7 +93,7 @@ function obstacles(
       "path",
       "unknown-alternative",
       "Not among the alternatives",
-      `The alternatives for ${String(name)} are ${known}. To register ${path}, set link = "${group.link}".`,
+      `The alternatives for ${name} are ${known}. To register ${path}, set link = "${group.link}".`,
     ),
   ];
 }
@@ -98,16 +106,16 @@ const run = (purpose: string, links: readonly string[], body: Script): Operation
   own: true,
 });
 
-/** The arguments of `--install`, which replaces the whole entry; undefined if that is as wanted. */
-function registration(
-  want: PlainObject,
+/** Returns the arguments of `--install`, which replaces the whole entry, or undefined if the entry is up to date. */
+function installArguments(
+  desired: Desired<AlternativesSettings>,
   path: string,
   group: Group | undefined,
 ): readonly string[] | undefined {
   const found = group?.candidates.get(path);
-  const link = setting(want, "link") ?? group!.link;
-  const priority = Number(want.priority ?? found?.priority ?? 50);
-  const followers = entriesOf(want.followers ?? found?.followers);
+  const link = desired.link ?? group!.link;
+  const priority = desired.priority ?? found?.priority ?? 50;
+  const followers = entriesOf(desired.followers ?? found?.followers);
   if (
     link === group?.link &&
     isDeepStrictEqual(found, { priority, followers: Object.fromEntries(followers) })
@@ -119,40 +127,44 @@ function registration(
     group?.followerNames.get(one) ?? posix.basename(one),
     target,
   ]);
-  return [link, String(want.name), path, String(priority), ...more];
+  return [link, desired.name, path, String(priority), ...more];
 }
 
-const followerLinks = ({ followers }: PlainObject): readonly string[] =>
+const followerLinks = ({ followers }: Pick<Stored<AlternativesSettings>, "followers">): readonly string[] =>
   entriesOf(followers).map(([link]) => link);
 
-function operateAlternatives(want: PlainObject, facts: AlternativesFacts): readonly Operation[] {
-  const name = String(want.name);
+function selectAlternative({
+  desired,
+  facts,
+}: ApplyRequest<AlternativesSettings, AlternativesFacts>): readonly Operation[] {
+  const { name } = desired;
   const { group, selected } = facts;
-  const path = setting(want, "path") ?? selected;
+  const path = definite(desired.path) ?? selected;
   if (path === undefined) return [];
-  const install = registration(want, path, group);
+  const install = installArguments(desired, path, group);
   if (install === undefined && group?.isManual && selected === path) return [];
-  const link = setting(want, "link") ?? group!.link;
-  const links = [link, ...followerLinks(want)];
+  const link = desired.link ?? group!.link;
+  const links = [link, ...followerLinks(desired)];
   // The tool would only warn about a file in place of a new link, and would rename a moved link over it.
   const select = script`for link in ${links}; do
   if [ -e "$link" ] && ! [ -L "$link" ]; then printf '%s\n' "$link is not a link, and is not replaced: remove or divert it first" >&2; exit 1; fi
 done
 ${install === undefined ? script`:` : script`update-alternatives --install ${install}`} && update-alternatives --set ${name} ${path}`;
   // Root runs the selected program under the group's name. Of a directory, such as a JDK's home, every file counts.
-  const targets = [path, ...entriesOf(want.followers).map(([, target]) => target)];
+  const targets = [path, ...entriesOf(desired.followers).map(([, target]) => target)];
   const body = lines([requireTrustedTrees(targets), select]);
   return [run(`select ${path} for ${name}`, links, body)];
 }
 
-function removeAlternatives(
-  prior: PlainObject,
-  facts: AlternativesFacts,
-  registered = false,
-): readonly Operation[] {
-  const [name, path] = [String(prior.name), String(prior.path)];
+function restoreAutomaticMode({
+  prior,
+  facts,
+  createdContainer: wasRegistered,
+}: DeleteRequest<AlternativesSettings, AlternativesFacts>): readonly Operation[] {
+  const { name, path } = prior;
   if (facts.group === undefined) return [];
-  const unregisters = registered && prior.link !== null && facts.group.candidates.has(path);
+  const unregisters =
+    wasRegistered && prior.link !== null && path !== null && facts.group.candidates.has(path);
   // One operation: a group in automatic mode counts as gone, so nobody would do the rest after a kill.
   const unregister = unregisters ? script` && update-alternatives --remove ${name} ${path}` : script``;
   return [

@@ -4,11 +4,12 @@
  */
 
 import { script } from "../../../host/shell/script.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import type { FactQuery } from "../../framework/reading.ts";
 import { askRecords, parseRecords } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { type Group, parseGroup } from "./group.ts";
+import type { AlternativesSettings } from "./schema.ts";
 
 export interface AlternativesFacts {
   readonly hasTool: boolean;
@@ -36,8 +37,12 @@ c3x_group() {
 }
 set --`;
 
-export const alternativesFacts: FactQuery<AlternativesFacts, AlternativesSubject> = {
-  subject: (object) => [String(object.name), setting(object, "path") ?? ""],
+export const alternativesFacts: FactQuery<
+  AlternativesFacts,
+  AlternativesSubject,
+  Planned<AlternativesSettings>
+> = {
+  subject: ({ name, path }) => [name, definite(path) ?? ""],
   ask: (subjects) =>
     askRecords(
       [

@@ -6,26 +6,31 @@
  * `debconf-set-selections` stores an answer as the template's default, too, where a reset finds it again.
  */
 
-import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean, suggestion } from "../../../diagnostics/nearest.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { Changing } from "../../../revision/decide.ts";
 import { at, pathEquals } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { guarded, obstacle } from "../../framework/obstacles.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import { obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { failures, missingProgram } from "../../framework/programs.ts";
+import type {
+  ApplyRequest,
+  DeleteRequest,
+  PreconditionRequest,
+  Problems,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
 import { sameSet } from "../../framework/string-sets.ts";
+import type { Planned, Stored } from "../../framework/typed-settings.ts";
 import { onlyRoot, tryWithLock } from "../package/with-lock.ts";
-import { type DebconfFacts, debconfFacts, packageOf, packageTemplates } from "./facts.ts";
-import { debconfSchema } from "./schema.ts";
+import { type DebconfFacts, debconfFacts, owningPackage, packageTemplates } from "./facts.ts";
+import { type DebconfSettings, debconfSettings } from "./schema.ts";
 
-export const debconfKind: StepKind<DebconfFacts> = {
-  role: "step",
+export const debconfKind = defineStep({
   name: "debconf",
-  type: "conn3x_debconf",
+  description:
+    "The answer to a question of a Debian package, marked as seen. Put the step before the one that installs the package, or set `reconfigure`. Removing the step resets the answer to its default.",
   example: `step "mailer" {
   debconf {
     question = "postfix/main_mailer_type"
@@ -33,29 +38,34 @@ export const debconfKind: StepKind<DebconfFacts> = {
     value    = "Satellite system"
   }
 }`,
-  schema: debconfSchema,
-  id: { from: ["question"], of: ({ question }) => String(question) },
-  shown: { removal: () => "is reset to its default" },
-  imported: (identity) => ({ question: identity.slice(1) }),
-  check: checkDebconf,
-  facts: debconfFacts,
-  closer: packageTemplates,
-  isOurs: ({ question }) => question?.isAnswered === true,
-  observe: ({ question }, object) =>
-    question === undefined || question.isPassword || isSameAnswer(question.value, object)
-      ? object
-      : { ...object, value: question.value },
-  exclusive: () => "packages",
-  ...guarded<DebconfFacts>({
-    noun: "question",
-    obstacles,
-    planCheck: misspellings,
-    operate: operateDebconf,
-    remove: removeDebconf,
-  }),
-};
+  settings: debconfSettings,
+  validate: validateAnswer,
+  occupies: {
+    id: { from: ["question"], format: ({ settings }) => settings.question },
+    lock: () => "packages",
+  },
+  read: {
+    query: debconfFacts,
+    followUp: packageTemplates,
+    exists: ({ facts }) => facts.question?.isAnswered === true,
+    values: ({ settings, facts: { question } }) =>
+      question === undefined || question.isPassword || isSameAnswer(question.value, settings)
+        ? {}
+        : { value: question.value },
+    onFailure: reportReadFailure("question"),
+  },
+  preconditions: checkQuestionType,
+  plan: {
+    check: ({ planned, facts, meetsPreconditions }) =>
+      meetsPreconditions ? warnOfMisspellings(planned, facts) : [],
+  },
+  apply: answerQuestion,
+  delete: resetQuestion,
+  import: { parse: ({ id }) => ({ question: id.slice(1) }) },
+  display: { removal: () => "is reset to its default" },
+});
 
-function checkDebconf({ type, value, password }: PlainObject): readonly Diagnostic[] {
+function validateAnswer({ config: { type, value, password } }: ValidateRequest<DebconfSettings>): Problems {
   if (value === null && password === null)
     return [obstacle("value", "missing-argument", "Missing answer", "A question needs value or password.")];
   if (type === "boolean" && typeof value === "string" && value !== "true" && value !== "false")
@@ -73,15 +83,13 @@ function checkDebconf({ type, value, password }: PlainObject): readonly Diagnost
 const choicesIn = (text: string): readonly string[] =>
   text.split(/\s*(?<!\\),\s*/).filter((choice) => choice !== "");
 
-const isSameAnswer = (found: string, { type, value }: PlainObject): boolean =>
-  type === "multiselect" && typeof value === "string"
-    ? sameSet(choicesIn(found), choicesIn(value))
-    : found === value;
+const isSameAnswer = (found: string, { type, value }: Stored<DebconfSettings>): boolean =>
+  type === "multiselect" && value !== null ? sameSet(choicesIn(found), choicesIn(value)) : found === value;
 
-function obstacles(
-  { value, password }: PlainObject,
-  { hasDebconf, question }: DebconfFacts,
-): readonly Diagnostic[] {
+function checkQuestionType({
+  planned: { value, password },
+  facts: { hasDebconf, question },
+}: PreconditionRequest<DebconfSettings, DebconfFacts>): Problems {
   if (!hasDebconf) return [missingProgram("question", "debconf")];
   if (question?.isPassword === true && typeof value === "string")
     return [
@@ -104,13 +112,16 @@ function obstacles(
   return [];
 }
 
-/** Warnings: packages also register questions that none of their templates names. */
-function misspellings(object: PlainObject, { question, templates }: DebconfFacts): readonly Diagnostic[] {
-  const name = String(object.question);
+/** These are only warnings, because packages also register questions that none of their templates names. */
+function warnOfMisspellings(
+  planned: Planned<DebconfSettings>,
+  { question, templates }: DebconfFacts,
+): Problems {
+  const name = planned.question;
   const template = templates?.get(name);
   if (template === undefined) {
     if (question !== undefined || !templates?.size) return [];
-    const detail = `The package ${packageOf(object)} has no question "${name}".${didYouMean(name, templates.keys())}`;
+    const detail = `The package ${owningPackage(planned)} has no question "${name}".${didYouMean(name, templates.keys())}`;
     return [
       warningDiagnostic("unknown-debconf-question", "No such question", detail, {
         attribute: at("question"),
@@ -118,7 +129,7 @@ function misspellings(object: PlainObject, { question, templates }: DebconfFacts
     ];
   }
   const listed = template.Type === "boolean" ? "true, false" : (template["Choices-C"] ?? template.Choices);
-  const { value } = object;
+  const { value } = planned;
   if (listed === undefined || listed.includes("$") || typeof value !== "string") return [];
   const choices = choicesIn(listed);
   const wrong = (template.Type === "multiselect" ? choicesIn(value) : [value.replaceAll(",", "\\,")]).find(
@@ -136,13 +147,13 @@ function misspellings(object: PlainObject, { question, templates }: DebconfFacts
 }
 
 /** `c3x_debconf COMMAND…` talks to debconf through a pipe, waits for its lock, and leaves the replies in `$c3x_out`. */
-const run = (purpose: string, object: PlainObject, body: Script): Operation => ({
+const run = (purpose: string, settings: Stored<DebconfSettings>, body: Script): Operation => ({
   do: "script",
   script: script`${onlyRoot}
 ${failures}
 ${tryWithLock({ lockTimeout: 300 }, { locked: raw("*'locked by another process'*") })}
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
-package=${packageOf(object)} question=${String(object.question)}
+package=${owningPackage(settings)} question=${settings.question}
 c3x_communicate() { printf '%s\n' "$@" | debconf-communicate "$package"; }
 c3x_debconf() { c3x_try c3x_communicate "$@"; }
 c3x_is_installed() { [ "$(dpkg-query -W -f '\${db:Status-Status}' "$package" 2>/dev/null)" = installed ]; }
@@ -156,29 +167,27 @@ ${body}`,
 const setAnswer = (answer: string): Script =>
   script`c3x_debconf 'CAPB escape' "FSET $question seen true" "SET $question "${answer.replace(/[\\\s]/g, "\\$&")}`;
 
-function operateDebconf(
-  want: PlainObject,
-  facts: DebconfFacts,
-  _prior?: PlainObject,
-  changing?: Changing,
-): readonly Operation[] {
-  const { question } = facts;
-  const password = setting(want, "password");
-  const answer = password ?? setting(want, "value");
+function answerQuestion({
+  desired,
+  facts: { question },
+  changing,
+}: ApplyRequest<DebconfSettings, DebconfFacts>): readonly Operation[] {
+  const { password } = desired;
+  const answer = password ?? desired.value;
   const isSame =
-    password === undefined
-      ? question?.isSeen && isSameAnswer(question.value, want)
+    password === null
+      ? question?.isSeen && isSameAnswer(question.value, desired)
       : changing?.changes.every(({ path }) => !pathEquals(path, at("password")));
-  if (answer === undefined || (question?.isAnswered && isSame)) return [];
-  const type = password === undefined ? (setting(want, "type") ?? "string") : "password";
+  if (answer === null || (question?.isAnswered && isSame)) return [];
+  const type = password === null ? (desired.type ?? "string") : "password";
   const register = script`c3x_register() { echo "$package $question ${type}" | debconf-set-selections; }
 c3x_try c3x_register || exit`;
   const body = lines([
     ...(question === undefined ? [register] : []),
     script`${setAnswer(type === "multiselect" ? choicesIn(answer).join(", ") : answer)} || exit`,
-    ...(want.reconfigure === true ? [reconfigure(question?.value ?? "", type)] : []),
+    ...(desired.reconfigure ? [reconfigure(question?.value ?? "", type)] : []),
   ]);
-  return [run(`answer ${String(want.question)}`, want, body)];
+  return [run(`answer ${desired.question}`, desired, body)];
 }
 
 /** After a failure the old answer is put back, so that the next apply tries again. */
@@ -191,10 +200,10 @@ case ${type} in password | multiselect) exit 0 ;; esac
 c3x_debconf "GET $question" && [ "$c3x_out" = "$wanted" ] ||
   c3x_fail "$package has replaced the answer: once installed, it takes this setting from its configuration files. Edit those instead."`;
 
-function removeDebconf(prior: PlainObject, facts: DebconfFacts): readonly Operation[] {
+function resetQuestion({ prior, facts }: DeleteRequest<DebconfSettings, DebconfFacts>): readonly Operation[] {
   if (facts.question === undefined) return [];
   const reset = script`set -- "SET $question" "RESET $question"
 c3x_is_installed || set -- "$@" "UNREGISTER $question"
 c3x_debconf "$@"`;
-  return [run(`reset ${String(prior.question)}`, prior, reset)];
+  return [run(`reset ${prior.question}`, prior, reset)];
 }

@@ -4,10 +4,11 @@
  */
 
 import { script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { type FactQuery, type FollowUpQuery, isOfPlan } from "../../framework/reading.ts";
+import { type FactQuery, isOfPlan } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
+import type { DebconfSettings } from "./schema.ts";
 
 export interface DebconfFacts {
   readonly hasDebconf: boolean;
@@ -41,8 +42,8 @@ const selectQuestions = String.raw`BEGIN { count = split(ENVIRON["names"], names
 on && /^Flags:/
 on && /^Value:/ { print secret ? "Value: " : $0 }`;
 
-export const debconfFacts: FactQuery<DebconfFacts> = {
-  subject: ({ question }) => String(question),
+export const debconfFacts: FactQuery<DebconfFacts, string, Planned<DebconfSettings>> = {
+  subject: ({ question }) => question,
   hidesAnswer: true,
   ask: (names) =>
     askSections(
@@ -69,18 +70,19 @@ fi`,
   },
 };
 
-export const packageOf = (object: PlainObject): string =>
-  setting(object, "package") ?? String(object.question).split("/", 1)[0]!;
+/** Returns the name of the package that owns the question. */
+export const owningPackage = (settings: Planned<DebconfSettings>): string =>
+  definite(settings.package) ?? settings.question.split("/", 1)[0]!;
 
-export const packageTemplates: FollowUpQuery<DebconfFacts> = {
-  ask: ({ hasDebconf }, object, look) =>
-    hasDebconf && isOfPlan(look)
+export const packageTemplates: FollowUpHooks<DebconfSettings, DebconfFacts> = {
+  ask: ({ settings, facts, purpose }) =>
+    facts.hasDebconf && isOfPlan(purpose)
       ? {
           ask: "script",
-          script: script`dpkg-query --control-show ${packageOf(object)} templates 2>/dev/null | grep -E '^((Template|Type|Choices|Choices-C):|$)'`,
+          script: script`dpkg-query --control-show ${owningPackage(settings)} templates 2>/dev/null | grep -E '^((Template|Type|Choices|Choices-C):|$)'`,
         }
       : undefined,
-  parse: ({ stdout }, facts) => ({
+  parse: ({ response: { stdout }, facts }) => ({
     ...facts,
     templates: parseParagraphs(stdout.toString("utf8"), "Template"),
   }),

@@ -3,7 +3,7 @@
  */
 import { bool, oneOf, string } from "../../../values/schema/schema.ts";
 import { hasLineBreak, matching } from "../../framework/checks.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 
 /** debconf trims answers, and its database reads a backslash and an n as a line break. */
 const checkAnswer = (answer: string): string | undefined =>
@@ -11,50 +11,49 @@ const checkAnswer = (answer: string): string | undefined =>
     ? String.raw`must be one line, without white space at its ends and without \n: debconf cannot store that`
     : undefined;
 
-export const debconfSchema = hostResource(
-  "The answer to a question of a Debian package, marked as seen. Put the step before the one that installs the package, or set `reconfigure`. Removing the step resets the answer to its default.",
-  {
-    question: string({
-      required: true,
-      identity: true,
-      describe: "Name of the question, as `debconf-show PACKAGE` lists it: `postfix/mailname`.",
-      check: matching(/^\w[\w+.-]*\/[\w+./:@-]+$/, 'a name such as "postfix/mailname"'),
-    }),
-    package: string({
-      optional: true,
-      hostEffect: false,
-      describe: "The package that asks it. Default: the part of `question` before the first slash.",
-      check: matching(/^[a-z0-9][a-z0-9+.:-]+$/, "the name of a package"),
-    }),
-    type: oneOf(["string", "boolean", "select", "multiselect"], {
-      optional: true,
-      hostEffect: false,
-      describe:
-        "Type of `value`: `string` (default), `boolean`, `select`, or `multiselect`, whose choices are separated by commas and may be in any order.",
-    }),
-    value: string({
-      optional: true,
-      observed: true,
-      oneOf: "answer",
-      describe: "The answer. One of `value` and `password` is needed.",
-      check: checkAnswer,
-    }),
-    password: string({
-      optional: true,
-      sensitive: true,
-      writeOnly: "password_set",
-      oneOf: "answer",
-      describe:
-        "The answer to a question of type password; it is in no plan or state. Packages erase it once they have used it, so it is set when it changes here, and never drifts.",
-      check: checkAnswer,
-    }),
-    password_set: bool({ computed: true, describe: "True if `password` is set, else null." }),
-    reconfigure: bool({
-      optional: true,
-      hostEffect: false,
-      describe:
-        "Whether `dpkg-reconfigure` runs after the answer has changed, if the package is installed. Default false.",
-    }),
-    on_remove: onRemove,
-  },
-);
+export type DebconfSettings = typeof debconfSettings;
+
+export const debconfSettings = {
+  question: string({
+    required: true,
+    identity: true,
+    describe: "Name of the question, as `debconf-show PACKAGE` lists it: `postfix/mailname`.",
+    check: matching(/^\w[\w+.-]*\/[\w+./:@-]+$/, 'a name such as "postfix/mailname"'),
+  }),
+  package: string({
+    optional: true,
+    hostEffect: false,
+    describe: "The package that asks it. Default: the part of `question` before the first slash.",
+    check: matching(/^[a-z0-9][a-z0-9+.:-]+$/, "the name of a package"),
+  }),
+  type: oneOf(["string", "boolean", "select", "multiselect"], {
+    optional: true,
+    hostEffect: false,
+    describe:
+      "Type of `value`: `string` (default), `boolean`, `select`, or `multiselect`, whose choices are separated by commas and may be in any order.",
+  }),
+  value: string({
+    optional: true,
+    observed: true,
+    oneOf: "answer",
+    describe: "The answer. One of `value` and `password` is needed.",
+    check: checkAnswer,
+  }),
+  password: string({
+    optional: true,
+    sensitive: true,
+    writeOnly: "password_set",
+    oneOf: "answer",
+    describe:
+      "The answer to a question of type password; it is in no plan or state. Packages erase it once they have used it, so it is set when it changes here, and never drifts.",
+    check: checkAnswer,
+  }),
+  password_set: bool({ computed: true, describe: "True if `password` is set, else null." }),
+  reconfigure: bool({
+    optional: true,
+    hostEffect: false,
+    describe:
+      "Whether `dpkg-reconfigure` runs after the answer has changed, if the package is installed. Default false.",
+  }),
+  on_remove: onRemove,
+};

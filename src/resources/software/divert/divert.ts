@@ -8,18 +8,23 @@
  * Reported in home-assistant/supervised-installer#158.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { lines, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { guarded, lastingObstacle, obstacle } from "../../framework/obstacles.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import { lastingObstacle, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { importPath, pathId, setting, simplePath } from "../../framework/paths/settings.ts";
+import { pathId, pathImport, simplePath } from "../../framework/paths/settings.ts";
 import { requireTrustedParents } from "../../framework/paths/trusted-tree.ts";
 import { failures } from "../../framework/programs.ts";
 import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
-import { divertSchema } from "./schema.ts";
+import type {
+  ApplyRequest,
+  DeleteRequest,
+  PreconditionRequest,
+  Problems,
+} from "../../framework/step-definition.ts";
+import type { Planned, Stored } from "../../framework/typed-settings.ts";
+import { type DivertSettings, divertSettings } from "./schema.ts";
 
 interface DivertFacts {
   readonly hasDpkg: boolean;
@@ -32,8 +37,8 @@ interface DivertFacts {
 const local = ":";
 
 /** dpkg's database has three lines for each diversion: path, target, holder. */
-const divertFacts: FactQuery<DivertFacts> = {
-  subject: ({ path }) => simplePath(String(path)),
+const divertFacts: FactQuery<DivertFacts, string, Planned<DivertSettings>> = {
+  subject: ({ path }) => simplePath(path),
   ask: () =>
     askSections(
       script`c3x_programs dpkg-divert
@@ -55,27 +60,20 @@ done </var/lib/dpkg/diversions || exit`,
   },
 };
 
-const targetOf = (object: PlainObject): string =>
-  simplePath(setting(object, "to") ?? `${divertFacts.subject(object)}.distrib`);
+const targetPath = ({ path, to }: Stored<DivertSettings>): string =>
+  simplePath(to ?? `${simplePath(path)}.distrib`);
 
-export const divertKind: StepKind<DivertFacts> = {
-  role: "step",
+export const divertKind = defineStep({
   name: "divert",
-  type: "conn3x_divert",
+  description:
+    "A local diversion of dpkg: packages install their version of a file under another name, so that a later step can own the path. Removing it moves the package's file back. Only root may have write access to the directories of `path` and `to`.",
   example: `step "keep_original" {
   divert {
     path = "/usr/share/nginx/html/index.html"
   }
 }`,
-  schema: {
-    ...divertSchema,
-    paths: [
-      { pattern: "{path}.distrib", unless: "to", occupies: () => ({ what: "nothing", followsLinks: false }) },
-    ],
-  },
-  id: pathId,
-  imported: importPath,
-  check: ({ path, to }) =>
+  settings: divertSettings,
+  validate: ({ config: { path, to } }) =>
     typeof to === "string" && to === path
       ? [
           obstacle(
@@ -86,18 +84,29 @@ export const divertKind: StepKind<DivertFacts> = {
           ),
         ]
       : [],
-  facts: divertFacts,
-  isOurs: ({ holder }) => holder === local,
-  observe: ({ to }, object) => (to === targetOf(object) ? object : { ...object, to: to ?? null }),
-  asFound: ["to"],
-  exclusive: () => "packages",
-  ...guarded<DivertFacts>({ noun: "diversion", obstacles, operate: operateDivert, remove: removeDivert }),
-};
+  occupies: {
+    id: pathId,
+    paths: [
+      { pattern: "{path}.distrib", unless: "to", occupies: () => ({ what: "nothing", followsLinks: false }) },
+    ],
+    lock: () => "packages",
+  },
+  read: {
+    query: divertFacts,
+    exists: ({ facts }) => facts.holder === local,
+    values: ({ settings, facts: { to = null } }) => ({ to: to === targetPath(settings) ? settings.to : to }),
+    onFailure: reportReadFailure("diversion"),
+  },
+  preconditions: checkDivertible,
+  apply: addDiversion,
+  delete: removeDiversion,
+  import: pathImport,
+});
 
-function obstacles(
-  { path }: PlainObject,
-  { hasDpkg, to, holder = local }: DivertFacts,
-): readonly Diagnostic[] {
+function checkDivertible({
+  planned: { path },
+  facts: { hasDpkg, to, holder = local },
+}: PreconditionRequest<DivertSettings, DivertFacts>): Problems {
   if (!hasDpkg)
     return [
       lastingObstacle(
@@ -113,7 +122,7 @@ function obstacles(
       "path",
       "file-diverted-by-package",
       "File is diverted by a package",
-      `The package ${holder} diverts ${String(path)} to ${to}, and a file can have one diversion only.`,
+      `The package ${holder} diverts ${path} to ${to}, and a file can have one diversion only.`,
     ),
   ];
 }
@@ -128,11 +137,11 @@ ${body}`,
   own: true,
 });
 
-function operateDivert(want: PlainObject, facts: DivertFacts): readonly Operation[] {
-  const [path, to] = [divertFacts.subject(want), targetOf(want)];
+function addDiversion({ desired, facts }: ApplyRequest<DivertSettings, DivertFacts>): readonly Operation[] {
+  const [path, to] = [simplePath(desired.path), targetPath(desired)];
   const old = facts.to;
   if (old === to) return [];
-  const add = script`if c3x_exists ${to}; then how=--no-rename; else how=${want.rename === false ? "--no-rename" : "--rename"}; fi
+  const add = script`if c3x_exists ${to}; then how=--no-rename; else how=${desired.rename === false ? "--no-rename" : "--rename"}; fi
 c3x_divert $how --divert ${to} --add`;
   const change =
     old === undefined
@@ -152,8 +161,8 @@ c3x_divert --no-rename --remove
 c3x_divert --no-rename --divert ${old} --add
 exit 1`;
 
-function removeDivert(prior: PlainObject, facts: DivertFacts): readonly Operation[] {
-  const path = divertFacts.subject(prior);
+function removeDiversion({ prior, facts }: DeleteRequest<DivertSettings, DivertFacts>): readonly Operation[] {
+  const path = simplePath(prior.path);
   if (facts.holder !== local) return [];
   const moveBack = script`${requireTrustedParents([path, facts.to!])}
 if c3x_exists ${path} && c3x_exists ${facts.to!}; then

@@ -6,6 +6,8 @@ import { script } from "../../../host/shell/script.ts";
 import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
+import type { FlatpakSettings } from "./schema.ts";
 
 export interface InstalledRef {
   /** `ID/ARCHITECTURE/BRANCH` */
@@ -37,8 +39,8 @@ const question = script`if c3x_has flatpak; then
   for f in /etc/flatpak/remotes.d/*.flatpakrepo; do [ ! -f "$f" ] || { f=\${f##*/}; c3x_section remote "\${f%.*}"; }; done
 fi`;
 
-export const flatpakFacts: FactQuery<FlatpakFacts> = {
-  subject: ({ name }) => String(name),
+export const flatpakFacts: FactQuery<FlatpakFacts, string, Planned<FlatpakSettings>> = {
+  subject: ({ name }) => name,
   ask: () => askSections(question),
   parse(stdout, names) {
     const record = parseSections(stdout);

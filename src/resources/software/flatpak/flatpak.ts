@@ -7,27 +7,24 @@
  * Reported in ansible-collections/community.general#6288, #8909.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
 import { lines, type Script, script } from "../../../host/shell/script.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
-import { guarded, obstacle } from "../../framework/obstacles.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import { obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { requireTrustedContent } from "../../framework/paths/trusted.ts";
 import { missingProgram } from "../../framework/programs.ts";
+import type { PreconditionRequest, Problems, ReadRequest } from "../../framework/step-definition.ts";
+import type { Desired, SomeValues } from "../../framework/typed-settings.ts";
 import { onlyRoot } from "../package/with-lock.ts";
-import { observeState, timeoutOf } from "../shared/settings.ts";
+import { timeoutOf } from "../shared/settings.ts";
 import { type FlatpakFacts, flatpakFacts } from "./facts.ts";
-import { flatpakSchema } from "./schema.ts";
+import { type FlatpakSettings, flatpakSettings } from "./schema.ts";
 
-export const flatpakKind: StepKind<FlatpakFacts> = {
-  role: "step",
+export const flatpakKind = defineStep({
   name: "flatpak",
-  type: "conn3x_flatpak",
+  description: "An application or runtime in the system-wide installation of Flatpak.",
   example: `step "kiosk" {
   flatpak {
     name       = "com.example.Kiosk"
@@ -35,38 +32,44 @@ export const flatpakKind: StepKind<FlatpakFacts> = {
     remote_url = "https://example.com/apps.flatpakrepo"
   }
 }`,
-  schema: flatpakSchema,
-  id: nameId,
-  imported: importName,
-  check: ({ remote, remote_url: url }) =>
+  settings: flatpakSettings,
+  validate: ({ config: { remote, remote_url: url } }) =>
     remote === null && typeof url === "string"
       ? [obstacle("remote", "missing-argument", "Missing remote", "remote_url needs a name for the remote.")]
       : [],
-  facts: flatpakFacts,
-  isThere: ({ installed }) => installed.length > 0,
-  keepsUnlessAsked: true,
-  observe: ({ installed: [found] }, object) => ({
-    ...object,
-    state: observeState(object, found !== undefined),
-    ...(found && object.remote !== null && { remote: found.remote }),
-    ...(found && object.commit !== null && { commit: found.commit }),
-  }),
-  asFound: ["state"],
-  exclusive: () => "flatpak",
-  ...guarded<FlatpakFacts>({
-    noun: "application",
-    obstacles,
-    operate: operateFlatpak,
-    remove: (prior, facts) =>
-      prior.state === "absent" ? [] : operateFlatpak({ ...prior, state: "absent" }, facts),
-  }),
-};
+  occupies: { id: { from: ["name"], format: ({ settings }) => settings.name }, lock: () => "flatpak" },
+  read: {
+    query: flatpakFacts,
+    isPresent: ({ facts }) => facts.installed.length > 0,
+    values: readValues,
+    onFailure: reportReadFailure("application"),
+  },
+  preconditions: checkProgramAndRemote,
+  apply: ({ desired, facts }) => buildOperations(desired, facts),
+  delete: ({ prior, facts }) =>
+    prior.state === "absent" ? [] : buildOperations({ ...prior, state: "absent" }, facts),
+  removal: { keepsByDefault: true },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+});
 
-function obstacles(
-  { state, remote, remote_url: url }: PlainObject,
-  { hasFlatpak, remotes }: FlatpakFacts,
-): readonly Diagnostic[] {
-  if (state !== null && state !== "present") return [];
+function readValues({
+  settings,
+  facts,
+}: ReadRequest<FlatpakSettings, FlatpakFacts>): SomeValues<FlatpakSettings> {
+  const [found] = facts.installed;
+  if (found === undefined) return { state: "absent" };
+  return {
+    state: "present",
+    remote: settings.remote === null ? null : found.remote,
+    commit: settings.commit === null ? null : found.commit,
+  };
+}
+
+function checkProgramAndRemote({
+  planned: { state, remote, remote_url: url },
+  facts: { hasFlatpak, remotes },
+}: PreconditionRequest<FlatpakSettings, FlatpakFacts>): Problems {
+  if (state !== "present") return [];
   if (!hasFlatpak) return [missingProgram("name", "flatpak")];
   if (typeof remote !== "string" || url !== null || remotes.includes(remote)) return [];
   return [
@@ -79,19 +82,18 @@ function obstacles(
   ];
 }
 
-/** The arguments of each call of flatpak(1) that is needed. */
-function commands(want: PlainObject, { installed, remotes }: FlatpakFacts): readonly (readonly string[])[] {
+/** Returns the arguments of each flatpak(1) command that has to run. */
+function listCommands(
+  desired: Desired<FlatpakSettings>,
+  { installed, remotes }: FlatpakFacts,
+): readonly (readonly string[])[] {
   const quietly = ["--system", "--noninteractive", "-y"];
-  if (want.state === "absent") return installed.map(({ ref }) => ["uninstall", ...quietly, ref]);
-  const [remote, url, commit] = [
-    setting(want, "remote"),
-    setting(want, "remote_url"),
-    setting(want, "commit"),
-  ];
+  if (desired.state === "absent") return installed.map(({ ref }) => ["uninstall", ...quietly, ref]);
+  const { remote, remote_url: url, commit } = desired;
   const [found] = installed;
   // With a slash the name is exact: without one, flatpak installs whatever is similar.
-  const ref = found?.ref ?? String(want.name).replace(/^[^/]*$/, "$&//");
-  const installs = found === undefined || (remote !== undefined && remote !== found.remote);
+  const ref = found?.ref ?? desired.name.replace(/^[^/]*$/, "$&//");
+  const installs = found === undefined || (remote !== null && remote !== found.remote);
   return [
     ...(remote && url && !remotes.includes(remote)
       ? [["remote-add", "--system", "--if-not-exists", "--from", remote, url]]
@@ -119,16 +121,16 @@ const requireTrustedRemote = (url: string): Script =>
       : [],
   );
 
-function operateFlatpak(want: PlainObject, facts: FlatpakFacts): readonly Operation[] {
-  return commands(want, facts).map((words) => ({
+function buildOperations(desired: Desired<FlatpakSettings>, facts: FlatpakFacts): readonly Operation[] {
+  return listCommands(desired, facts).map((words) => ({
     do: "script",
     script: script`${onlyRoot}
-${words[0] === "remote-add" ? requireTrustedRemote(String(want.remote_url)) : script``}
+${words[0] === "remote-add" && desired.remote_url !== null ? requireTrustedRemote(desired.remote_url) : script``}
 umask 022
 flatpak ${words}`,
-    purpose: `run flatpak ${words[0]} for ${String(want.name)}`,
+    purpose: `run flatpak ${words[0]} for ${desired.name}`,
     own: true,
-    timeout: timeoutOf(want),
+    timeout: timeoutOf(desired),
     work: "flatpak",
   }));
 }

@@ -5,33 +5,34 @@
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { PlannedRemovals, SideEffects } from "../../framework/kind.ts";
-import { namesOf } from "./names.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import type { PlannedRemovals, SideEffects } from "../../framework/plan-context.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
+import { namesOf, namingSetting } from "./names.ts";
+import type { PackageSettings } from "./schema.ts";
 import type { Effect, Simulation } from "./transaction.ts";
 
 const effectsOf = (simulation: Simulation | undefined): readonly Effect[] =>
   simulation !== undefined && "effects" in simulation ? simulation.effects : [];
 
 /**
- * A line for each, removals first.
+ * Returns the side effects of a simulated change with removals first, or undefined if they are not known.
  *
- * @param allowed names and patterns of what may go
- * @returns undefined where it is not known
+ * @param allowed names and patterns of the packages that may be removed
  */
-export function besides(
+export function listSideEffects(
   simulation: Simulation | undefined,
   allowed: readonly string[],
 ): SideEffects | undefined {
   if (simulation === undefined || "impossible" in simulation) return undefined;
   const { effects } = simulation;
   const text = (["remove", "clean", "change", "install"] as const).flatMap((word) =>
-    effects.filter(({ does }) => does === word).map(described),
+    effects.filter(({ does }) => does === word).map(describeEffect),
   );
-  return { text, removes: removedBesides(simulation).filter((name) => matches(allowed, name)) };
+  return { text, removes: removedPackages(simulation).filter((name) => matches(allowed, name)) };
 }
 
-function described(effect: Effect): string {
+function describeEffect(effect: Effect): string {
   switch (effect.does) {
     case "install":
       return `installs ${effect.name} ${effect.version}`.trimEnd();
@@ -46,42 +47,45 @@ function described(effect: Effect): string {
   }
 }
 
-const removedBesides = (simulation: Simulation | undefined): readonly string[] =>
+const removedPackages = (simulation: Simulation | undefined): readonly string[] =>
   effectsOf(simulation).flatMap(({ does, name }) => (does === "remove" ? [name] : []));
 
-/** Names and patterns of what may go with the packages of an object. */
-export const removable = (object: PlainObject, named: ReadonlySet<string>): readonly string[] => [
-  ...new Set([...texts(object.allow_removal), ...texts(object.removed_later), ...named]),
+type Permissions = Pick<Planned<PackageSettings>, "allow_removal" | "removed_later">;
+
+/** Returns the names and patterns of the packages that a step may remove as a side effect. */
+export const removable = (planned: Permissions, named: ReadonlySet<string>): readonly string[] => [
+  ...new Set([...stringsOf(planned.allow_removal), ...stringsOf(planned.removed_later), ...named]),
 ];
 
-const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(String) : []);
-
 /**
- * Where the plan showed what goes, nothing else may go, whatever else would be allowed to. What other instances take away, it
- * showed as well.
+ * Returns the packages that an apply may remove. If the plan showed the removals, only those and the ones that other steps name
+ * are allowed.
  */
-export const mayGo = (object: PlainObject, { named, shown }: PlannedRemovals): readonly string[] =>
-  shown === undefined ? removable(object, named) : [...new Set([...shown, ...named])];
+export const allowedRemovals = (
+  planned: Permissions,
+  { named, shown }: PlannedRemovals,
+): readonly string[] =>
+  shown === undefined ? removable(planned, named) : [...new Set([...shown, ...named])];
 
 export const matches = (patterns: readonly string[], name: string): boolean =>
   patterns.some((pattern) => wildcardRegExp(pattern).test(name));
 
 /** @param others whether something else is to change on the host, so that this may turn out otherwise */
-export function checkBesides(
-  object: PlainObject,
+export function checkSideEffects(
+  planned: Planned<PackageSettings>,
   simulation: Simulation | undefined,
   { named }: PlannedRemovals,
   others: boolean,
 ): readonly Diagnostic[] {
-  const allowed = removable(object, named);
-  const unasked = removedBesides(simulation)
+  const allowed = removable(planned, named);
+  const unasked = removedPackages(simulation)
     .filter((name) => !matches(allowed, name))
     .sort();
   const held = effectsOf(simulation).flatMap(({ does, name }) => (does === "held" ? [name] : []));
   const diagnostic = others ? warningDiagnostic : errorDiagnostic;
-  const attribute = at(typeof object.name === "string" ? "name" : "names");
+  const attribute = at(namingSetting(planned));
   const then = others ? "Unless something changes that before, apply does nothing here. " : "";
-  const subject = namesOf(object).join(", ");
+  const subject = namesOf(planned).join(", ");
   return [
     ...(unasked.length === 0
       ? []

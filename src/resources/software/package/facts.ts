@@ -2,22 +2,25 @@
  * @module Facts about packages on a host: one question about all of them, and a closer look at those that are
  * missing and at what a change would do besides.
  */
+
 import { lines, type Script, script, tidy } from "../../../host/shell/script.ts";
 import { Unknown } from "../../../values/value.ts";
 import {
   AnswerError,
   type FactQuery,
-  type FollowUpQuery,
   type Found,
   foundAs,
   isOfPlan,
   type Look,
   type RealNames,
 } from "../../framework/reading.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
 import type { Change, Inventory, PackageManager } from "./manager.ts";
 import { managers, withManager } from "./managers.ts";
-import { namesOf } from "./names.ts";
-import { isRemoval, neededChange } from "./needed-change.ts";
+import { isRemoval, namesOf } from "./names.ts";
+import { neededChange } from "./needed-change.ts";
+import type { PackageSettings } from "./schema.ts";
 import { askSimulation, parseSimulation, type Simulation } from "./transaction.ts";
 
 export interface PackageFacts extends Inventory {
@@ -26,7 +29,7 @@ export interface PackageFacts extends Inventory {
   readonly simulation?: Simulation;
 }
 
-export const packageFacts: FactQuery<PackageFacts, readonly string[]> = {
+export const packageFacts: FactQuery<PackageFacts, readonly string[], Planned<PackageSettings>> = {
   subject: namesOf,
   ask: (subjects) =>
     tidy(withManager(new Map(managers.map((manager) => [manager.name, manager.ask(all(subjects))])))),
@@ -80,27 +83,27 @@ ${all}
 fi`;
 }
 
-const isAllOf = (look: Look, { asksReasons }: PackageManager): boolean =>
-  isOfPlan(look) || (look === "act" && asksReasons === true);
+const isAllOf = (purpose: Look, { asksReasons }: PackageManager): boolean =>
+  isOfPlan(purpose) || (purpose === "act" && asksReasons === true);
 
 /** A plan that changes nothing asks for none of it. */
-export const missingPackages: FollowUpQuery<PackageFacts> = {
-  ask(facts, object, look) {
+export const missingPackages: FollowUpHooks<PackageSettings, PackageFacts> = {
+  ask({ settings, facts, purpose }) {
     const { manager, packages } = facts;
     const missing = [...packages].filter(([, one]) => one.state !== "installed").map(([name]) => name);
-    const asked = isRemoval(object) ? [] : isAllOf(look, manager) ? [...packages.keys()] : missing;
+    const asked = isRemoval(settings) ? [] : isAllOf(purpose, manager) ? [...packages.keys()] : missing;
     const change =
-      isOfPlan(look) && !(object.state instanceof Unknown) ? neededChange(object, facts) : undefined;
+      isOfPlan(purpose) && !(settings.state instanceof Unknown) ? neededChange(settings, facts) : undefined;
     if (asked.length === 0 && change === undefined) return undefined;
     return {
       ask: "script",
       script: lines([
         ...(change === undefined ? [] : [askSimulation(manager, change)]),
-        ...(asked.length === 0 ? [] : [askMore(manager, asked, isOfPlan(look), change)]),
+        ...(asked.length === 0 ? [] : [askMore(manager, asked, isOfPlan(purpose), change)]),
       ]),
     };
   },
-  parse({ stdout }, { manager, ...inventory }) {
+  parse({ response: { stdout }, facts: { manager, ...inventory } }) {
     const answer = stdout.toString("utf8");
     const more = answer.replace(simulationPart, "");
     return {

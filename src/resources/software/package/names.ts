@@ -1,13 +1,26 @@
 /**
  * @module The packages of an object, and the form of names and versions.
  */
-import type { PlainObject } from "../../../values/plain.ts";
-import type { Show } from "../../../values/schema/schema.ts";
 
-export const namesOf = ({ name, names }: PlainObject): readonly string[] => {
-  if (typeof name === "string") return [name];
-  return Array.isArray(names) ? [...new Set(names.map(String))].sort() : [];
-};
+import type { Show } from "../../../values/schema/schema.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
+import type { PackageSettings } from "./schema.ts";
+
+/** Returns the names of a step's packages, sorted and without duplicates. */
+export const namesOf = ({
+  name,
+  names,
+}: Pick<Planned<PackageSettings>, "name" | "names">): readonly string[] =>
+  typeof name === "string" ? [name] : [...new Set(stringsOf(names))].sort();
+
+/** Returns whether the step removes its packages. */
+export const isRemoval = ({ state }: { readonly state: Planned<PackageSettings>["state"] | null }): boolean =>
+  state === "absent" || state === "purged";
+
+/** Returns the setting that a diagnostic about the step's packages points to. */
+export const namingSetting = ({ name }: Pick<Planned<PackageSettings>, "name">): "name" | "names" =>
+  typeof name === "string" ? "name" : "names";
 
 /**
  * Letters, digits and what Debian, RPM, Alpine and Arch have beside them, with an architecture after a colon. A tool

@@ -1,25 +1,25 @@
 /**
  * @module The change of packages that a host needs, and what holds it up.
  */
-import type { PlainObject } from "../../../values/plain.ts";
+
 import { sameSet } from "../../framework/string-sets.ts";
+import type { Planned, Stored } from "../../framework/typed-settings.ts";
 import type { Change, Inventory } from "./manager.ts";
-import { namesOf } from "./names.ts";
-import { isAsWanted, toInstall } from "./observe.ts";
+import { isRemoval, namesOf } from "./names.ts";
+import { isInState, toInstall } from "./observe.ts";
+import type { PackageSettings } from "./schema.ts";
 import type { Simulation } from "./transaction.ts";
 
-export const isRemoval = ({ state }: PlainObject): boolean => state === "absent" || state === "purged";
-
-/** Undefined where the packages are as wanted. A name that others provide must not take them away. */
-export function neededChange(want: PlainObject, facts: Inventory): Change | undefined {
-  const removes = isRemoval(want);
+/** Returns the change, or undefined if the packages are up to date. Removing a virtual package never removes its providers. */
+export function neededChange(planned: Planned<PackageSettings>, facts: Inventory): Change | undefined {
+  const removes = isRemoval(planned);
   const names = removes
-    ? [...facts.packages].filter(([, one]) => !isAsWanted(want.state, one)).map(([name]) => name)
-    : toInstall(want, facts);
+    ? [...facts.packages].filter(([, one]) => !isInState(planned.state, one)).map(([name]) => name)
+    : toInstall(planned, facts);
   if (names.length === 0) return undefined;
-  const version = !removes && typeof want.version === "string" ? { version: want.version } : {};
+  const version = !removes && typeof planned.version === "string" ? { version: planned.version } : {};
   return {
-    verb: !removes ? "install" : want.state === "purged" ? "purge" : "remove",
+    verb: !removes ? "install" : planned.state === "purged" ? "purge" : "remove",
     packages: names.map((name) => ({ name, ...version })),
     overHold: names.some((name) => facts.packages.get(name)!.held),
   };
@@ -30,12 +30,12 @@ export function neededChange(want: PlainObject, facts: Inventory): Change | unde
  * these show to be a virtual or unknown package, for which the manager simulated something else.
  */
 export function simulationOf(
-  want: PlainObject,
+  planned: Planned<PackageSettings>,
   facts: Inventory & { readonly simulation?: Simulation },
 ): Simulation | undefined {
   const { simulation, packages } = facts;
-  const names = neededChange(want, facts)?.packages.map(({ name }) => name) ?? [];
-  const isKnown = isRemoval(want) || names.every((name) => packages.get(name)!.available?.length !== 0);
+  const names = neededChange(planned, facts)?.packages.map(({ name }) => name) ?? [];
+  const isKnown = isRemoval(planned) || names.every((name) => packages.get(name)!.available?.length !== 0);
   return simulation !== undefined && isKnown && sameSet(names, simulation.of) ? simulation : undefined;
 }
 
@@ -46,27 +46,31 @@ export function simulationOf(
  * @param prior the stored object, with `hold` only where the configuration had set it
  */
 export function heldByOthers(
-  want: PlainObject,
+  planned: Planned<PackageSettings>,
   change: Change,
   facts: Inventory,
-  prior: PlainObject | undefined,
+  prior: Stored<PackageSettings> | undefined,
 ): readonly string[] {
-  if (typeof want.hold === "boolean" || prior?.hold === true) return [];
+  if (typeof planned.hold === "boolean" || prior?.hold === true) return [];
   return change.packages.map(({ name }) => name).filter((name) => facts.packages.get(name)!.held);
 }
 
-export const heldText = (names: readonly string[], want: PlainObject): string => {
+export const heldText = (names: readonly string[], planned: Planned<PackageSettings>): string => {
   const what = `${names.join(", ")} ${names.length === 1 ? "is" : "are"} held there, and not by Conn3x`;
-  return isRemoval(want)
+  return isRemoval(planned)
     ? `On the host, ${what}. Set hold = false to release and remove ${names.length === 1 ? "it" : "them"}.`
     : `On the host, ${what}. Set hold = true to change the version and hold it again, or hold = false to release it.`;
 };
 
-/** Installed packages that are to count as wanted and do not; where a name is provided, those that do so. */
-export function toKeep(want: PlainObject, facts: Inventory, change: Change | undefined): readonly string[] {
-  if (want.automatic !== false || isRemoval(want)) return [];
+/** Returns the packages to mark as manually installed. For a virtual package, these are its providers. */
+export function toKeep(
+  planned: Planned<PackageSettings>,
+  facts: Inventory,
+  change: Change | undefined,
+): readonly string[] {
+  if (planned.automatic !== false || isRemoval(planned)) return [];
   const changed = new Set(change?.packages.map(({ name }) => name));
-  return namesOf(want).flatMap((name) => {
+  return namesOf(planned).flatMap((name) => {
     const one = facts.packages.get(name)!;
     if (one.automatic !== true || changed.has(name)) return [];
     return one.state === "installed" ? [name] : one.providers;

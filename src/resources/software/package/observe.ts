@@ -1,12 +1,13 @@
 /**
  * @module The observed packages, in the form of the settings.
  */
-import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
 import type { Inventory, PackageState } from "./manager.ts";
-import { fitsVersion, namesOf } from "./names.ts";
+import { fitsVersion, isRemoval, namesOf } from "./names.ts";
+import type { InstallState, PackageSettings } from "./schema.ts";
 
-/** Whether one package is as `state` wants it, its version apart. */
-export function isAsWanted(state: Plain | undefined, one: PackageState): boolean {
+/** Returns whether a package is in the desired state, regardless of its version. */
+export function isInState(state: Planned<PackageSettings>["state"], one: PackageState): boolean {
   switch (state) {
     case "absent":
       return one.state === "absent" || one.state === "configured";
@@ -17,46 +18,56 @@ export function isAsWanted(state: Plain | undefined, one: PackageState): boolean
   }
 }
 
-/** With one name, `state` has what is there; with several, `names` has those that are as wanted. */
-export function observePackages({ packages }: Inventory, object: PlainObject): PlainObject {
+/** Returns the host's values. Drift shows in `state` for a single package, and as a missing element of `names` for several. */
+export function observePackages(
+  settings: Stored<PackageSettings>,
+  { packages }: Inventory,
+): SomeValues<PackageSettings> {
   const states = [...packages.values()];
-  const wrong = [...packages].filter(([, one]) => !isAsWanted(object.state, one)).map(([name]) => name);
-  const held = states.length > 0 && states.every((one) => one.held);
-  const [only] = states;
-  if (typeof object.name !== "string") {
-    const names = Array.isArray(object.names)
-      ? object.names.filter((name) => !wrong.includes(String(name)))
-      : [];
-    return { ...object, names, version: null, hold: held, automatic: observedAutomatic(states, object) };
-  }
+  const drifted = [...packages].filter(([, one]) => !isInState(settings.state, one)).map(([name]) => name);
+  const marks = {
+    hold: states.length > 0 && states.every((one) => one.held),
+    automatic: observeAutomatic(states, settings),
+  };
+  if (settings.name === null)
+    return {
+      ...marks,
+      names: (settings.names ?? []).filter((name) => !drifted.includes(name)),
+      version: null,
+    };
+  const only = states[0]!;
   return {
-    ...object,
-    state: wrong.length === 0 ? object.state! : shownState(only!),
-    version: shownVersion(object.version, only!.version),
-    hold: held,
-    automatic: observedAutomatic(states, object),
+    ...marks,
+    state: drifted.length === 0 ? settings.state : installStates[only.state],
+    version: observeVersion(settings.version, only.version),
   };
 }
 
-/** What was not looked at counts as it was. Null for what is not there, and where it is not to be. */
-function observedAutomatic(states: readonly PackageState[], object: PlainObject): Plain {
-  if (object.state === "absent" || object.state === "purged") return null;
+/** Returns null for a removal, and the stored value if the package manager did not report the mark. */
+function observeAutomatic(
+  states: readonly PackageState[],
+  settings: Stored<PackageSettings>,
+): boolean | null {
+  if (isRemoval(settings)) return null;
   const reported = states.flatMap(({ automatic }) => automatic ?? []);
-  return reported.length === 0 ? (object.automatic ?? false) : reported.includes(true);
+  return reported.length === 0 ? (settings.automatic ?? false) : reported.includes(true);
 }
 
-/** In the words of `state`; a broken one has a word of its own, so that it is never as wanted. */
-const shownState = ({ state }: PackageState): string =>
-  ({ installed: "present", broken: "broken", configured: "absent", absent: "absent" })[state];
+const installStates: Readonly<Record<PackageState["state"], InstallState>> = {
+  installed: "present",
+  broken: "broken",
+  configured: "absent",
+  absent: "absent",
+};
 
-const shownVersion = (wanted: Plain | undefined, version: string | null): string | null =>
-  typeof wanted === "string" && version !== null && fitsVersion(wanted, version) ? wanted : version;
+const observeVersion = (wanted: string | null, version: string | null): string | null =>
+  wanted !== null && version !== null && fitsVersion(wanted, version) ? wanted : version;
 
-/** Names whose installation is missing, or of another version than the wanted one. */
-export function toInstall(want: PlainObject, { packages }: Inventory): readonly string[] {
-  return namesOf(want).filter((name) => {
+/** Returns the names of the packages that are missing or have another version. */
+export function toInstall(planned: Planned<PackageSettings>, { packages }: Inventory): readonly string[] {
+  return namesOf(planned).filter((name) => {
     const one = packages.get(name)!;
-    if (!isAsWanted(want.state, one)) return true;
-    return typeof want.version === "string" && !fitsVersion(want.version, one.version ?? "");
+    if (!isInState(planned.state, one)) return true;
+    return typeof planned.version === "string" && !fitsVersion(planned.version, one.version ?? "");
   });
 }

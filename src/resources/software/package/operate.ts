@@ -1,17 +1,18 @@
 /**
  * @module The operations that install and remove packages.
  */
+
 import type { Script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { PlannedRemovals } from "../../framework/kind.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { numberOr } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
-import { mayGo } from "./besides.ts";
+import type { Operation, Refusal } from "../../framework/operation.ts";
+import type { PlannedRemovals } from "../../framework/plan-context.ts";
+import type { DeleteRequest, ReadFailureRequest } from "../../framework/step-definition.ts";
+import type { Desired, Stored } from "../../framework/typed-settings.ts";
+import { allowedRemovals } from "./besides.ts";
 import type { PackageFacts } from "./facts.ts";
 import type { Change, Patience } from "./manager.ts";
-import { namesOf } from "./names.ts";
-import { heldByOthers, heldText, isRemoval, neededChange, toKeep } from "./needed-change.ts";
+import { isRemoval, namesOf } from "./names.ts";
+import { heldByOthers, heldText, neededChange, toKeep } from "./needed-change.ts";
+import type { PackageSettings } from "./schema.ts";
 import { carryOut, withTool } from "./transaction.ts";
 
 /** Seconds: how old lists of packages may be, and how long another process is waited for. */
@@ -22,35 +23,45 @@ const longest = 3600;
 
 const nothingNamed: PlannedRemovals = { named: new Set() };
 
-/** @param prior with `hold` only where the configuration had set it */
-export function operatePackages(
-  want: PlainObject,
-  found: Found<PackageFacts>,
-  prior?: PlainObject,
-  going: PlannedRemovals = nothingNamed,
+/** Refuses an apply or a deletion on a host whose packages cannot be read. A plan reports nothing. */
+export function refuseUnreadableHost({
+  settings,
+  failure,
+  phase,
+}: ReadFailureRequest<PackageSettings>): readonly Refusal[] {
+  if (phase === "plan" || (phase === "delete" && isRemoval(settings))) return [];
+  const why = failure.state === "absent" ? "cannot be seen" : failure.why;
+  return [
+    refusal(
+      "package-management-unavailable",
+      "Cannot manage packages",
+      `On the host, ${namesOf(settings).join(", ")} ${why}.`,
+    ),
+  ];
+}
+
+/**
+ * Returns the operations that install, remove, mark and hold the packages.
+ *
+ * @param prior the stored object, in which `hold` is null unless the configuration had set it
+ */
+export function changePackages(
+  desired: Desired<PackageSettings>,
+  facts: PackageFacts,
+  prior: Stored<PackageSettings> | undefined,
+  removals: PlannedRemovals = nothingNamed,
 ): readonly Operation[] {
-  if (found.state !== "present") {
-    const why = found.state === "absent" ? "cannot be seen" : found.why;
-    return [
-      refusal(
-        "package-management-unavailable",
-        "Cannot manage packages",
-        `On the host, ${namesOf(want).join(", ")} ${why}.`,
-      ),
-    ];
-  }
-  const { facts } = found;
   const { manager } = facts;
-  const patience: Patience = { lockTimeout: numberOr(want.lock_timeout, standard.lockTimeout) };
+  const patience: Patience = { lockTimeout: desired.lock_timeout ?? standard.lockTimeout };
   const tool = (purpose: string, body: Script) => operation(purpose, withTool(manager, patience, body));
-  const change = neededChange(want, facts);
-  const held = change === undefined ? [] : heldByOthers(want, change, facts, prior);
-  if (held.length > 0) return [refusal("package-held", "Package is held", heldText(held, want))];
-  const { release, hold } = holding(want, facts, change, prior);
-  const keep = toKeep(want, facts, change);
+  const change = neededChange(desired, facts);
+  const held = change === undefined ? [] : heldByOthers(desired, change, facts, prior);
+  if (held.length > 0) return [refusal("package-held", "Package is held", heldText(held, desired))];
+  const { release, hold } = planHolds(desired, facts, change, prior);
+  const keep = toKeep(desired, facts, change);
   const operations = [
     ...(release.length > 0 ? [tool(`release ${release.join(", ")}`, manager.unhold(release))] : []),
-    ...(change === undefined ? [] : [changing(want, facts, change, going, patience)]),
+    ...(change === undefined ? [] : [runTransaction(desired, facts, change, removals, patience)]),
     ...(keep.length > 0 ? [tool(`mark ${keep.join(", ")} as wanted`, manager.keep(keep))] : []),
     ...(hold.length > 0 ? [tool(`hold ${hold.join(", ")}`, manager.hold(hold))] : []),
   ];
@@ -58,23 +69,28 @@ export function operatePackages(
   return [tool("finish an interrupted installation", manager.repair), ...operations];
 }
 
-const refusal = (code: string, summary: string, detail: string): Operation => ({
+const refusal = (code: string, summary: string, detail: string): Refusal => ({
   do: "refuse",
   code,
   summary,
   detail,
 });
 
-function changing(
-  want: PlainObject,
+function runTransaction(
+  desired: Desired<PackageSettings>,
   { manager }: PackageFacts,
   change: Change,
-  going: PlannedRemovals,
+  removals: PlannedRemovals,
   patience: Patience,
 ): Operation {
   const names = change.packages.map(({ name }) => name).join(", ");
-  const listsAge = want.update_cache === false ? undefined : numberOr(want.cache_valid_time, standard.age);
-  const script = carryOut(manager, change, { removable: mayGo(want, going), listsAge }, patience);
+  const listsAge = desired.update_cache === false ? undefined : (desired.cache_valid_time ?? standard.age);
+  const script = carryOut(
+    manager,
+    change,
+    { removable: allowedRemovals(desired, removals), listsAge },
+    patience,
+  );
   return {
     ...operation(`${change.verb === "install" ? "install" : "remove"} ${names}`, script),
     ...(change.verb === "install" ? { warns: "Package lists were not fetched without complaints" } : {}),
@@ -82,23 +98,23 @@ function changing(
 }
 
 /**
- * What is to be released before the change, and held after it: a change may take a hold away, and a hold of ours must not
- * keep a package that is to go.
+ * Returns the packages to release before the change and to hold after it. A change may clear a hold, and the step's own hold must
+ * not block a removal.
  */
-function holding(
-  want: PlainObject,
+function planHolds(
+  desired: Desired<PackageSettings>,
   { packages }: PackageFacts,
   change: Change | undefined,
-  prior: PlainObject | undefined,
+  prior: Stored<PackageSettings> | undefined,
 ): { readonly release: readonly string[]; readonly hold: readonly string[] } {
-  const held = namesOf(want).filter((name) => packages.get(name)!.held);
+  const held = namesOf(desired).filter((name) => packages.get(name)!.held);
   const changed = new Set(change?.packages.map(({ name }) => name));
-  if (isRemoval(want)) {
-    const isOurs = want.hold === false || prior?.hold === true;
+  if (isRemoval(desired)) {
+    const isOurs = desired.hold === false || prior?.hold === true;
     return { release: isOurs ? held : [], hold: [] };
   }
-  if (want.hold === false) return { release: held, hold: [] };
-  const wanted = want.hold === true ? namesOf(want) : held;
+  if (desired.hold === false) return { release: held, hold: [] };
+  const wanted = desired.hold === true ? namesOf(desired) : held;
   return {
     release: [],
     hold: wanted.filter((name) => changed.has(name) || !packages.get(name)!.held),
@@ -114,16 +130,12 @@ const operation = (purpose: string, script: Script) => ({
   work: "packages",
 });
 
-/** The packages of an object, gone; only when asked to with `on_remove`. */
-export const withoutPackages = (prior: PlainObject): PlainObject =>
-  isRemoval(prior) ? prior : { ...prior, state: "absent", version: null, hold: null, automatic: null };
+/** The settings that stand for the deletion of a step's packages. */
+export const deletedSettings = { state: "absent", version: null, hold: null, automatic: null } as const;
 
-export function removePackages(
-  prior: PlainObject,
-  found: Found<PackageFacts>,
-  _holderMade?: boolean,
-  going?: PlannedRemovals,
-): readonly Operation[] {
-  if (isRemoval(prior)) return [];
-  return operatePackages(withoutPackages(prior), found, prior, going);
-}
+export const deletePackages = ({
+  prior,
+  facts,
+  removals,
+}: DeleteRequest<PackageSettings, PackageFacts>): readonly Operation[] =>
+  isRemoval(prior) ? [] : changePackages({ ...prior, ...deletedSettings }, facts, prior, removals);

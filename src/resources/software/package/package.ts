@@ -8,72 +8,80 @@
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
-import type { PlanContext, StepKind } from "../../framework/kind.ts";
-import { importName } from "../../framework/name-id.ts";
-import type { Found } from "../../framework/reading.ts";
-import { besides, checkBesides, removable } from "./besides.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import type { PlanContext } from "../../framework/plan-context.ts";
+import type {
+  CheckRequest,
+  ModifyRequest,
+  Problems,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
+import { checkSideEffects, listSideEffects, removable } from "./besides.ts";
 import { missingPackages, type PackageFacts, packageFacts } from "./facts.ts";
-import { fitsVersion, namesOf } from "./names.ts";
-import { heldByOthers, heldText, isRemoval, neededChange, simulationOf } from "./needed-change.ts";
+import { fitsVersion, isRemoval, namesOf, namingSetting } from "./names.ts";
+import { heldByOthers, heldText, neededChange, simulationOf } from "./needed-change.ts";
 import { observePackages, toInstall } from "./observe.ts";
-import { operatePackages, removePackages, withoutPackages } from "./operate.ts";
-import { packageSchema } from "./schema.ts";
-import { packagesInSeries } from "./series.ts";
+import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operate.ts";
+import { type PackageSettings, packageSettings } from "./schema.ts";
+import { packageBatch } from "./series.ts";
 
-export const packageKind: StepKind<PackageFacts, readonly string[]> = {
-  role: "step",
+export const packageKind = defineStep({
   name: "package",
-  type: "conn3x_package",
+  description:
+    "One package, or several that are installed together, with the host's package manager: apt, dnf, yum, zypper, apk or pacman. There are no questions, and edited configuration files stay as they are. A plan tries each change, without doing it, and lists what else would be installed, changed or removed; nothing is removed that no step names, unless `allow_removal` does. (apt is tested on real hosts, the others against their documented output.)",
   example: `step "tools" {
   for_each = toset(["curl", "git"])
   package {
     name = each.key
   }
 }`,
-  schema: packageSchema,
-  id: { from: ["name", "names"], of: (object) => namesOf(object).join(", ") },
-  imported: importName,
-  provides: (object) => (isRemoval(object) ? [] : namesOf(object)),
-  check: checkPackage,
-  facts: packageFacts,
-  closer: missingPackages,
-  observe: observePackages,
-  exact: ({ packages }, { name }) => ({
-    version: typeof name === "string" ? ([...packages.values()][0]?.version ?? null) : null,
-  }),
-  isThere: ({ packages }) => [...packages.values()].some(({ state }) => state !== "absent"),
-  keepsUnlessAsked: true,
-  plan: planPackage,
-  planCheck: checkPackagePlan,
-  // The host's manager does one thing at a time.
-  exclusive: () => "packages",
-  series: packagesInSeries,
-  asFound: ["names", "state"],
-  explicitOnly: ["hold"],
-  advice: ["removed_later"],
-  gone: withoutPackages,
-  takesAway: (object) => (isRemoval(object) ? namesOf(object) : []),
-  besides: (facts, object, { named }) => besides(simulationOf(object, facts), removable(object, named)),
-  operate: (want, found, prior, _, going) => operatePackages(want, found, prior, going),
-  remove: removePackages,
-};
+  settings: packageSettings,
+  validate: validatePackage,
+  occupies: {
+    id: { from: ["name", "names"], format: ({ settings }) => namesOf(settings).join(", ") },
+    // A package manager runs one transaction at a time.
+    lock: () => "packages",
+    provides: ({ settings }) => (isRemoval(settings) ? [] : namesOf(settings)),
+    removes: ({ settings }) => (isRemoval(settings) ? namesOf(settings) : []),
+  },
+  read: {
+    query: packageFacts,
+    followUp: missingPackages,
+    isPresent: ({ facts }) => [...facts.packages.values()].some(({ state }) => state !== "absent"),
+    values: ({ settings, facts }) => observePackages(settings, facts),
+    exactNames: ({ settings, facts }) => ({
+      version: settings.name === null ? null : ([...facts.packages.values()][0]?.version ?? null),
+    }),
+    onFailure: refuseUnreadableHost,
+  },
+  plan: {
+    modify: planComputedValues,
+    check: checkChange,
+    sideEffects: ({ planned, facts, removals }) =>
+      listSideEffects(simulationOf(planned, facts), removable(planned, removals.named)),
+  },
+  apply: ({ desired, facts, prior, removals }) => changePackages(desired, facts, prior, removals),
+  delete: deletePackages,
+  removal: { keepsByDefault: true, asSettings: ({ prior }) => (isRemoval(prior) ? {} : deletedSettings) },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  execution: { batch: packageBatch },
+});
 
-/** What is left to the host may be another once packages come or go. */
-function planPackage(diff: ResourceDiff): void {
+/** An unset version or hold may change when packages are installed or removed. */
+function planComputedValues({ diff }: ModifyRequest<PackageSettings>): void {
   if (!diff.isTheirs("state")) {
     const state = diff.get("state");
     if (state instanceof Unknown) diff.setNewComputed("automatic");
     else diff.setNew("automatic", isRemoval({ state }) ? null : false);
   }
-  if (!["name", "names", "state", "version"].some((name) => diff.meansOther(name))) return;
-  for (const name of ["version", "hold"]) if (diff.config(name) === null) diff.setNewComputed(name);
+  if (!(["name", "names", "state", "version"] as const).some((name) => diff.meansOther(name))) return;
+  for (const name of ["version", "hold"] as const) if (diff.config(name) === null) diff.setNewComputed(name);
 }
 
-function checkPackage(config: PlainObject): readonly Diagnostic[] {
+function validatePackage({ config }: ValidateRequest<PackageSettings>): Problems {
   const { name, names, version, state } = config;
   if (name === null && names === null) {
     return [
@@ -82,7 +90,7 @@ function checkPackage(config: PlainObject): readonly Diagnostic[] {
       }),
     ];
   }
-  // What is not known yet may turn out to be null.
+  // An unknown value may turn out to be null.
   const hasVersion = typeof version === "string";
   if (hasVersion && Array.isArray(names)) {
     return [
@@ -96,7 +104,7 @@ function checkPackage(config: PlainObject): readonly Diagnostic[] {
       ),
     ];
   }
-  if (config.hold === true && (state === "absent" || state === "purged")) {
+  if (config.hold === true && isRemoval(config)) {
     return [
       errorDiagnostic(
         "hold-on-absent-package",
@@ -108,7 +116,7 @@ function checkPackage(config: PlainObject): readonly Diagnostic[] {
       ),
     ];
   }
-  if (hasVersion && (state === "absent" || state === "purged")) {
+  if (hasVersion && isRemoval(config)) {
     return [
       errorDiagnostic(
         "version-on-absent-package",
@@ -131,49 +139,48 @@ const interruptedWarning = warningDiagnostic(
   "Apply finishes it first, which may install dependencies that this plan does not show.",
 );
 
-/** What would be refused, or done besides. */
-function checkPackagePlan(
-  object: PlainObject,
-  found: Found<PackageFacts>,
-  { prior, going, others }: PlanContext = alone,
-): readonly Diagnostic[] {
-  if (found.state !== "present") return [];
-  const { facts } = found;
-  const change = neededChange(object, facts);
+/** Reports held and unknown packages, and side effects that the apply would refuse. */
+function checkChange({
+  planned,
+  facts,
+  prior,
+  context: { going, others } = alone,
+}: CheckRequest<PackageSettings, PackageFacts>): Problems {
+  const change = neededChange(planned, facts);
   if (change === undefined) return [];
-  const held = heldByOthers(object, change, facts, prior);
-  const unknown = isRemoval(object) ? [] : unknownPackages(object, facts);
+  const held = heldByOthers(planned, change, facts, prior);
+  const unknown = isRemoval(planned) ? [] : unknownPackages(planned, facts);
   const diagnostic = others ? warningDiagnostic : errorDiagnostic;
   return [
     ...(held.length === 0
       ? []
       : [
-          diagnostic("package-held", "Package is held", heldText(held, object), {
-            attribute: at(typeof object.name === "string" ? "name" : "names"),
+          diagnostic("package-held", "Package is held", heldText(held, planned), {
+            attribute: at(namingSetting(planned)),
           }),
         ]),
     ...(facts.interrupted ? [interruptedWarning] : []),
     ...unknown,
-    // What cannot be found cannot be tried either.
-    ...(unknown.length > 0 ? [] : checkBesides(object, simulationOf(object, facts), going, others)),
+    // A change with an unknown package cannot be simulated.
+    ...(unknown.length > 0 ? [] : checkSideEffects(planned, simulationOf(planned, facts), going, others)),
   ];
 }
 
-/** What no list of the host has. Lists that are fetched first may have it by then: that is worth a warning only. */
-function unknownPackages(object: PlainObject, facts: PackageFacts): readonly Diagnostic[] {
-  const diagnostic = object.update_cache === false ? errorDiagnostic : warningDiagnostic;
-  return toInstall(object, facts).flatMap((name) => {
+/** Reports packages and versions that the host's lists lack. This is only a warning if the apply updates the lists first. */
+function unknownPackages(planned: Planned<PackageSettings>, facts: PackageFacts): readonly Diagnostic[] {
+  const diagnostic = planned.update_cache === false ? errorDiagnostic : warningDiagnostic;
+  const version = definite(planned.version);
+  return toInstall(planned, facts).flatMap((name) => {
     const { available } = facts.packages.get(name)!;
     if (available === undefined) return [];
-    const fits =
-      typeof object.version !== "string" || available.some((one) => fitsVersion(String(object.version), one));
+    const fits = version === undefined || available.some((one) => fitsVersion(version, one));
     if (available.length > 0 && fits) return [];
     const [attribute, what] =
       available.length > 0
-        ? ["version", `have no version ${String(object.version)} of ${name}, but ${available.join(", ")}`]
-        : [typeof object.name === "string" ? "name" : "names", `have no package ${name}`];
+        ? ["version", `have no version ${version} of ${name}, but ${available.join(", ")}`]
+        : [namingSetting(planned), `have no package ${name}`];
     const hint = available.length > 0 ? "" : didYouMean(name, facts.simulation?.similar ?? []);
-    const advice = object.update_cache === false ? "" : " Apply fetches the lists anew, and looks again.";
+    const advice = planned.update_cache === false ? "" : " Apply fetches the lists anew, and looks again.";
     return [
       diagnostic(
         "unknown-package",

@@ -9,7 +9,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { besides, matches, mayGo } from "./besides.ts";
+import { allowedRemovals, listSideEffects, matches } from "./besides.ts";
 import type { Change } from "./manager.ts";
 import { managers } from "./managers.ts";
 import { askSimulation, carryOut, parseSimulation } from "./transaction.ts";
@@ -145,7 +145,7 @@ describe.each(shells)("in %s", (...shell) => {
     const manager = managers.find((one) => one.name === name)!;
     const asked = run(askSimulation(manager, what).text, shell);
     expect(asked.stderr).toBe("");
-    expect(besides(parseSimulation(asked.stdout), [])?.text.toSorted()).toEqual(effects.toSorted());
+    expect(listSideEffects(parseSimulation(asked.stdout), [])?.text.toSorted()).toEqual(effects.toSorted());
     const going = effects.filter((text) => text.startsWith("removes") && !text.includes("nothing needs"));
     const carry = (removable: readonly string[]) =>
       run(carryOut(manager, what, { removable, listsAge: undefined }, { lockTimeout: 0 }).text, shell);
@@ -164,8 +164,8 @@ describe.each(shells)("in %s", (...shell) => {
 test("what the plan did not show does not go, unless another instance takes it away", () => {
   const object = { allow_removal: ["x-*"], removed_later: ["y"] };
   const named = new Set(["z"]);
-  expect(mayGo(object, { named })).toEqual(["x-*", "y", "z"]);
-  expect(mayGo(object, { named, shown: ["x-use1"] })).toEqual(["x-use1", "z"]);
+  expect(allowedRemovals(object, { named })).toEqual(["x-*", "y", "z"]);
+  expect(allowedRemovals(object, { named, shown: ["x-use1"] })).toEqual(["x-use1", "z"]);
 });
 
 test.each([

@@ -1,15 +1,16 @@
 /**
  * @module Facts about a repository: the host's package manager, and the two files that belong to the name there.
  */
+
 import { script } from "../../../host/shell/script.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { hashOf } from "../../framework/paths/whole-file.ts";
-import type { FactQuery } from "../../framework/reading.ts";
 import { detectPackageManager } from "../../framework/system/detection.ts";
 import { textFacts } from "../../framework/text/read.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import type { PackageManager } from "../package/manager.ts";
 import { managers } from "../package/managers.ts";
 import { formats, type RepositoryFormat } from "./formats.ts";
+import type { RepositorySettings } from "./schema.ts";
 
 export interface RepositoryFacts {
   readonly manager: PackageManager;
@@ -25,12 +26,13 @@ export type RepositorySubject = { readonly name: string; readonly key_name: stri
 const candidates = (subject: RepositorySubject): readonly string[] =>
   [...formats.values()].flatMap((format) => [format.path(subject), format.keyPath(subject)]);
 
-export const repositoryFacts: FactQuery<RepositoryFacts, RepositorySubject> = textFacts<
+export const repositoryFacts = textFacts<
   RepositoryFacts,
   RepositorySubject,
-  string
+  string,
+  Planned<RepositorySettings>
 >({
-  subject: (object) => ({ name: String(object.name), key_name: setting(object, "key_name") ?? null }),
+  subject: ({ name, key_name }) => ({ name, key_name: definite(key_name) ?? null }),
   files: (subject) => candidates(subject).map((path) => [path, true]),
   also: {
     ask: () => script`${detectPackageManager}

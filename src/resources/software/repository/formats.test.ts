@@ -2,7 +2,19 @@
 import { expect, test } from "vitest";
 import { formats } from "./formats.ts";
 
-const vendor = { name: "vendor", url: "https://example.com/repo", key: "KEY", key_name: null, options: null };
+const vendor = {
+  name: "vendor",
+  url: "https://example.com/repo",
+  key: "KEY",
+  key_url: null,
+  key_checksum: null,
+  key_name: null,
+  suites: null,
+  components: null,
+  architectures: null,
+  trusted: false,
+  options: null,
+};
 
 test("apt: options replace fields in any case, and an empty one drops its field", () => {
   const options = { types: "deb deb-src", "Signed-By": "" };

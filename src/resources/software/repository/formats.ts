@@ -5,33 +5,48 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { lastingObstacle } from "../../framework/obstacles.ts";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
+import type { Planned, Settings } from "../../framework/typed-settings.ts";
+import type { definitionSettings, keySettings, RepositorySettings } from "./schema.ts";
+
+type Repository = Settings<RepositorySettings>;
+
+/** The settings that determine the paths of a repository's files. */
+type FileNames = Pick<Repository, "name" | "key_name">;
+
+/** The settings that determine the text of a repository's definition. */
+export type Definition = Pick<Repository, "name" | (typeof definitionSettings | typeof keySettings)[number]>;
 
 export interface RepositoryFormat {
-  readonly path: (object: PlainObject) => string;
-  readonly keyPath: (object: PlainObject) => string;
+  readonly path: (settings: FileNames) => string;
+  readonly keyPath: (settings: FileNames) => string;
   /** The definition without its switch, which somebody else may own. */
-  readonly render: (object: PlainObject) => string;
+  readonly render: (settings: Definition) => string;
   readonly withSwitch: (definition: string, enabled: boolean) => string;
   readonly withoutSwitch: (text: string) => string;
   /** Matches a definition that is turned off. */
   readonly disabled: RegExp;
   /** What this manager cannot do with the settings, some of which may be unknown. */
-  readonly check?: (object: PlainObject) => readonly Diagnostic[];
+  readonly check?: (planned: Pick<Planned<RepositorySettings>, keyof Definition>) => readonly Diagnostic[];
   /** Makes the manager accept the files that were written. Scripts run after the manager's `functions`. */
-  readonly activate?: (object: PlainObject) => Script;
+  readonly activate?: (settings: Definition) => Script;
   /** Fetches the index of this repository alone, and fails if it cannot be used. */
-  readonly refresh: (object: PlainObject) => Script;
+  readonly refresh: (settings: Definition) => Script;
 }
 
-export const hasKey = ({ key = null, key_url: url = null }: PlainObject): boolean =>
-  key !== null || url !== null;
+export const hasKey = ({
+  key,
+  key_url: url,
+}: Pick<Planned<RepositorySettings>, "key" | "key_url">): boolean => key !== null || url !== null;
 
 /** The fields with the user's `options` over them; names are not case-sensitive. */
-function renderFields(object: PlainObject, separator: string, own: Readonly<Record<string, string>>): string {
-  const all = [...Object.entries(own), ...entriesOf(object.options)];
+function renderFields(
+  settings: Definition,
+  separator: string,
+  own: Readonly<Record<string, string>>,
+): string {
+  const all = [...Object.entries(own), ...entriesOf(settings.options)];
   const fields = new Map(
     all.map(([name, value]) => [name.toLowerCase(), value === "" ? "" : `${name}${separator}${value}\n`]),
   );
@@ -41,18 +56,17 @@ function renderFields(object: PlainObject, separator: string, own: Readonly<Reco
 export const isFlat = (suite: string): boolean => suite.endsWith("/");
 
 const apt: RepositoryFormat = {
-  path: ({ name }) => `/etc/apt/sources.list.d/${String(name)}.sources`,
-  keyPath: ({ name }) => `/etc/apt/keyrings/${String(name)}.asc`,
-  render: (object) =>
-    renderFields(object, ": ", {
+  path: ({ name }) => `/etc/apt/sources.list.d/${name}.sources`,
+  keyPath: ({ name }) => `/etc/apt/keyrings/${name}.asc`,
+  render: (settings) =>
+    renderFields(settings, ": ", {
       Types: "deb",
-      URIs: String(object.url),
-      Suites: stringsOf(object.suites).join(" "),
-      Components:
-        stringsOf(object.components).join(" ") || (stringsOf(object.suites).some(isFlat) ? "" : "main"),
-      Architectures: stringsOf(object.architectures).join(" "),
-      "Signed-By": hasKey(object) ? apt.keyPath(object) : "",
-      Trusted: object.trusted === true ? "yes" : "",
+      URIs: settings.url,
+      Suites: settings.suites?.join(" ") ?? "",
+      Components: settings.components?.join(" ") || (settings.suites?.some(isFlat) ? "" : "main"),
+      Architectures: settings.architectures?.join(" ") ?? "",
+      "Signed-By": hasKey(settings) ? apt.keyPath(settings) : "",
+      Trusted: settings.trusted ? "yes" : "",
     }),
   withSwitch: (definition, enabled) => `${definition}Enabled: ${enabled ? "yes" : "no"}\n`,
   withoutSwitch: (text) => text.replace(/^Enabled:.*\n?/im, ""),
@@ -74,27 +88,27 @@ const apt: RepositoryFormat = {
       "c3x_try apt-get -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= indextargets --no-release-info",
     ),
   // Lists of its own: against those that it has, apt would not verify an unchanged index with the new key.
-  refresh: (object) => script`mkdir -m 755 "$c3x_scratch/lists" && chmod 711 "$c3x_scratch" &&
-c3x_apt -o ${`Dir::Etc::sourcelist=${apt.path(object)}`} -o Dir::Etc::sourceparts=- -o "Dir::State::lists=$c3x_scratch/lists" \
+  refresh: (settings) => script`mkdir -m 755 "$c3x_scratch/lists" && chmod 711 "$c3x_scratch" &&
+c3x_apt -o ${`Dir::Etc::sourcelist=${apt.path(settings)}`} -o Dir::Etc::sourceparts=- -o "Dir::State::lists=$c3x_scratch/lists" \
   -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o APT::Update::Error-Mode=any update &&
 case $c3x_out in *"doesn't have the component"* | *'Failed to fetch'*) c3x_print_output "$c3x_out"; false ;; esac`,
 };
 
-const rpmKeyPath = ({ name }: PlainObject): string => `/etc/pki/rpm-gpg/RPM-GPG-KEY-${String(name)}`;
+const rpmKeyPath = ({ name }: FileNames): string => `/etc/pki/rpm-gpg/RPM-GPG-KEY-${name}`;
 
 const rpmFormat = (
   directory: string,
   more: Readonly<Record<string, string>>,
 ): Omit<RepositoryFormat, "refresh"> => ({
-  path: ({ name }) => `${directory}/${String(name)}.repo`,
+  path: ({ name }) => `${directory}/${name}.repo`,
   keyPath: rpmKeyPath,
-  render: (object) =>
-    `[${String(object.name)}]\n${renderFields(object, "=", {
-      name: String(object.name),
-      baseurl: String(object.url),
+  render: (settings) =>
+    `[${settings.name}]\n${renderFields(settings, "=", {
+      name: settings.name,
+      baseurl: settings.url,
       ...more,
-      gpgcheck: object.trusted === true ? "0" : "1",
-      gpgkey: hasKey(object) ? `file://${rpmKeyPath(object)}` : "",
+      gpgcheck: settings.trusted ? "0" : "1",
+      gpgkey: hasKey(settings) ? `file://${rpmKeyPath(settings)}` : "",
     })}`,
   withSwitch: (definition, enabled) => `${definition}enabled=${enabled ? 1 : 0}\n`,
   withoutSwitch: (text) => text.replace(/^enabled\s*=.*\n?/im, ""),
@@ -115,26 +129,27 @@ const rpmFormat = (
 const dnf: RepositoryFormat = {
   ...rpmFormat("/etc/yum.repos.d", {}),
   refresh: ({ name }) =>
-    script`c3x_dnf ${["--disablerepo=*", `--enablerepo=${String(name)}`, ...["skip_if_unavailable", "metadata_expire"].map((option) => `--setopt=${String(name)}.${option}=0`)]} makecache`,
+    script`c3x_dnf ${["--disablerepo=*", `--enablerepo=${name}`, ...["skip_if_unavailable", "metadata_expire"].map((option) => `--setopt=${name}.${option}=0`)]} makecache`,
 };
 
 const zypper: RepositoryFormat = {
   // Without a type, zypper probes for one and rewrites the file.
   ...rpmFormat("/etc/zypp/repos.d", { type: "rpm-md", autorefresh: "1" }),
   // --gpg-auto-import-keys would trust whichever key the server offers.
-  activate: (object) => (hasKey(object) ? script`c3x_try rpm --import ${rpmKeyPath(object)}` : raw(":")),
-  refresh: ({ name }) => script`c3x_zypper refresh --force --repo ${String(name)}`,
+  activate: (settings) =>
+    hasKey(settings) ? script`c3x_try rpm --import ${rpmKeyPath(settings)}` : raw(":"),
+  refresh: ({ name }) => script`c3x_zypper refresh --force --repo ${name}`,
 };
 
 const apk: RepositoryFormat = {
-  path: ({ name }) => `/etc/apk/repositories.d/${String(name)}.list`,
-  keyPath: ({ name, key_name: keyName }) => `/etc/apk/keys/${String(keyName ?? name)}`,
-  render: ({ url }) => `${String(url)}\n`,
+  path: ({ name }) => `/etc/apk/repositories.d/${name}.list`,
+  keyPath: ({ name, key_name: keyName }) => `/etc/apk/keys/${keyName ?? name}`,
+  render: ({ url }) => `${url}\n`,
   withSwitch: (definition, enabled) => (enabled ? definition : `#${definition}`),
   withoutSwitch: (text) => text.replace(/^#/, ""),
   disabled: /^#/,
-  check: (object) => [
-    ...(object.trusted === true
+  check: (settings) => [
+    ...(settings.trusted === true
       ? [
           lastingObstacle(
             "trusted",
@@ -144,7 +159,7 @@ const apk: RepositoryFormat = {
           ),
         ]
       : []),
-    ...(entriesOf(object.options).length > 0
+    ...(entriesOf(settings.options).length > 0
       ? [
           lastingObstacle(
             "options",
@@ -154,7 +169,7 @@ const apk: RepositoryFormat = {
           ),
         ]
       : []),
-    ...(hasKey(object) && object.key_name === null
+    ...(hasKey(settings) && settings.key_name === null
       ? [
           lastingObstacle(
             "key_name",
@@ -165,7 +180,7 @@ const apk: RepositoryFormat = {
         ]
       : []),
   ],
-  refresh: (object) => script`c3x_apk --repositories-file ${apk.path(object)} update &&
+  refresh: (settings) => script`c3x_apk --repositories-file ${apk.path(settings)} update &&
 case $c3x_out in *ERROR:* | *WARNING:*) c3x_print_output "$c3x_out"; false ;; esac`,
 };
 

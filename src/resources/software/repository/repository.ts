@@ -8,27 +8,35 @@
  * Reported in gantsign/ansible-role-visual-studio-code#263.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { changesAny } from "../../framework/drift-list.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
-import { guarded, obstacle } from "../../framework/obstacles.ts";
+import { obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { hashOf } from "../../framework/paths/whole-file.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
-import { planRendered } from "../../framework/text/rendered.ts";
-import { type RepositoryFacts, type RepositorySubject, repositoryFacts } from "./facts.ts";
+import type {
+  ApplyRequest,
+  ModifyRequest,
+  Problems,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
+import { planRenderedText } from "../../framework/text/rendered.ts";
+import { definite, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import { type RepositoryFacts, repositoryFacts } from "./facts.ts";
 import { formats, hasKey, isFlat } from "./formats.ts";
-import { definitionSettings, keySettings, repositorySchema } from "./schema.ts";
+import { definitionSettings, keySettings, type RepositorySettings, repositorySettings } from "./schema.ts";
 import { deleteRepository, writeRepository } from "./write.ts";
 
-export const repositoryKind: StepKind<RepositoryFacts, RepositorySubject> = {
-  role: "step",
+const placeholders = { name: "{name}", key_name: "{key_name}" };
+
+const pathPatterns = new Set(
+  [...formats.values()].flatMap((format) => [format.path(placeholders), format.keyPath(placeholders)]),
+);
+
+export const repositoryKind = defineStep({
   name: "repository",
-  type: "conn3x_repository",
+  description:
+    "A package repository of apt, dnf, yum, zypper or apk, in a file of its own, with its signing key. With apt the key counts for this repository alone (`Signed-By`); rpm trusts an imported key for all, and keeps it when the step is removed. Its index is fetched at once, and if that fails the old files are put back. A later `package` step sees its packages.",
   example: `step "vendor" {
   repository {
     name    = "vendor"
@@ -37,29 +45,35 @@ export const repositoryKind: StepKind<RepositoryFacts, RepositorySubject> = {
     key_url = "https://packages.example.com/key.gpg"
   }
 }`,
-  schema: repositorySchema,
-  id: nameId,
-  imported: importName,
-  check: checkRepository,
-  facts: repositoryFacts,
-  isOurs: ({ definition }) => definition !== null,
-  observe: observeRepository,
-  plan: planRepository,
-  asFound: [...definitionSettings, ...keySettings, "enabled", "rendered", "key_sha256"],
-  exclusive: () => "packages",
-  makesHolder: (found) => found.state === "present" && found.facts.keySha256 === null,
-  ...guarded<RepositoryFacts>({
-    noun: "repository",
-    obstacles: (want, { format }) => format.check?.(want) ?? [],
-    operate: operateRepository,
-    remove(prior, facts, keyMade = false) {
-      const script = deleteRepository(prior, facts, keyMade || prior.on_remove === "delete");
-      return [{ do: "script", script, purpose: `remove the repository ${String(prior.name)}`, own: false }];
-    },
-  }),
-};
+  settings: repositorySettings,
+  validate: validateRepository,
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    // Which of these paths exist depends on the host.
+    paths: [...pathPatterns].map((pattern) => ({
+      pattern,
+      occupies: () => ({ what: "nothing", followsLinks: true }),
+    })),
+    lock: () => "packages",
+    createsContainer: ({ facts }) => facts?.keySha256 === null,
+  },
+  read: {
+    query: repositoryFacts,
+    exists: ({ facts }) => facts.definition !== null,
+    values: ({ settings, facts }) => readValues(settings, facts),
+    onFailure: reportReadFailure("repository"),
+  },
+  preconditions: ({ planned, facts }) => facts.format.check?.(planned),
+  plan: { modify: planFiles },
+  apply: setUpRepository,
+  delete({ prior, facts, createdContainer }) {
+    const script = deleteRepository(prior, facts, createdContainer || prior.on_remove === "delete");
+    return [{ do: "script", script, purpose: `remove the repository ${prior.name}`, own: false }];
+  },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+});
 
-function checkRepository(config: PlainObject): readonly Diagnostic[] {
+function validateRepository({ config }: ValidateRequest<RepositorySettings>): Problems {
   const { key_url: url, key_checksum: checksum } = config;
   if (typeof url === "string" && /^(http|ftp):/.test(url) && checksum === null)
     return [
@@ -91,26 +105,25 @@ function checkRepository(config: PlainObject): readonly Diagnostic[] {
   return [];
 }
 
-function observeRepository(
+function readValues(
+  settings: Stored<RepositorySettings>,
   { manager, format, definition, keySha256 }: RepositoryFacts,
-  object: PlainObject,
-): PlainObject {
-  const enabled = !format.disabled.test(definition ?? "");
+): SomeValues<RepositorySettings> {
   return {
-    ...object,
-    url: object.url ?? /^(?:URIs:|baseurl\s*=|(?=\w+:\/))\s*(\S+)/im.exec(definition ?? "")?.[1] ?? "",
+    url: settings.url ?? /^(?:URIs:|baseurl\s*=|(?=\w+:\/))\s*(\S+)/im.exec(definition ?? "")?.[1] ?? "",
     manager: manager.name,
-    enabled: enabled === (object.enabled ?? true) ? object.enabled! : enabled,
+    enabled: !format.disabled.test(definition ?? ""),
     rendered: definition && format.withoutSwitch(definition),
-    key_sha256: hasKey(object) ? keySha256 : null,
+    key_sha256: hasKey(settings) ? keySha256 : null,
   };
 }
 
 /** The text is known once the host's package manager is. An unknown `key_sha256` is what makes an apply download the key. */
-function planRepository(diff: ResourceDiff): void {
-  const format = formats.get(String(diff.get("manager")));
+function planFiles({ diff }: ModifyRequest<RepositorySettings>): void {
+  const format = formats.get(definite(diff.get("manager")) ?? "");
+  const from = ["name", ...definitionSettings, ...keySettings] as const;
   if (format === undefined) diff.setNewComputed("rendered");
-  else planRendered(diff, { from: ["name", ...definitionSettings, ...keySettings], render: format.render });
+  else planRenderedText(diff, { settings: repositorySettings, from, render: format.render });
 
   const [key, url] = [diff.get("key"), diff.get("key_url")];
   const isEdited = changesAny(diff, keySettings);
@@ -121,29 +134,30 @@ function planRepository(diff: ResourceDiff): void {
     diff.setNewComputed("key_sha256");
 }
 
-function operateRepository(
-  want: PlainObject,
-  facts: RepositoryFacts,
-  prior?: PlainObject,
-): readonly Operation[] {
+function setUpRepository({
+  desired,
+  facts,
+  prior,
+}: ApplyRequest<RepositorySettings, RepositoryFacts>): readonly Operation[] {
   const { format } = facts;
-  const [rendered, enabled] = [setting(want, "rendered") ?? format.render(want), want.enabled !== false];
-  const seen = observeRepository(facts, want);
-  const writesKey = hasKey(want) && (facts.keySha256 === null || want.key_sha256 !== facts.keySha256);
-  const keyOf = (object: PlainObject | undefined) =>
-    object && hasKey(object) ? format.keyPath(object) : undefined;
-  const obsoleteKey = keyOf(prior) === keyOf(want) ? undefined : keyOf(prior);
-  if (seen.rendered === rendered && seen.enabled === want.enabled && !writesKey && obsoleteKey === undefined)
+  const { enabled } = desired;
+  const rendered = desired.rendered ?? format.render(desired);
+  const seen = readValues(desired, facts);
+  const writesKey = hasKey(desired) && (facts.keySha256 === null || desired.key_sha256 !== facts.keySha256);
+  const keyPath = (settings: Stored<RepositorySettings> | undefined) =>
+    settings && hasKey(settings) ? format.keyPath(settings) : undefined;
+  const obsoleteKey = keyPath(prior) === keyPath(desired) ? undefined : keyPath(prior);
+  if (seen.rendered === rendered && seen.enabled === enabled && !writesKey && obsoleteKey === undefined)
     return [];
   return [
     {
       do: "script",
-      script: writeRepository(want, facts, {
+      script: writeRepository(desired, facts, {
         definition: format.withSwitch(rendered, enabled),
         writesKey,
         obsoleteKey,
       }),
-      purpose: `set up the repository ${String(want.name)}`,
+      purpose: `set up the repository ${desired.name}`,
       advice: "Its files on the host are as they were before.",
       own: true,
       timeout: 900,

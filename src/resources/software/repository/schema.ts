@@ -1,16 +1,22 @@
 /**
  * @module Settings of `conn3x_repository`.
  */
-import { bool, type ResourceSchema, string, stringList, stringMap } from "../../../values/schema/schema.ts";
+import { bool, string, stringList, stringMap } from "../../../values/schema/schema.ts";
 import { allOf, each, entries, matching, oneLine, withoutPassword } from "../../framework/checks.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { renderedText } from "../../framework/text/rendered.ts";
 import { checkChecksum, checkUrl } from "../download/fetch.ts";
-import { formats } from "./formats.ts";
 
-/** What the definition is rendered from, besides the name. */
-export const definitionSettings = ["url", "suites", "components", "architectures", "trusted", "options"];
-export const keySettings = ["key", "key_url", "key_checksum", "key_name"];
+/** The settings that the definition is rendered from, in addition to the name. */
+export const definitionSettings = [
+  "url",
+  "suites",
+  "components",
+  "architectures",
+  "trusted",
+  "options",
+] as const;
+export const keySettings = ["key", "key_url", "key_checksum", "key_name"] as const;
 
 /** apt appends these words to the URL, so `..` would select a repository other than the one at `url`. */
 const words = each(
@@ -24,122 +30,117 @@ const fileName = matching(
   "letters, digits, dots, dashes and underscores: apt ignores files with other names",
 );
 
-const settings = hostResource(
-  "A package repository of apt, dnf, yum, zypper or apk, in a file of its own, with its signing key. With apt the key counts for this repository alone (`Signed-By`); rpm trusts an imported key for all, and keeps it when the step is removed. Its index is fetched at once, and if that fails the old files are put back. A later `package` step sees its packages.",
-  {
-    name: string({
-      required: true,
-      identity: true,
-      describe:
-        "Name of the repository and its file: `/etc/apt/sources.list.d/NAME.sources`, `/etc/yum.repos.d/NAME.repo`, `/etc/zypp/repos.d/NAME.repo` or `/etc/apk/repositories.d/NAME.list`.",
-      check: fileName,
-    }),
-    url: string({
-      required: true,
-      describe: "Base URL. Variables of the package manager, such as `$releasever`, stay as they are.",
-      check: (url, show) =>
-        withoutPassword(
-          url,
-          "the file is readable by all. Put it into the package manager's file of credentials",
-        ) ??
-        matching(
-          /^[a-z][a-z0-9+]*:\/\S+$/,
-          "a URL alone: the rest of a deb line goes into suites and components",
-        )(url, show),
-    }),
-    suites: stringList({
-      optional: true,
-      describe:
-        'apt, required there: `["bookworm"]`, or for a flat repository a path with a slash at its end: `["./"]`.',
-      check: words,
-    }),
-    components: stringList({
-      optional: true,
-      describe: 'apt: default `["main"]`, and none for a flat repository.',
-      check: words,
-    }),
-    architectures: stringList({
-      optional: true,
-      describe: "apt: architectures to fetch. Default: those of the host.",
-      check: words,
-    }),
-    key: string({
-      optional: true,
-      oneOf: "key",
-      describe:
-        "The public signing key, ASCII-armored OpenPGP; for apk PEM. Without a key, those that the host trusts count.",
-      check: (key) =>
-        /-----BEGIN (PGP )?PUBLIC KEY/.test(key) && !key.includes("PRIVATE KEY")
-          ? undefined
-          : "must be the text of a public key, as gpg --export --armor prints it; a URL goes into key_url",
-    }),
-    key_url: string({
-      optional: true,
-      oneOf: "key",
-      describe: "Where the host downloads the key, armored or binary. It needs curl or wget, but no gpg.",
-      check: (url, show) => checkUrl(url, show, "give the key itself, as key"),
-    }),
-    key_checksum: string({
-      optional: true,
-      describe:
-        "What the file at `key_url` must hash to: `sha256:HEX`. Required unless the URL is `https://`.",
-      check: checkChecksum,
-    }),
-    key_name: string({
-      optional: true,
-      describe:
-        "apk, required there with a key: the name of its file in `/etc/apk/keys`, which must be the one that the signatures name.",
-      check: matching(/^\w[\w.@+-]*$/, "a file name"),
-    }),
-    enabled: bool({
-      optional: true,
-      observed: true,
-      standard: true,
-      describe: "Whether the package manager uses it. Default true.",
-    }),
-    trusted: bool({
-      optional: true,
-      standard: false,
-      describe:
-        "True turns the verification of signatures off. A repository on the host must then be writable only by root. Not with apk. Default false.",
-    }),
-    options: stringMap({
-      optional: true,
-      describe:
-        'Further fields, which replace those of the same name: `{ Types = "deb deb-src" }`, `{ priority = 10 }`. An empty value leaves a field out. Not with apk.',
-      check: entries(
-        matching(/^(?!enabled$)[A-Za-z][\w-]*$/i, "the name of a field other than enabled"),
-        oneLine,
-      ),
-    }),
-    update_cache: bool({
-      optional: true,
-      hostEffect: false,
-      describe: "Whether a change is tried by fetching the index. Default true.",
-    }),
-    manager: string({ computed: true, observed: true, describe: "The host's package manager." }),
-    rendered: renderedText(definitionSettings),
-    key_sha256: string({
-      computed: true,
-      observed: true,
-      follows: ["key", "key_url"],
-      describe: "SHA-256 of the key's file; null without one.",
-    }),
-    on_remove: onRemove,
-  },
-);
+export type RepositorySettings = typeof repositorySettings;
 
-const placeholders = { name: "{name}", key_name: "{key_name}" };
-
-export const repositorySchema: ResourceSchema = {
-  ...settings,
-  paths: [
-    ...new Set(
-      [...formats.values()].flatMap((format) => [format.path(placeholders), format.keyPath(placeholders)]),
+export const repositorySettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe:
+      "Name of the repository and its file: `/etc/apt/sources.list.d/NAME.sources`, `/etc/yum.repos.d/NAME.repo`, `/etc/zypp/repos.d/NAME.repo` or `/etc/apk/repositories.d/NAME.list`.",
+    check: fileName,
+  }),
+  url: string({
+    required: true,
+    inheritsHostValue: true,
+    describe: "Base URL. Variables of the package manager, such as `$releasever`, stay as they are.",
+    check: (url, show) =>
+      withoutPassword(
+        url,
+        "the file is readable by all. Put it into the package manager's file of credentials",
+      ) ??
+      matching(
+        /^[a-z][a-z0-9+]*:\/\S+$/,
+        "a URL alone: the rest of a deb line goes into suites and components",
+      )(url, show),
+  }),
+  suites: stringList({
+    optional: true,
+    inheritsHostValue: true,
+    describe:
+      'apt, required there: `["bookworm"]`, or for a flat repository a path with a slash at its end: `["./"]`.',
+    check: words,
+  }),
+  components: stringList({
+    optional: true,
+    inheritsHostValue: true,
+    describe: 'apt: default `["main"]`, and none for a flat repository.',
+    check: words,
+  }),
+  architectures: stringList({
+    optional: true,
+    inheritsHostValue: true,
+    describe: "apt: architectures to fetch. Default: those of the host.",
+    check: words,
+  }),
+  key: string({
+    optional: true,
+    oneOf: "key",
+    inheritsHostValue: true,
+    describe:
+      "The public signing key, ASCII-armored OpenPGP; for apk PEM. Without a key, those that the host trusts count.",
+    check: (key) =>
+      /-----BEGIN (PGP )?PUBLIC KEY/.test(key) && !key.includes("PRIVATE KEY")
+        ? undefined
+        : "must be the text of a public key, as gpg --export --armor prints it; a URL goes into key_url",
+  }),
+  key_url: string({
+    optional: true,
+    oneOf: "key",
+    inheritsHostValue: true,
+    describe: "Where the host downloads the key, armored or binary. It needs curl or wget, but no gpg.",
+    check: (url, show) => checkUrl(url, show, "give the key itself, as key"),
+  }),
+  key_checksum: string({
+    optional: true,
+    inheritsHostValue: true,
+    describe: "What the file at `key_url` must hash to: `sha256:HEX`. Required unless the URL is `https://`.",
+    check: checkChecksum,
+  }),
+  key_name: string({
+    optional: true,
+    inheritsHostValue: true,
+    describe:
+      "apk, required there with a key: the name of its file in `/etc/apk/keys`, which must be the one that the signatures name.",
+    check: matching(/^\w[\w.@+-]*$/, "a file name"),
+  }),
+  enabled: bool({
+    optional: true,
+    observed: true,
+    standard: true,
+    inheritsHostValue: true,
+    describe: "Whether the package manager uses it. Default true.",
+  }),
+  trusted: bool({
+    optional: true,
+    standard: false,
+    inheritsHostValue: true,
+    describe:
+      "True turns the verification of signatures off. A repository on the host must then be writable only by root. Not with apk. Default false.",
+  }),
+  options: stringMap({
+    optional: true,
+    inheritsHostValue: true,
+    describe:
+      'Further fields, which replace those of the same name: `{ Types = "deb deb-src" }`, `{ priority = 10 }`. An empty value leaves a field out. Not with apk.',
+    check: entries(
+      matching(/^(?!enabled$)[A-Za-z][\w-]*$/i, "the name of a field other than enabled"),
+      oneLine,
     ),
-  ].map((pattern) => ({
-    pattern,
-    // Which of them exist depends on the host.
-    occupies: () => ({ what: "nothing", followsLinks: true }),
-  })),
+  }),
+  update_cache: bool({
+    optional: true,
+    hostEffect: false,
+    describe: "Whether a change is tried by fetching the index. Default true.",
+  }),
+  manager: string({ computed: true, observed: true, describe: "The host's package manager." }),
+  rendered: { ...renderedText(definitionSettings), inheritsHostValue: true } as const,
+  key_sha256: string({
+    computed: true,
+    observed: true,
+    follows: ["key", "key_url"],
+    inheritsHostValue: true,
+    describe: "SHA-256 of the key's file; null without one.",
+  }),
+  on_remove: onRemove,
 };

@@ -5,14 +5,15 @@
 
 import { produceFile } from "../../../host/shell/put-script.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
 import { failures } from "../../framework/programs.ts";
+import type { Desired, Stored } from "../../framework/typed-settings.ts";
 import { fetchTo } from "../download/fetch.ts";
 import { withTool } from "../package/transaction.ts";
 import type { RepositoryFacts } from "./facts.ts";
 import { hasKey } from "./formats.ts";
 import { localSources } from "./local-sources.ts";
+import type { RepositorySettings } from "./schema.ts";
 
 export interface RepositoryChange {
   readonly definition: string;
@@ -32,8 +33,8 @@ const text = (content: string): Script => script`printf %s ${content} >"$held"`;
  * apt takes a key's form from its file name, and rpm wants armor: a binary key, which starts with a public-key packet, gets one
  * (RFC 9580, sections 4.2 and 6.1). Older versions of rpm insist on the CRC-24.
  */
-const downloadKey = (want: PlainObject): Script => script`key=$c3x_scratch/download
-${fetchTo({ url: want.key_url!, checksum: want.key_checksum! }, raw('"$key"'))}
+const downloadKey = (url: string, checksum: string | null): Script => script`key=$c3x_scratch/download
+${fetchTo({ url, checksum }, raw('"$key"'))}
 if grep -Eq '^-----BEGIN (PGP )?PUBLIC KEY' "$key"; then cat "$key" >"$held"; exit; fi
 # shellcheck disable=SC2046 # Each byte is an argument.
 set -- $(od -An -v -tu1 "$key")
@@ -47,20 +48,30 @@ done
 crc=$(printf "$(printf '\\%03o' $((crc >> 16)) $((crc >> 8 & 255)) $((crc & 255)))" | base64) && body=$(base64 <"$key") || exit
 printf '%s\n' '-----BEGIN PGP PUBLIC KEY BLOCK-----' '' "$body" "=$crc" '-----END PGP PUBLIC KEY BLOCK-----' >"$held"`;
 
-/** Writes key and definition and tries them; if anything fails, both are put back. */
+function produceKey({
+  key,
+  key_url: url,
+  key_checksum: checksum,
+}: Desired<RepositorySettings>): Script | undefined {
+  if (key !== null) return text(key);
+  return url === null ? undefined : downloadKey(url, checksum);
+}
+
+/** Writes the key and the definition, and fetches the index with them. If anything fails, both files are restored. */
 export function writeRepository(
-  want: PlainObject,
+  desired: Desired<RepositorySettings>,
   { manager, format }: RepositoryFacts,
   change: RepositoryChange,
 ): Script {
-  const [path, keyPath] = [format.path(want), format.keyPath(want)];
-  const isTried = want.update_cache !== false && !format.disabled.test(change.definition);
+  const [path, keyPath] = [format.path(desired), format.keyPath(desired)];
+  const isTried = desired.update_cache !== false && !format.disabled.test(change.definition);
+  const key = produceKey(desired);
   return withTool(
     manager,
     patience,
     lines([
       failures,
-      requireTrustedTrees(localSources(want)),
+      requireTrustedTrees(localSources(desired)),
       script`c3x_scratch=$(mktemp -d) || exit
 c3x_save() { [ ! -e "$1" ] || cp -p -- "$1" "$c3x_scratch/$2" || exit; }
 c3x_restore() { if [ -e "$c3x_scratch/$2" ]; then cp -p -- "$c3x_scratch/$2" "$1"; else rm -f -- "$1"; fi; }
@@ -71,22 +82,20 @@ c3x_save ${path} definition
 c3x_save ${keyPath} key
 trap c3x_undo EXIT
 trap 'exit 1' HUP INT TERM PIPE`,
-      ...(change.writesKey
-        ? [put(keyPath, typeof want.key === "string" ? text(want.key) : downloadKey(want))]
-        : []),
+      ...(change.writesKey && key !== undefined ? [put(keyPath, key)] : []),
       put(path, text(change.definition)),
-      ...(format.activate ? [script`${format.activate(want)} || exit`] : []),
-      ...(isTried ? [script`${format.refresh(want)} || exit`] : []),
+      ...(format.activate ? [script`${format.activate(desired)} || exit`] : []),
+      ...(isTried ? [script`${format.refresh(desired)} || exit`] : []),
       raw("trap c3x_finish EXIT"),
       ...(change.obsoleteKey === undefined ? [] : [script`rm -f -- ${change.obsoleteKey}`]),
     ]),
   );
 }
 
-/** @param keyMade whether the key's file was created for this repository: others may use one that was there before */
+/** @param createdKey whether the key's file was created for this repository: others may use one that was there before */
 export const deleteRepository = (
-  prior: PlainObject,
+  prior: Stored<RepositorySettings>,
   { manager, format }: RepositoryFacts,
-  keyMade: boolean,
+  createdKey: boolean,
 ): Script =>
-  script`rm -f -- ${format.path(prior)} ${keyMade && hasKey(prior) ? [format.keyPath(prior)] : []} ${manager.lists.stamp}`;
+  script`rm -f -- ${format.path(prior)} ${createdKey && hasKey(prior) ? [format.keyPath(prior)] : []} ${manager.lists.stamp}`;

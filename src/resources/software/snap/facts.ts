@@ -6,6 +6,8 @@ import { script } from "../../../host/shell/script.ts";
 import { AnswerError, type FactQuery } from "../../framework/reading.ts";
 import { askRecords, parseRecords } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
+import type { SnapSettings } from "./schema.ts";
 
 export interface InstalledSnap {
   /** `-` for a snap from a file. The list shortens a branch: `latest/stable/…`. */
@@ -35,8 +37,8 @@ const options = (name: string) => script`case $list in *${`\n${name} `}*)
   c3x_section options "$options"
 esac`;
 
-export const snapFacts: FactQuery<SnapFacts, SnapSubject> = {
-  subject: (object) => [String(object.name), object.options !== null],
+export const snapFacts: FactQuery<SnapFacts, SnapSubject, Planned<SnapSettings>> = {
+  subject: (settings) => [settings.name, settings.options !== null],
   hidesAnswer: true,
   ask: (subjects) =>
     askRecords([list, ...subjects.map(([name, withOptions]) => (withOptions ? options(name) : script``))]),

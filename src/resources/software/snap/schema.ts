@@ -3,7 +3,7 @@
  */
 import { bool, string, stringMap } from "../../../values/schema/schema.ts";
 import { entries, matching, oneLine } from "../../framework/checks.ts";
-import { hostResource, onRemoveUnused, presence } from "../../framework/settings.ts";
+import { onRemoveUnused, presence } from "../../framework/settings.ts";
 import { timeout } from "../shared/settings.ts";
 
 /** `TRACK/RISK` or `TRACK/RISK/BRANCH`: a risk alone is of the track `latest`, a track alone is `stable`. */
@@ -12,7 +12,9 @@ export function fullChannel(channel: string): string {
   return channel.includes("/") ? channel : `${channel}/stable`;
 }
 
-export const snapSchema = hostResource("A snap from the store, with its channel and its options.", {
+export type SnapSettings = typeof snapSettings;
+
+export const snapSettings = {
   name: string({
     required: true,
     identity: true,
@@ -22,7 +24,7 @@ export const snapSchema = hostResource("A snap from the store, with its channel 
       "the name of a snap: lower-case letters, digits and dashes",
     ),
   }),
-  state: presence(),
+  state: { ...presence(), inheritsHostValue: true } as const,
   channel: string({
     optional: true,
     observed: true,
@@ -44,10 +46,11 @@ export const snapSchema = hostResource("A snap from the store, with its channel 
   options: stringMap({
     optional: true,
     observed: true,
+    inheritsHostValue: true,
     describe:
       'Options as `snap set` takes them: `{ "ports.http" = 8080 }`. A value that is JSON counts as that. One that is dropped is unset; others are left alone. Not for secrets: `snap` takes them as arguments.',
     check: entries(matching(/^[a-z0-9]+([.-][a-z0-9]+)*$/, "the name of an option"), oneLine),
   }),
   timeout,
   on_remove: onRemoveUnused("the snap is removed, and snapd keeps a snapshot of its data"),
-});
+};

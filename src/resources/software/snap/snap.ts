@@ -7,25 +7,21 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { raw, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
-import { guarded } from "../../framework/obstacles.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
+import type { ReadRequest } from "../../framework/step-definition.ts";
+import type { Desired, SomeValues, Stored } from "../../framework/typed-settings.ts";
 import { onlyRoot, tryWithLock } from "../package/with-lock.ts";
-import { observeState, timeoutOf } from "../shared/settings.ts";
-import { type InstalledSnap, type SnapFacts, type SnapSubject, snapFacts } from "./facts.ts";
-import { fullChannel, snapSchema } from "./schema.ts";
+import { timeoutOf } from "../shared/settings.ts";
+import { type InstalledSnap, type SnapFacts, snapFacts } from "./facts.ts";
+import { fullChannel, type SnapSettings, snapSettings } from "./schema.ts";
 
-export const snapKind: StepKind<SnapFacts, SnapSubject> = {
-  role: "step",
+export const snapKind = defineStep({
   name: "snap",
-  type: "conn3x_snap",
+  description: "A snap from the store, with its channel and its options.",
   example: `step "lxd" {
   snap {
     name    = "lxd"
@@ -33,23 +29,22 @@ export const snapKind: StepKind<SnapFacts, SnapSubject> = {
     options = { "ui.enable" = true }
   }
 }`,
-  schema: snapSchema,
-  id: nameId,
-  imported: importName,
-  facts: snapFacts,
-  isThere: ({ installed }) => installed !== undefined,
-  keepsUnlessAsked: true,
-  observe: observeSnap,
-  asFound: ["state", "options"],
-  exclusive: () => "snap",
-  ...guarded<SnapFacts>({
-    noun: "snap",
-    obstacles,
-    operate: operateSnap,
-    remove: (prior, facts) =>
-      prior.state === "absent" ? [] : operateSnap({ ...prior, state: "absent" }, facts),
-  }),
-};
+  settings: snapSettings,
+  occupies: { id: { from: ["name"], format: ({ settings }) => settings.name }, lock: () => "snap" },
+  read: {
+    query: snapFacts,
+    isPresent: ({ facts }) => facts.installed !== undefined,
+    values: readValues,
+    onFailure: reportReadFailure("snap"),
+  },
+  preconditions: ({ planned, facts }) =>
+    facts.hasSnap || planned.state !== "present" ? [] : [missingProgram("name", "snapd")],
+  apply: ({ desired, facts, prior }) => buildOperations(desired, facts, prior),
+  delete: ({ prior, facts }) =>
+    prior.state === "absent" ? [] : buildOperations({ ...prior, state: "absent" }, facts),
+  removal: { keepsByDefault: true },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+});
 
 const tracks = ({ tracking }: InstalledSnap, channel: string): boolean =>
   tracking.endsWith("/…")
@@ -57,15 +52,15 @@ const tracks = ({ tracking }: InstalledSnap, channel: string): boolean =>
     : fullChannel(channel) === tracking;
 
 /** The value of a dotted key, spelled as `wanted` if it means the same; undefined if it is not set. */
-function optionOf({ configuration }: InstalledSnap, key: string, wanted: string): string | undefined {
+function readOption({ configuration }: InstalledSnap, key: string, wanted: string): string | undefined {
   const value = key
     .split(".")
     .reduce<unknown>((inner, name) => new Map(Object.entries(inner ?? {})).get(name), configuration);
-  if (isDeepStrictEqual(value ?? null, asSnapReads(wanted))) return wanted;
+  if (isDeepStrictEqual(value ?? null, parseOptionValue(wanted))) return wanted;
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-function asSnapReads(text: string): unknown {
+function parseOptionValue(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -73,43 +68,41 @@ function asSnapReads(text: string): unknown {
   }
 }
 
-function observeSnap({ installed }: SnapFacts, object: PlainObject): PlainObject {
-  const state = observeState(object, installed !== undefined);
-  if (installed === undefined) return { ...object, state };
-  const channel = setting(object, "channel");
-  const options = entriesOf(object.options).map(([key, wanted]) => [key, optionOf(installed, key, wanted)]);
+function readValues({
+  settings: { channel, hold, options },
+  facts: { installed },
+}: ReadRequest<SnapSettings, SnapFacts>): SomeValues<SnapSettings> {
+  if (installed === undefined) return { state: "absent" };
+  const hostOptions = entriesOf(options).flatMap(([key, wanted]) => {
+    const value = readOption(installed, key, wanted);
+    return value === undefined ? [] : [[key, value] as const];
+  });
   return {
-    ...object,
-    state,
-    ...(channel !== undefined && !tracks(installed, channel) && { channel: installed.tracking }),
-    ...(object.hold !== null && { hold: installed.isHeld }),
-    ...(object.options !== null && {
-      options: Object.fromEntries(options.filter(([, value]) => value !== undefined)),
-    }),
+    state: "present",
+    channel: channel === null || tracks(installed, channel) ? channel : installed.tracking,
+    hold: hold === null ? null : installed.isHeld,
+    options: options && Object.fromEntries(hostOptions),
   };
 }
 
-function obstacles({ state }: PlainObject, { hasSnap }: SnapFacts): readonly Diagnostic[] {
-  return hasSnap || (state !== null && state !== "present") ? [] : [missingProgram("name", "snapd")];
-}
-
-/** The arguments of each call of snap(8) that is needed. */
-function snapCommands(
-  want: PlainObject,
+/** Returns the arguments of each snap(8) command that has to run. */
+function listCommands(
+  desired: Desired<SnapSettings>,
   installed: InstalledSnap | undefined,
-  prior?: PlainObject,
+  prior?: Stored<SnapSettings>,
 ): readonly (readonly string[])[] {
-  const name = String(want.name);
-  if (want.state === "absent") return installed ? [["remove", name]] : [];
-  const channel = setting(want, "channel");
+  const { name, channel } = desired;
+  if (desired.state === "absent") return installed ? [["remove", name]] : [];
   const flags = [
     ...(channel ? [`--channel=${fullChannel(channel)}`] : []),
-    ...(want.classic === true ? ["--classic"] : []),
+    ...(desired.classic ? ["--classic"] : []),
   ];
-  const options = new Map(entriesOf(want.options));
-  const set = [...options].filter(([key, value]) => !installed || optionOf(installed, key, value) !== value);
+  const options = new Map(entriesOf(desired.options));
+  const set = [...options].filter(
+    ([key, value]) => !installed || readOption(installed, key, value) !== value,
+  );
   const unset = entriesOf(prior?.options).flatMap(([key]) => (options.has(key) ? [] : [key]));
-  const changesHold = typeof want.hold === "boolean" && want.hold !== (installed?.isHeld ?? false);
+  const changesHold = desired.hold !== null && desired.hold !== (installed?.isHeld ?? false);
   // The list does not show which branch is tracked.
   const isOtherBranch = installed?.tracking.endsWith("…") && channel !== prior?.channel;
   return [
@@ -122,7 +115,7 @@ function snapCommands(
     ...(installed && channel && (isOtherBranch || !tracks(installed, channel))
       ? [["refresh", ...flags, name]]
       : []),
-    ...(changesHold ? [["refresh", want.hold ? "--hold" : "--unhold", name]] : []),
+    ...(changesHold ? [["refresh", desired.hold ? "--hold" : "--unhold", name]] : []),
     ...(installed && unset.length > 0 ? [["unset", name, ...unset]] : []),
     ...(set.length > 0 ? [["set", name, ...set.map(([key, value]) => `${key}=${value}`)]] : []),
   ];
@@ -131,16 +124,20 @@ function snapCommands(
 /** snapd refuses a change while it refreshes the same snap by itself. */
 const patiently = tryWithLock({ lockTimeout: 300 }, { locked: raw("*'change in progress'*") });
 
-function operateSnap(want: PlainObject, facts: SnapFacts, prior?: PlainObject): readonly Operation[] {
-  return snapCommands(want, facts.installed, prior).map((words) => ({
+function buildOperations(
+  desired: Desired<SnapSettings>,
+  facts: SnapFacts,
+  prior?: Stored<SnapSettings>,
+): readonly Operation[] {
+  return listCommands(desired, facts.installed, prior).map((words) => ({
     do: "script",
     script: script`${onlyRoot}
 ${patiently}
 export LC_ALL=C.UTF-8
 c3x_try snap ${words}`,
-    purpose: `run snap ${words[0]} for ${String(want.name)}`,
+    purpose: `run snap ${words[0]} for ${desired.name}`,
     own: true,
-    timeout: timeoutOf(want),
+    timeout: timeoutOf(desired),
     work: "snap",
   }));
 }
