@@ -7,17 +7,26 @@
  * Reported in ansible/ansible#10093, #8419.
  */
 
-import type { PlainObject } from "../../../values/plain.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { string } from "../../../values/schema/schema.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName } from "../../framework/name-id.ts";
-import { observedSettings, unmetSettings } from "../../framework/observed-settings.ts";
-import { guarded, unknownNames } from "../../framework/obstacles.ts";
+import { observedValues, unmetBy } from "../../framework/compare-settings.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { unknownNames } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import { hostResource, onRemoveUnused, presence } from "../../framework/settings.ts";
+import { knownSettings, stringsOf } from "../../framework/plain-settings.ts";
+import { onRemoveUnused } from "../../framework/settings.ts";
+import type { Problems } from "../../framework/step-definition.ts";
+import type { Desired, Planned, Stored } from "../../framework/typed-settings.ts";
 import { execute, queryFacts } from "../shared/client.ts";
-import { droppable, droppingDatabase } from "../shared/droppable.ts";
+import {
+  databaseDataLoss,
+  droppableState,
+  isDropped,
+  observeDropped,
+  protectSystemDatabase,
+  reportUnlessDropped,
+  unlessRefused,
+} from "../shared/dropping.ts";
 import {
   badMysqlName,
   columnsOf,
@@ -27,7 +36,7 @@ import {
   mysqlLogin,
   rowsByTag,
 } from "../shared/mysql.ts";
-import { badName, idOnServer } from "../shared/settings.ts";
+import { badName, idOnServer, loginNames, type ServerIdentity } from "../shared/settings.ts";
 
 const spelled = (name: string): string => name.toLowerCase().replace(/^utf8(?=_|$)/, "utf8mb3");
 
@@ -41,112 +50,130 @@ const textRule = (describe: string) =>
     check: badName(64),
   });
 
-const schema = hostResource("A database of MySQL or MariaDB.", {
+type DatabaseSettings = typeof databaseSettings;
+
+const databaseSettings = {
   name: string({ required: true, identity: true, describe: "Its name.", check: badMysqlName(64) }),
   character_set: textRule(
     "Default for new tables, such as `utf8mb4`; existing ones are not converted. Unset: the server's choice.",
   ),
   collation: textRule("Default for new tables, such as `utf8mb4_unicode_ci`. Unset: the server's choice."),
-  state: presence(
+  state: droppableState(
     "the database is dropped with all of its data, whoever made it. The server's own databases are refused.",
   ),
   ...mysqlLogin,
   on_remove: onRemoveUnused("the database is dropped with all of its data"),
-});
+};
 
-interface DatabaseFacts {
+interface DatabaseFacts extends ServerIdentity {
   /** Its observed settings; undefined where it does not exist. */
-  readonly database: PlainObject | undefined;
+  readonly database: { readonly character_set: string; readonly collation: string } | undefined;
   readonly characterSets: readonly string[];
   readonly collations: readonly string[];
   /** Whether the server compares database names without case, because of `lower_case_table_names`. */
   readonly ignoresCase: boolean;
 }
 
-const id = idOnServer(["name"], ({ name }) => String(name));
+const querySettings = ["name", ...loginNames] as const;
 
-function canonicalId(object: PlainObject, facts: unknown): string {
-  const name = String(object.name);
-  return id.canonical!(
-    { ...object, name: (facts as DatabaseFacts).ignoresCase ? name.toLowerCase() : name },
-    facts,
-  );
-}
+type Subject = Pick<Stored<DatabaseSettings>, (typeof querySettings)[number]>;
 
-const presentDatabase: StepKind<DatabaseFacts, PlainObject | null> = {
-  role: "step",
+const databaseFacts = queryFacts(mysql, {
+  subject: (settings: Planned<DatabaseSettings>) => knownSettings(settings, querySettings),
+  common: `SELECT 'set', CHARACTER_SET_NAME FROM information_schema.CHARACTER_SETS;
+SELECT 'collation', COALESCE(/*M!101001 FULL_COLLATION_NAME, */ COLLATION_NAME) FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY;
+SELECT 'case', @@lower_case_table_names;`,
+  parseCommon(rows) {
+    const tagged = rowsByTag(rows);
+    return {
+      characterSets: tagged("set").flat().map(spelled),
+      collations: tagged("collation").flat().map(spelled),
+      ignoresCase: tagged("case").some(([mode]) => mode !== "0"),
+    };
+  },
+  each: ({ name }: Subject) =>
+    `SELECT DEFAULT_CHARACTER_SET_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ${literal(name)};`,
+  parse: (rows, server) => ({
+    ...server,
+    database: rows.map(columnsOf).map(([set = "", collation = ""]) => ({ character_set: set, collation }))[0],
+  }),
+});
+
+export const mysqlDatabaseKind = defineStep({
   name: "mysql_database",
-  type: "conn3x_mysql_database",
+  description: "A database of MySQL or MariaDB.",
   example: `step "wiki_database" {
   mysql_database {
     name      = "wiki"
     collation = "utf8mb4_unicode_ci"
   }
 }`,
-  schema,
-  id: { ...id, canonical: canonicalId },
-  imported: importName,
-  facts: queryFacts(mysql, {
-    settings: ["name"],
-    common: `SELECT 'set', CHARACTER_SET_NAME FROM information_schema.CHARACTER_SETS;
-SELECT 'collation', COALESCE(/*M!101001 FULL_COLLATION_NAME, */ COLLATION_NAME) FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY;
-SELECT 'case', @@lower_case_table_names;`,
-    parseCommon(rows) {
-      const tagged = rowsByTag(rows);
-      return {
-        characterSets: tagged("set").flat().map(spelled),
-        collations: tagged("collation").flat().map(spelled),
-        ignoresCase: tagged("case").some(([mode]) => mode !== "0"),
-      };
-    },
-    each: ({ name }) =>
-      `SELECT DEFAULT_CHARACTER_SET_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ${literal(name)};`,
-    parse: (rows, server) => ({
-      ...server,
-      database: rows
-        .map(columnsOf)
-        .map(([set = "", collation = ""]) => ({ character_set: set, collation }))[0],
-    }),
-  }),
-  isOurs: ({ database }) => database !== undefined,
-  observe: ({ database = {} }, object) => observedSettings(schema, object, database),
-  keepsUnlessAsked: true,
-  ...guarded<DatabaseFacts>({
-    noun: "database",
-    obstacles: (want, { characterSets, collations }) => [
-      ...unknownNames(
-        "character_set",
-        "character set",
-        stringsOf([want.character_set!]).map(spelled),
-        characterSets,
-      ),
-      ...unknownNames("collation", "collation", stringsOf([want.collation!]).map(spelled), collations),
-    ],
-    operate,
-    remove: (prior, { database }) =>
-      execute(
-        mysql,
-        prior,
-        "drop the database",
-        database ? [`DROP DATABASE ${identifier(prior.name)};`] : [],
-      ),
-  }),
-};
+  settings: databaseSettings,
+  occupies: {
+    id: idOnServer<DatabaseSettings, DatabaseFacts>(
+      ["name"],
+      ({ name }) => name,
+      ({ name }, { ignoresCase }) => (ignoresCase ? name.toLowerCase() : name),
+    ),
+  },
+  read: {
+    query: databaseFacts,
+    exists: ({ settings, facts }) => isDropped(settings) || facts.database !== undefined,
+    values: ({ settings, facts: { database } }) =>
+      isDropped(settings)
+        ? observeDropped(database !== undefined)
+        : observedValues(databaseSettings, settings, database ?? {}),
+    onFailure: reportUnlessDropped("database"),
+  },
+  preconditions: ({ planned, facts }) =>
+    isDropped(planned) ? checkDrop(planned, facts) : checkTextRules(planned, facts),
+  apply: ({ desired, facts }) =>
+    isDropped(desired) ? dropDatabase(desired, facts) : createOrAlter(desired, facts),
+  delete: ({ prior, facts }) =>
+    isDropped(prior) ? [] : unlessRefused(checkDrop(prior, facts), dropDatabase(prior, facts)),
+  removal: { keepsByDefault: true, dataLoss: databaseDataLoss },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+});
 
-export const mysqlDatabaseKind = droppable(
-  presentDatabase,
-  droppingDatabase(/^(?:mysql|sys|(?:information|performance)_schema)$/i),
-);
+const checkDrop = (
+  { name }: { readonly name: string },
+  { database }: DatabaseFacts,
+): readonly Diagnostic[] =>
+  database ? protectSystemDatabase(/^(?:mysql|sys|(?:information|performance)_schema)$/i, name) : [];
 
-function operate(want: PlainObject, { database }: DatabaseFacts): readonly Operation[] {
-  if (database && unmetSettings(schema, want, database).length === 0) return [];
-  const { name, character_set: set, collation } = want;
+const checkTextRules = (
+  planned: Planned<DatabaseSettings>,
+  { characterSets, collations }: DatabaseFacts,
+): Problems => [
+  ...unknownNames(
+    "character_set",
+    "character set",
+    stringsOf([planned.character_set]).map(spelled),
+    characterSets,
+  ),
+  ...unknownNames("collation", "collation", stringsOf([planned.collation]).map(spelled), collations),
+];
+
+const dropDatabase = (settings: Subject, { database }: DatabaseFacts): readonly Operation[] =>
+  execute(
+    mysql,
+    settings,
+    "drop the database",
+    database ? [`DROP DATABASE ${identifier(settings.name)};`] : [],
+  );
+
+function createOrAlter(
+  desired: Desired<DatabaseSettings>,
+  { database }: DatabaseFacts,
+): readonly Operation[] {
+  if (database && unmetBy(databaseSettings, desired, database).length === 0) return [];
+  const { name, character_set: set, collation } = desired;
   const verb = database ? "alter" : "create";
   const options = [
     set && `CHARACTER SET ${literal(set)}`,
     collation && `COLLATE ${literal(collation)}`,
   ].filter(Boolean);
-  return execute(mysql, want, `${verb} the database`, [
+  return execute(mysql, desired, `${verb} the database`, [
     `${verb.toUpperCase()} DATABASE ${identifier(name)} ${options.join(" ")};`,
   ]);
 }

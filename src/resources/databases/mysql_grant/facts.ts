@@ -2,10 +2,14 @@
  * @module Reads privileges from `information_schema`, which lists them one by one; SHOW GRANTS abbreviates them differently in
  * each version.
  */
-import type { PlainObject } from "../../../values/plain.ts";
+
+import { knownSettings } from "../../framework/plain-settings.ts";
+import type { Planned, Stored } from "../../framework/typed-settings.ts";
 import { queryFacts } from "../shared/client.ts";
 import { columnsOf, hostOfAccount, literal, mysql, rowsByTag } from "../shared/mysql.ts";
 import { without } from "../shared/privileges.ts";
+import { loginNames } from "../shared/settings.ts";
+import type { GrantSettings } from "./schema.ts";
 
 export interface GrantFacts {
   /** All accounts, as `NAME@HOST`. */
@@ -16,7 +20,11 @@ export interface GrantFacts {
   readonly hasGrantOption: boolean;
 }
 
-export const grantIdentity = ["user", "host", "database", "table"];
+export const grantIdentity = ["user", "host", "database", "table"] as const;
+
+const querySettings = [...grantIdentity, ...loginNames] as const;
+
+type Subject = Pick<Stored<GrantSettings>, (typeof querySettings)[number]>;
 
 /** By the manuals' pages on GRANT; each server has some of them. */
 const onTables =
@@ -30,27 +38,27 @@ const onDatabases = [
   ),
 ];
 
-export function levelOf({ database, table }: PlainObject): "USER" | "SCHEMA" | "TABLE" {
+export function levelOf({ database, table }: Subject): "USER" | "SCHEMA" | "TABLE" {
   if (database === "*") return "USER";
-  return (table ?? "*") === "*" ? "SCHEMA" : "TABLE";
+  return table === "*" ? "SCHEMA" : "TABLE";
 }
 
 /** The catalogue compares without regard to letter case; the server does so only with `lower_case_table_names`. */
 const isNamed = (column: string, name: string): string =>
   `HEX(${column}) = HEX(IF(@@lower_case_table_names, LOWER(${literal(name)}), ${literal(name)}))`;
 
-function query(grant: PlainObject): string {
+function query(grant: Subject): string {
   const level = levelOf(grant);
   const conditions = [
     `HEX(GRANTEE) = HEX(${literal(`'${grant.user}'@'${hostOfAccount(grant)}'`)})`,
-    ...(level === "USER" ? [] : [isNamed("TABLE_SCHEMA", String(grant.database))]),
-    ...(level === "TABLE" ? [isNamed("TABLE_NAME", String(grant.table))] : []),
+    ...(level === "USER" ? [] : [isNamed("TABLE_SCHEMA", grant.database)]),
+    ...(level === "TABLE" ? [isNamed("TABLE_NAME", grant.table)] : []),
   ];
   return `SELECT PRIVILEGE_TYPE, IS_GRANTABLE FROM information_schema.${level}_PRIVILEGES WHERE ${conditions.join(" AND ")};`;
 }
 
 export const grantFacts = queryFacts(mysql, {
-  settings: grantIdentity,
+  subject: (settings: Planned<GrantSettings>) => knownSettings(settings, querySettings),
   common: "SELECT 'account', CONCAT(User, '@', Host) FROM mysql.user; SHOW PRIVILEGES;",
   parseCommon: (rows) => ({
     accounts: rowsByTag(rows)("account").flat(),

@@ -6,65 +6,27 @@
  * misspelt user is created by the grant, without a password.
  */
 
-import type { PlainObject } from "../../../values/plain.ts";
-import { string } from "../../../values/schema/schema.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { observedSettings } from "../../framework/observed-settings.ts";
-import { guarded, obstacle, unknownNames } from "../../framework/obstacles.ts";
+import { observedValues } from "../../framework/compare-settings.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import { obstacle, unknownNames } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
+import { type Desired, definite, type Planned } from "../../framework/typed-settings.ts";
 import { execute } from "../shared/client.ts";
-import {
-  account,
-  accountHost,
-  badMysqlName,
-  hostOfAccount,
-  identifier,
-  mysql,
-  mysqlLogin,
-  parseAccount,
-} from "../shared/mysql.ts";
-import { expandPrivileges, privilegeSettings, unknownPrivileges, without } from "../shared/privileges.ts";
+import { account, hostOfAccount, identifier, mysql, parseAccount } from "../shared/mysql.ts";
+import { expandPrivileges, unknownPrivileges, without } from "../shared/privileges.ts";
 import { idOnServer } from "../shared/settings.ts";
 import { type GrantFacts, grantFacts, grantIdentity, levelOf } from "./facts.ts";
+import { type GrantSettings, grantSettings } from "./schema.ts";
 
-const schema = hostResource(
-  "The privileges of one MySQL or MariaDB account on the server, a database or a table. Imported as `USER[@HOST]/DATABASE/TABLE`, with `*` for all.",
-  {
-    user: string({
-      required: true,
-      identity: true,
-      describe: "User name of the account.",
-      check: badMysqlName(128),
-    }),
-    host: accountHost,
-    database: string({
-      required: true,
-      identity: true,
-      describe:
-        "The database, or `*` for the whole server. Without `table` it is a pattern, as in GRANT: `_` and `%` are wildcards unless a backslash precedes them.",
-      check: badMysqlName(64),
-    }),
-    table: string({
-      optional: true,
-      identity: true,
-      standard: "*",
-      describe: "One table. Default `*`: all of the database.",
-      check: badMysqlName(64),
-    }),
-    ...privilegeSettings,
-    ...mysqlLogin,
-    on_remove: onRemove,
-  },
-);
+/** `host` is part of the id, so it is known whenever the server is read. */
+const accountName = ({ user, host }: Pick<Planned<GrantSettings>, "user" | "host">): string =>
+  `${user}@${hostOfAccount({ host: definite(host) ?? "" })}`;
 
-const accountName = (grant: PlainObject): string => `${grant.user}@${hostOfAccount(grant)}`;
-
-export const mysqlGrantKind: StepKind<GrantFacts, PlainObject | null> = {
-  role: "step",
+export const mysqlGrantKind = defineStep({
   name: "mysql_grant",
-  type: "conn3x_mysql_grant",
+  description:
+    "The privileges of one MySQL or MariaDB account on the server, a database or a table. Imported as `USER[@HOST]/DATABASE/TABLE`, with `*` for all.",
   example: `step "wiki_access" {
   mysql_grant {
     user       = "www-data"
@@ -72,19 +34,8 @@ export const mysqlGrantKind: StepKind<GrantFacts, PlainObject | null> = {
     privileges = ["SELECT", "INSERT", "UPDATE", "DELETE"]
   }
 }`,
-  schema,
-  id: idOnServer(
-    grantIdentity,
-    (grant) => `${accountName(grant)} on ${grant.database}.${grant.table ?? "*"}`,
-  ),
-  importForm: "USER@HOST/DATABASE/TABLE, with * for all",
-  imported(identity) {
-    // From the end: a host may have a netmask after a slash.
-    const [, who = "", database = "", table = ""] = /^\/(.*)\/(.*)\/(.*)$/.exec(identity) ?? [];
-    const { name, ...host } = parseAccount(who);
-    return { user: name, ...host, database, table };
-  },
-  check: ({ database, table }) =>
+  settings: grantSettings,
+  validate: ({ config: { database, table } }) =>
     database === "*" && typeof table === "string" && table !== "*"
       ? [
           obstacle(
@@ -95,27 +46,41 @@ export const mysqlGrantKind: StepKind<GrantFacts, PlainObject | null> = {
           ),
         ]
       : [],
-  facts: grantFacts,
-  isOurs: (facts, grant) =>
-    facts.held.length > 0 ||
-    (facts.accounts.includes(accountName(grant)) && wantedPrivileges(grant, facts).length === 0),
-  observe: (facts, grant) =>
-    observedSettings(schema, grant, {
-      grant_option: facts.hasGrantOption,
-      ...(!sameSet(facts.held, wantedPrivileges(grant, facts)) && { privileges: facts.held }),
-    }),
-  isThere: ({ held }) => held.length > 0,
-  asFound: ["privileges", "grant_option"],
-  ...guarded<GrantFacts>({
-    noun: "grant",
-    obstacles: (grant, facts) => [
-      ...unknownNames("user", "account", [accountName(grant)], facts.accounts),
-      ...unknownPrivileges(without(wantedPrivileges(grant, facts), facts.held), facts.all),
-    ],
-    operate,
-    remove: (prior, facts) => operate({ ...prior, privileges: [], grant_option: false }, facts),
-  }),
-};
+  occupies: {
+    id: idOnServer<GrantSettings>(
+      grantIdentity,
+      (grant) => `${accountName(grant)} on ${grant.database}.${grant.table}`,
+    ),
+  },
+  read: {
+    query: grantFacts,
+    exists: ({ settings, facts }) =>
+      facts.held.length > 0 ||
+      (facts.accounts.includes(accountName(settings)) && wantedPrivileges(settings, facts).length === 0),
+    isPresent: ({ facts }) => facts.held.length > 0,
+    values: ({ settings, facts }) =>
+      observedValues(grantSettings, settings, {
+        grant_option: facts.hasGrantOption,
+        ...(!sameSet(facts.held, wantedPrivileges(settings, facts)) && { privileges: facts.held }),
+      }),
+    onFailure: reportReadFailure("grant"),
+  },
+  preconditions: ({ planned, facts }) => [
+    ...unknownNames("user", "account", [accountName(planned)], facts.accounts),
+    ...unknownPrivileges(without(wantedPrivileges(planned, facts), facts.held), facts.all),
+  ],
+  apply: ({ desired, facts }) => changePrivileges(desired, facts),
+  delete: ({ prior, facts }) => changePrivileges({ ...prior, privileges: [], grant_option: false }, facts),
+  import: {
+    format: "USER@HOST/DATABASE/TABLE, with * for all",
+    parse({ id }) {
+      // The id is split from its end, because a host may have a netmask after a slash.
+      const [, who = "", database = "", table = ""] = /^\/(.*)\/(.*)\/(.*)$/.exec(id) ?? [];
+      const { name, host } = parseAccount(who);
+      return { user: name, host, database, table };
+    },
+  },
+});
 
 /** MariaDB's names since 10.5. */
 const aliases = {
@@ -125,13 +90,15 @@ const aliases = {
 };
 
 /** USAGE is the word for none. */
-const wantedPrivileges = ({ privileges }: PlainObject, { all }: GrantFacts): readonly string[] =>
-  without(expandPrivileges(privileges, all, aliases), ["USAGE"]);
+const wantedPrivileges = (
+  { privileges }: Pick<Planned<GrantSettings>, "privileges">,
+  { all }: GrantFacts,
+): readonly string[] => without(expandPrivileges(privileges, all, aliases), ["USAGE"]);
 
-function operate(grant: PlainObject, facts: GrantFacts): readonly Operation[] {
+function changePrivileges(grant: Desired<GrantSettings>, facts: GrantFacts): readonly Operation[] {
   const { held, hasGrantOption } = facts;
   const wanted = wantedPrivileges(grant, facts);
-  const passesOn = grant.grant_option === true;
+  const passesOn = grant.grant_option;
   const database = identifier(grant.database);
   const target = { USER: "*.*", SCHEMA: `${database}.*`, TABLE: `${database}.${identifier(grant.table)}` }[
     levelOf(grant)

@@ -1,9 +1,13 @@
 /**
  * @module Reads accounts from `mysql.user`.
  */
-import type { PlainObject } from "../../../values/plain.ts";
+
+import { knownSettings } from "../../framework/plain-settings.ts";
+import { definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
 import { queryFacts } from "../shared/client.ts";
 import { byDialect, columnsOf, hostOfAccount, literal, mysql, rowsByTag } from "../shared/mysql.ts";
+import { loginNames } from "../shared/settings.ts";
+import type { AccountSettings } from "./schema.ts";
 
 export interface UserFacts {
   readonly isMariadb: boolean;
@@ -14,7 +18,12 @@ export interface UserFacts {
   /** Whether the step's own connection to the server uses TLS. */
   readonly usesTls: boolean;
   /** Its observed settings; undefined where it does not exist. */
-  readonly user?: PlainObject;
+  readonly user?: {
+    readonly plugin: string;
+    readonly locked: boolean;
+    readonly require_tls: boolean;
+    readonly connection_limit: number;
+  };
   /** Its `authentication_string`. */
   readonly hash?: string;
   /** Where the step is logged in as this very account: what lets it in. */
@@ -38,11 +47,18 @@ const columns = [
 ];
 
 /** Returns whether the client connects to a Unix socket. It also does for `localhost`, unless a port is set. */
-export const connectsToSocket = ({ login_host: host, login_port: port }: PlainObject): boolean =>
-  String(host).startsWith("/") || ((host ?? "localhost") === "localhost" && port === null);
+export const connectsToSocket = ({
+  login_host: host,
+  login_port: port,
+}: Pick<Planned<AccountSettings>, "login_host" | "login_port">): boolean =>
+  definite(host)?.startsWith("/") || ((host ?? "localhost") === "localhost" && port === null);
+
+const querySettings = ["name", "host", ...loginNames] as const;
+
+export type Subject = Pick<Stored<AccountSettings>, (typeof querySettings)[number]>;
 
 export const userFacts = queryFacts(mysql, {
-  settings: ["name", "host"],
+  subject: (settings: Planned<AccountSettings>) => knownSettings(settings, querySettings),
   common: `SELECT 'dialect', ${byDialect({ mysql: "'mysql'", mariadb: "'mariadb'" })};
 SELECT 'plugin', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE';
 SELECT 'validation', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'PASSWORD VALIDATION' AND PLUGIN_STATUS = 'ACTIVE' AND ${byDialect({ mysql: "0", mariadb: "@@strict_password_validation" })};
@@ -56,7 +72,7 @@ SHOW SESSION STATUS LIKE 'Ssl_cipher';`,
       usesTls: tagged("Ssl_cipher").flat().some(Boolean),
     };
   },
-  each: (subject) =>
+  each: (subject: Subject) =>
     `SELECT ${columns.join(", ")} FROM mysql.user u WHERE User = ${literal(subject.name)} AND Host = ${literal(hostOfAccount(subject))};`,
   parse([row], server, subject): UserFacts {
     if (row === undefined) return server;

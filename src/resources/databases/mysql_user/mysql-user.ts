@@ -7,27 +7,30 @@
  *
  * Reported in ansible-collections/ansible.mysql#241, saltstack/salt#35353.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Changing } from "../../../revision/decide.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { observedSettings, unmetSettings } from "../../framework/observed-settings.ts";
-import { guarded, lastingObstacle, obstacle, unknownNames, warningAt } from "../../framework/obstacles.ts";
+import { observedValues, unmetBy } from "../../framework/compare-settings.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { lastingObstacle, obstacle, unknownNames, warningAt } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
+import type { ApplyRequest } from "../../framework/step-definition.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
 import { execute } from "../shared/client.ts";
-import { droppable } from "../shared/droppable.ts";
+import { isDropped, observeDropped, reportUnlessDropped, unlessRefused } from "../shared/dropping.ts";
 import { account, hostOfAccount, identifier, literal, mysql, parseAccount } from "../shared/mysql.ts";
 import { isPasswordUnchanged } from "../shared/password.ts";
-import { forgetOnOtherServer, idOnServer, lockOut } from "../shared/settings.ts";
-import { connectsToSocket, type UserFacts, userFacts } from "./facts.ts";
+import { forgetServerDefaults, idOnServer, lockOut } from "../shared/settings.ts";
+import { connectsToSocket, type Subject, type UserFacts, userFacts } from "./facts.ts";
 import { hashPassword, nativePlugin } from "./password-hash.ts";
-import { mysqlUserSchema as schema } from "./schema.ts";
+import { type AccountSettings, accountSettings } from "./schema.ts";
 
-const presentUser: StepKind<UserFacts, PlainObject | null> = {
-  role: "step",
+type Account = Planned<AccountSettings>;
+
+export const mysqlUserKind = defineStep({
   name: "mysql_user",
-  type: "conn3x_mysql_user",
+  description:
+    "An account of MySQL or MariaDB. What is not set stays as it is; privileges are the matter of `mysql_grant`. A new one needs a `password`, a `plugin` that takes none, or `locked`. Imported as `NAME[@HOST]`.",
   example: `step "wiki_user" {
   mysql_user {
     name             = "www-data"
@@ -35,12 +38,9 @@ const presentUser: StepKind<UserFacts, PlainObject | null> = {
     connection_limit = 50
   }
 }`,
-  schema,
-  id: idOnServer(["name", "host"], (object) => `${object.name}@${hostOfAccount(object)}`),
-  importForm: "NAME or NAME@HOST",
-  imported: (identity) => parseAccount(identity.slice(1)),
-  check: ({ name, state }) =>
-    name === "" && (state ?? "present") === "present"
+  settings: accountSettings,
+  validate: ({ config: { name, state } }) =>
+    name === "" && state === "present"
       ? [
           obstacle(
             "name",
@@ -50,84 +50,107 @@ const presentUser: StepKind<UserFacts, PlainObject | null> = {
           ),
         ]
       : [],
-  facts: userFacts,
-  isOurs: ({ user }) => user !== undefined,
-  observe: ({ user = {} }, object) => observedSettings(schema, object, user),
-  fingerprint: ({ hash = "" }) => hash,
-  plan: forgetOnOtherServer(schema),
-  keepsUnlessAsked: true,
-  ...guarded<UserFacts>({
-    noun: "account",
-    obstacles,
-    planCheck: warnings,
-    operate,
-    remove: (prior, { user }) =>
-      execute(mysql, prior, "drop the account", user ? [`DROP USER ${account(prior.name, prior)};`] : []),
-  }),
-};
-
-export const mysqlUserKind = droppable(presentUser, {
-  text: "drops the account",
-  obstacles: (_, { ownLogin }) => (ownLogin ? [lockOut] : []),
+  occupies: {
+    id: idOnServer<AccountSettings>(
+      ["name", "host"],
+      (settings) => `${settings.name}@${hostOfAccount(settings)}`,
+    ),
+  },
+  read: {
+    query: userFacts,
+    exists: ({ settings, facts }) => isDropped(settings) || facts.user !== undefined,
+    values: ({ settings, facts: { user } }) =>
+      isDropped(settings)
+        ? observeDropped(user !== undefined)
+        : observedValues(accountSettings, settings, user ?? {}),
+    fingerprint: ({ facts }) => facts.hash ?? "",
+    onFailure: reportUnlessDropped("account"),
+  },
+  preconditions: ({ planned, facts }) =>
+    isDropped(planned) ? checkDrop(facts) : checkAccount(planned, facts),
+  plan: {
+    modify: forgetServerDefaults(accountSettings),
+    check: ({ planned, facts, meetsPreconditions }) =>
+      meetsPreconditions && !isDropped(planned) ? warnOfLogging(planned, facts) : [],
+    sideEffects: ({ planned, facts }) =>
+      isDropped(planned) && facts.user ? { text: ["drops the account"] } : undefined,
+  },
+  apply: (request) =>
+    isDropped(request.desired) ? dropAccount(request.desired, request.facts) : createOrAlter(request),
+  delete: ({ prior, facts }) =>
+    isDropped(prior) ? [] : unlessRefused(checkDrop(facts), dropAccount(prior, facts)),
+  removal: { keepsByDefault: true },
+  import: { format: "NAME or NAME@HOST", parse: ({ id }) => parseAccount(id.slice(1)) },
 });
 
+const checkDrop = ({ user, ownLogin }: UserFacts): readonly Diagnostic[] =>
+  user && ownLogin ? [lockOut] : [];
+
+const dropAccount = (settings: Subject, { user }: UserFacts): readonly Operation[] =>
+  execute(
+    mysql,
+    settings,
+    "drop the account",
+    user ? [`DROP USER ${account(settings.name, settings)};`] : [],
+  );
+
 /** The plugin that the account is to have; undefined for MySQL's default, which depends on version and configuration. */
-const pluginOf = (want: PlainObject, { user, isMariadb }: UserFacts): string | undefined =>
-  stringsOf([want.plugin!, user?.plugin ?? null, isMariadb ? nativePlugin : null])[0];
+const pluginOf = (settings: Account, { user, isMariadb }: UserFacts): string | undefined =>
+  stringsOf([settings.plugin, user?.plugin ?? null, isMariadb ? nativePlugin : null])[0];
 
 const takesPassword = (plugin: string | undefined): boolean =>
   plugin === undefined || /_password$|^ed25519$|^parsec$/.test(plugin);
 
-const isNewPlugin = (want: PlainObject, facts: UserFacts): boolean =>
-  facts.user === undefined || pluginOf(want, facts) !== facts.user.plugin;
+const isNewPlugin = (settings: Account, facts: UserFacts): boolean =>
+  facts.user === undefined || pluginOf(settings, facts) !== facts.user.plugin;
 
-function obstacles(want: PlainObject, facts: UserFacts): readonly Diagnostic[] {
+function checkAccount(settings: Account, facts: UserFacts): readonly Diagnostic[] {
   const unknown = unknownNames(
     "plugin",
     "active plugin",
-    isNewPlugin(want, facts) ? stringsOf([want.plugin!]) : [],
+    isNewPlugin(settings, facts) ? stringsOf([settings.plugin]) : [],
     facts.plugins,
   );
   if (unknown.length > 0) return unknown;
-  if (typeof want.password === "string" && !takesPassword(pluginOf(want, facts))) {
+  if (typeof settings.password === "string" && !takesPassword(pluginOf(settings, facts))) {
     const detail = "The account's plugin takes no password. Set plugin to one that does, or remove password.";
     return [lastingObstacle("password", "password-ignored", "Password would be ignored", detail)];
   }
-  if (opensToAll(want, facts)) {
+  if (opensToAll(settings, facts)) {
     const detail =
       "Anybody could log in as it. Set password, a plugin that takes none (unix_socket, auth_socket), or locked = true.";
     return [
       lastingObstacle("password", "account-without-password", "Account would have no password", detail),
     ];
   }
-  return locksOut(want, facts) ? [lockOut] : [];
+  return locksOut(settings, facts) ? [lockOut] : [];
 }
 
-function opensToAll(want: PlainObject, facts: UserFacts): boolean {
-  if (want.password !== null || !takesPassword(pluginOf(want, facts))) return false;
-  if (isNewPlugin(want, facts)) return (want.locked ?? facts.user?.locked) !== true;
-  return facts.hash === "" && facts.user?.locked === true && want.locked === false;
+function opensToAll(settings: Account, facts: UserFacts): boolean {
+  if (settings.password !== null || !takesPassword(pluginOf(settings, facts))) return false;
+  if (isNewPlugin(settings, facts)) return (settings.locked ?? facts.user?.locked) !== true;
+  return facts.hash === "" && facts.user?.locked === true && settings.locked === false;
 }
 
 /** A socket plugin accepts only the host's user with the account's name, which is the client's default, or root with `become`. */
-const mayLogInBySocket = (want: PlainObject): boolean =>
-  connectsToSocket(want) && (want.login_user ?? "root") === "root";
+const mayLogInBySocket = (settings: Account): boolean =>
+  connectsToSocket(settings) && (settings.login_user ?? "root") === "root";
 
-function locksOut(want: PlainObject, facts: UserFacts): boolean {
-  const { password } = want;
+function locksOut(settings: Account, facts: UserFacts): boolean {
+  const { password } = settings;
   if (facts.ownLogin === undefined) return false;
-  if (want.locked === true) return true;
-  if (want.require_tls === true && facts.user?.require_tls === false && !facts.usesTls) return true;
-  if (isNewPlugin(want, facts)) {
-    const plugin = pluginOf(want, facts);
-    if (plugin?.endsWith("_socket")) return facts.ownLogin !== "socket" && !mayLogInBySocket(want);
-    return takesPassword(plugin) && password !== want.login_password;
+  if (settings.locked === true) return true;
+  if (settings.require_tls === true && facts.user?.require_tls === false && !facts.usesTls) return true;
+  if (isNewPlugin(settings, facts)) {
+    const plugin = pluginOf(settings, facts);
+    if (plugin?.endsWith("_socket")) return facts.ownLogin !== "socket" && !mayLogInBySocket(settings);
+    return takesPassword(plugin) && password !== settings.login_password;
   }
   return (
     facts.ownLogin === "password" &&
     typeof password === "string" &&
-    password !== want.login_password &&
-    hashPassword(pluginOf(want, facts), password) !== facts.hash
+    password !== settings.login_password &&
+    hashPassword(pluginOf(settings, facts), password) !== facts.hash
   );
 }
 
@@ -136,13 +159,13 @@ const hashToSend = (plugin: string | undefined, password: string, facts: UserFac
   facts.isMariadb && !facts.rejectsHashes ? hashPassword(plugin, password) : undefined;
 
 /** MySQL rewrites passwords in its logs. MariaDB logs statements as it receives them. */
-const mayLogPassword = (want: PlainObject, facts: UserFacts): boolean =>
+const mayLogPassword = (settings: Account, facts: UserFacts): boolean =>
   facts.isMariadb &&
-  typeof want.password === "string" &&
-  hashToSend(pluginOf(want, facts), want.password, facts) === undefined;
+  typeof settings.password === "string" &&
+  hashToSend(pluginOf(settings, facts), settings.password, facts) === undefined;
 
-function warnings(want: PlainObject, facts: UserFacts): readonly Diagnostic[] {
-  if (!mayLogPassword(want, facts)) return [];
+function warnOfLogging(settings: Account, facts: UserFacts): readonly Diagnostic[] {
+  if (!mayLogPassword(settings, facts)) return [];
   const cause = facts.rejectsHashes
     ? "The server rejects hashes because of strict_password_validation"
     : "Conn3x cannot compute the hash for this plugin";
@@ -161,34 +184,34 @@ BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN END; SET SESSION sq
 DELIMITER ;
 EXECUTE IMMEDIATE IF(@permitted, 'SET SESSION sql_log_off = 1, slow_query_log = 0', 'DO 0');`;
 
-const newUser: PlainObject = { locked: false, require_tls: false, connection_limit: 0 };
+const newUser = { locked: false, require_tls: false, connection_limit: 0 };
 
-function operate(
-  want: PlainObject,
-  facts: UserFacts,
-  prior?: PlainObject,
-  changing?: Changing,
-): readonly Operation[] {
+function createOrAlter({
+  desired,
+  facts,
+  prior,
+  changing,
+}: ApplyRequest<AccountSettings, UserFacts>): readonly Operation[] {
   const { user } = facts;
-  const { password } = want;
-  const [name, plugin] = [account(want.name, want), pluginOf(want, facts)];
-  const differing = unmetSettings(schema, want, user ?? newUser);
+  const { password } = desired;
+  const [name, plugin] = [account(desired.name, desired), pluginOf(desired, facts)];
+  const differing = unmetBy(accountSettings, desired, user ?? newUser);
   const clauses = [
-    isNewPlugin(want, facts) && identified(plugin, password, facts),
-    differing.includes("require_tls") && `REQUIRE ${want.require_tls ? "SSL" : "NONE"}`,
-    differing.includes("connection_limit") && `WITH MAX_USER_CONNECTIONS ${want.connection_limit}`,
-    differing.includes("locked") && `ACCOUNT ${want.locked ? "LOCK" : "UNLOCK"}`,
+    isNewPlugin(desired, facts) && identified(plugin, password, facts),
+    differing.includes("require_tls") && `REQUIRE ${desired.require_tls ? "SSL" : "NONE"}`,
+    differing.includes("connection_limit") && `WITH MAX_USER_CONNECTIONS ${desired.connection_limit}`,
+    differing.includes("locked") && `ACCOUNT ${desired.locked ? "LOCK" : "UNLOCK"}`,
   ].filter(Boolean);
   const statements =
     clauses.length === 0 ? [] : [`${user ? "ALTER" : "CREATE"} USER ${name} ${clauses.join(" ")};`];
-  if (typeof password === "string" && !isNewPlugin(want, facts)) {
+  if (typeof password === "string" && !isNewPlugin(desired, facts)) {
     const hash = hashPassword(plugin, password);
     const isSet = hash !== undefined ? hash === facts.hash : isPasswordUnchanged(prior, changing);
     // Unlike ALTER USER, this keeps the account's other ways to authenticate. It comes before any unlocking.
     if (!isSet) statements.unshift(`SET PASSWORD FOR ${name} = ${secret(plugin, password, facts)};`);
   }
-  if (statements.length > 0 && mayLogPassword(want, facts)) statements.unshift(disableQueryLogs);
-  return execute(mysql, want, `${user ? "alter" : "create"} the account`, statements);
+  if (statements.length > 0 && mayLogPassword(desired, facts)) statements.unshift(disableQueryLogs);
+  return execute(mysql, desired, `${user ? "alter" : "create"} the account`, statements);
 }
 
 function secret(plugin: string | undefined, password: string, facts: UserFacts): string {
@@ -197,7 +220,7 @@ function secret(plugin: string | undefined, password: string, facts: UserFacts):
   return hash === undefined ? `PASSWORD(${literal(password)})` : literal(hash);
 }
 
-function identified(plugin: string | undefined, password: Plain | undefined, facts: UserFacts): string {
+function identified(plugin: string | undefined, password: string | null, facts: UserFacts): string {
   const method = plugin === undefined ? "" : ` WITH ${identifier(plugin)}`;
   if (typeof password !== "string") return method && `IDENTIFIED${method}`;
   return `IDENTIFIED${method} ${facts.isMariadb ? "AS" : "BY"} ${secret(plugin, password, facts)}`;

@@ -1,40 +1,41 @@
 /**
  * @module Settings of `conn3x_mysql_user`.
  */
+
 import { bool, number, string } from "../../../values/schema/schema.ts";
-import { hostResource, onRemoveUnused, presence } from "../../framework/settings.ts";
+import { onRemoveUnused } from "../../framework/settings.ts";
+import { droppableState } from "../shared/dropping.ts";
 import { accountHost, badMysqlName, mysqlLogin } from "../shared/mysql.ts";
 import { passwordSettings } from "../shared/password.ts";
 import { badCount, badName, keptUnlessSet } from "../shared/settings.ts";
 
-export const mysqlUserSchema = hostResource(
-  "An account of MySQL or MariaDB. What is not set stays as it is; privileges are the matter of `mysql_grant`. A new one needs a `password`, a `plugin` that takes none, or `locked`. Imported as `NAME[@HOST]`.",
-  {
-    name: string({
-      required: true,
-      identity: true,
-      describe: "Its user name. Empty for an anonymous account, which can only be `absent`.",
-      check: (name) => (name === "" ? undefined : badMysqlName(128)(name)),
-    }),
-    host: accountHost,
-    ...passwordSettings(
-      "Its password. MariaDB receives only its hash if the plugin is `mysql_native_password` or `ed25519` and no validation plugin requires the password; otherwise the plan warns that the server may log it.",
-    ),
-    plugin: string({
-      ...keptUnlessSet,
-      describe:
-        "How it authenticates: `caching_sha2_password`, `unix_socket`, `ed25519`, …. Default for a new one: the server's.",
-      check: badName(64),
-    }),
-    locked: bool({ ...keptUnlessSet, describe: "Whether it is refused at login." }),
-    require_tls: bool({ ...keptUnlessSet, describe: "Whether it must connect with TLS." }),
-    connection_limit: number({
-      ...keptUnlessSet,
-      describe: "Most connections at a time; 0 for the server's limit.",
-      check: badCount(0),
-    }),
-    state: presence("the account of this `name` and `host` is dropped."),
-    ...mysqlLogin,
-    on_remove: onRemoveUnused("the account is dropped"),
-  },
-);
+export type AccountSettings = typeof accountSettings;
+
+export const accountSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Its user name. Empty for an anonymous account, which can only be `absent`.",
+    check: (name) => (name === "" ? undefined : badMysqlName(128)(name)),
+  }),
+  host: accountHost,
+  ...passwordSettings(
+    "Its password. MariaDB receives only its hash if the plugin is `mysql_native_password` or `ed25519` and no validation plugin requires the password; otherwise the plan warns that the server may log it.",
+  ),
+  plugin: string({
+    ...keptUnlessSet,
+    describe:
+      "How it authenticates: `caching_sha2_password`, `unix_socket`, `ed25519`, …. Default for a new one: the server's.",
+    check: badName(64),
+  }),
+  locked: bool({ ...keptUnlessSet, describe: "Whether it is refused at login." }),
+  require_tls: bool({ ...keptUnlessSet, describe: "Whether it must connect with TLS." }),
+  connection_limit: number({
+    ...keptUnlessSet,
+    describe: "Most connections at a time; 0 for the server's limit.",
+    check: badCount(0),
+  }),
+  state: droppableState("the account of this `name` and `host` is dropped."),
+  ...mysqlLogin,
+  on_remove: onRemoveUnused("the account is dropped"),
+};

@@ -7,16 +7,23 @@
  *
  * Reported in ReinerNippes/nextcloud#121, geerlingguy/ansible-role-postgresql#151.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName } from "../../framework/name-id.ts";
-import { observedSettings, unmetSettings } from "../../framework/observed-settings.ts";
-import { guarded, lastingObstacle, unknownNames } from "../../framework/obstacles.ts";
+import { observedValues, unmetBy } from "../../framework/compare-settings.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { lastingObstacle, unknownNames } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
+import { knownSettings, stringsOf } from "../../framework/plain-settings.ts";
+import type { Desired, Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
 import { execute } from "../shared/client.ts";
-import { droppable, droppingDatabase } from "../shared/droppable.ts";
+import {
+  databaseDataLoss,
+  isDropped,
+  observeDropped,
+  protectSystemDatabase,
+  reportUnlessDropped,
+  unlessRefused,
+} from "../shared/dropping.ts";
 import { without } from "../shared/privileges.ts";
 import {
   connect,
@@ -30,23 +37,27 @@ import {
   psql,
   selectJson,
 } from "../shared/psql.ts";
-import { forgetOnOtherServer, idOnServer } from "../shared/settings.ts";
-import { postgresqlDatabaseSchema as schema } from "./schema.ts";
+import { forgetServerDefaults, idOnServer, loginNames } from "../shared/settings.ts";
+import { type DatabaseSettings, databaseSettings } from "./schema.ts";
 
 interface DatabaseFacts extends PostgresqlServer {
   /** The settings that can be altered; undefined where it does not exist. */
-  readonly database?: PlainObject;
+  readonly database?: { readonly owner: string; readonly connection_limit: number };
   /** The settings that are fixed when it is created. */
-  readonly fixed?: PlainObject;
+  readonly fixed?: SomeValues<DatabaseSettings>;
   /** Extensions; asked only where some are wanted. */
   readonly installed?: readonly string[];
   readonly available?: readonly string[];
 }
 
-const presentDatabase: StepKind<DatabaseFacts, PlainObject | null> = {
-  role: "step",
+const querySettings = ["name", "extensions", ...loginNames] as const;
+
+type Subject = Pick<Stored<DatabaseSettings>, (typeof querySettings)[number]>;
+
+export const postgresqlDatabaseKind = defineStep({
   name: "postgresql_database",
-  type: "conn3x_postgresql_database",
+  description:
+    "A database of PostgreSQL. It is never dropped in order to change it: an encoding or a locale that differs is an error.",
   example: `step "shop_database" {
   postgresql_database {
     name       = "shop"
@@ -55,34 +66,46 @@ const presentDatabase: StepKind<DatabaseFacts, PlainObject | null> = {
     extensions = ["pg_trgm"]
   }
 }`,
-  schema,
-  id: idOnServer(["name"], ({ name }) => String(name)),
-  imported: importName,
-  facts: postgresqlFacts(["name", "extensions"], query),
-  isOurs: ({ database }) => database !== undefined,
-  observe: ({ database, installed = [] }, object) =>
-    observedSettings(schema, object, {
-      ...database,
-      extensions: stringsOf(object.extensions).filter((name) => installed.includes(name)),
-    }),
-  plan: forgetOnOtherServer(schema),
-  keepsUnlessAsked: true,
-  exclusive: oneAtATime,
-  ...guarded<DatabaseFacts>({
-    noun: "database",
-    obstacles,
-    operate,
-    remove: (prior, { database }) =>
-      execute(psql, prior, "drop the database", database ? [`DROP DATABASE ${identifier(prior.name)};`] : []),
-  }),
-};
+  settings: databaseSettings,
+  occupies: { id: idOnServer<DatabaseSettings>(["name"], ({ name }) => name), lock: oneAtATime },
+  read: {
+    query: postgresqlFacts<DatabaseFacts, Subject, Planned<DatabaseSettings>>(
+      (settings) => knownSettings(settings, querySettings),
+      query,
+    ),
+    exists: ({ settings, facts }) => isDropped(settings) || facts.database !== undefined,
+    values({ settings, facts: { database, installed = [] } }) {
+      if (isDropped(settings)) return observeDropped(database !== undefined);
+      const extensions = (settings.extensions ?? []).filter((name) => installed.includes(name));
+      return observedValues(databaseSettings, settings, { ...database, extensions });
+    },
+    onFailure: reportUnlessDropped("database"),
+  },
+  preconditions: ({ planned, facts }) =>
+    isDropped(planned) ? checkDrop(planned, facts) : checkDatabase(planned, facts),
+  plan: { modify: forgetServerDefaults(databaseSettings) },
+  apply: ({ desired, facts }) =>
+    isDropped(desired) ? dropDatabase(desired, facts) : createOrAlter(desired, facts),
+  delete: ({ prior, facts }) =>
+    isDropped(prior) ? [] : unlessRefused(checkDrop(prior, facts), dropDatabase(prior, facts)),
+  removal: { keepsByDefault: true, dataLoss: databaseDataLoss },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+});
 
-export const postgresqlDatabaseKind = droppable(
-  presentDatabase,
-  droppingDatabase(/^(?:postgres|template[01])$/),
-);
+const checkDrop = (
+  { name }: { readonly name: string },
+  { database }: DatabaseFacts,
+): readonly Diagnostic[] => (database ? protectSystemDatabase(/^(?:postgres|template[01])$/, name) : []);
 
-function query({ name, extensions }: PlainObject): string {
+const dropDatabase = (settings: Subject, { database }: DatabaseFacts): readonly Operation[] =>
+  execute(
+    psql,
+    settings,
+    "drop the database",
+    database ? [`DROP DATABASE ${identifier(settings.name)};`] : [],
+  );
+
+function query({ name, extensions }: Subject): string {
   const itself = selectJson(
     {
       database: jsonObject({ owner: "pg_get_userbyid(datdba)", connection_limit: "datconnlimit" }),
@@ -96,15 +119,15 @@ ${selectJson({ available: "ARRAY(SELECT name FROM pg_available_extensions)" })}
 ${inDatabase(name, selectJson({ installed: "ARRAY(SELECT extname FROM pg_extension)" }))}`;
 }
 
-function obstacles(
-  want: PlainObject,
+function checkDatabase(
+  planned: Planned<DatabaseSettings>,
   { database, fixed = {}, roles, databases, available = [] }: DatabaseFacts,
 ): readonly Diagnostic[] {
   return [
-    ...unknownNames("owner", "role", stringsOf([want.owner!]), roles),
-    ...unknownNames("template", "database", database ? [] : stringsOf([want.template!]), databases),
-    ...unknownNames("extensions", "extension", stringsOf(want.extensions), available),
-    ...unmetSettings(schema, want, fixed).map((name) =>
+    ...unknownNames("owner", "role", stringsOf([planned.owner]), roles),
+    ...unknownNames("template", "database", database ? [] : stringsOf([planned.template]), databases),
+    ...unknownNames("extensions", "extension", stringsOf(planned.extensions), available),
+    ...unmetBy(databaseSettings, planned, fixed).map((name) =>
       lastingObstacle(
         name,
         "in-place-update-unsupported",
@@ -115,20 +138,32 @@ function obstacles(
   ];
 }
 
-function operate(want: PlainObject, { database, installed = [] }: DatabaseFacts): readonly Operation[] {
-  const alterations = unmetSettings(schema, want, database ?? {}).map((setting) =>
-    setting === "owner" ? `OWNER TO ${identifier(want.owner)}` : `CONNECTION LIMIT ${want.connection_limit}`,
+function createOrAlter(
+  desired: Desired<DatabaseSettings>,
+  { database, installed = [] }: DatabaseFacts,
+): readonly Operation[] {
+  const alterations = unmetBy(databaseSettings, desired, database ?? {}).map((setting) =>
+    setting === "owner"
+      ? `OWNER TO ${identifier(desired.owner!)}`
+      : `CONNECTION LIMIT ${desired.connection_limit}`,
   );
-  const missing = without(stringsOf(want.extensions), installed);
-  return execute(psql, want, `${database ? "alter" : "create"} the database`, [
-    ...(database ? [] : [create(want)]),
-    ...alterations.map((alteration) => `ALTER DATABASE ${identifier(want.name)} ${alteration};`),
-    ...(missing.length === 0 ? [] : [connect(want.name), "SET search_path = public;"]),
+  const missing = without(stringsOf(desired.extensions), installed);
+  return execute(psql, desired, `${database ? "alter" : "create"} the database`, [
+    ...(database ? [] : [create(desired)]),
+    ...alterations.map((alteration) => `ALTER DATABASE ${identifier(desired.name)} ${alteration};`),
+    ...(missing.length === 0 ? [] : [connect(desired.name), "SET search_path = public;"]),
     ...missing.map((name) => `CREATE EXTENSION IF NOT EXISTS ${identifier(name)} CASCADE;`),
   ]);
 }
 
-function create({ name, owner, encoding, locale, template, connection_limit: limit }: PlainObject): string {
+function create({
+  name,
+  owner,
+  encoding,
+  locale,
+  template,
+  connection_limit: limit,
+}: Desired<DatabaseSettings>): string {
   const options = [
     `TEMPLATE ${identifier(template ?? (encoding || locale ? "template0" : "template1"))}`,
     owner && `OWNER ${identifier(owner)}`,

@@ -1,9 +1,11 @@
 /**
  * @module Settings of `conn3x_postgresql_database`.
  */
+
 import { number, string, stringList } from "../../../values/schema/schema.ts";
-import { hostResource, onRemoveUnused, presence } from "../../framework/settings.ts";
+import { onRemoveUnused } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
+import { droppableState } from "../shared/dropping.ts";
 import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";
 import { badCount, keptUnlessSet } from "../shared/settings.ts";
 
@@ -18,51 +20,50 @@ const equivalent = (a: string, b: string): boolean => letters(a) === letters(b);
 
 const atCreation = { optional: true, hostEffect: false, check: badIdentifier } as const;
 
-export const postgresqlDatabaseSchema = hostResource(
-  "A database of PostgreSQL. It is never dropped in order to change it: an encoding or a locale that differs is an error.",
-  {
-    name: string({
-      required: true,
-      identity: true,
-      describe: "Its name, with letter case as written.",
-      check: badIdentifier,
-    }),
-    owner: string({
-      ...keptUnlessSet,
-      describe: "The role that owns it. Default for a new one: the login.",
-      check: badIdentifier,
-    }),
-    encoding: string({
-      ...atCreation,
-      equivalent,
-      describe: "Its encoding, such as `UTF8`. Default: the template's.",
-    }),
-    locale: string({
-      ...atCreation,
-      equivalent,
-      describe: "Its `LC_COLLATE` and `LC_CTYPE`, such as `C.UTF-8`. Default: the template's.",
-    }),
-    template: string({
-      ...atCreation,
-      describe:
-        "The database that a new one is a copy of. Default: `template0` with `encoding` or `locale`, else `template1`.",
-    }),
-    connection_limit: number({
-      ...keptUnlessSet,
-      describe: "Most connections at a time; -1 for any number.",
-      check: badCount(-1),
-    }),
-    extensions: stringList({
-      optional: true,
-      observed: true,
-      describe: "Extensions that it must have, with those that they need. None is ever dropped.",
-      equivalent: sameSet,
-      check: (names) => names.map(badIdentifier).find(Boolean),
-    }),
-    state: presence(
-      "the database is dropped with all of its data, whoever made it. The server's own databases are refused.",
-    ),
-    ...postgresqlLogin,
-    on_remove: onRemoveUnused("the database is dropped with all of its data"),
-  },
-);
+export type DatabaseSettings = typeof databaseSettings;
+
+export const databaseSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Its name, with letter case as written.",
+    check: badIdentifier,
+  }),
+  owner: string({
+    ...keptUnlessSet,
+    describe: "The role that owns it. Default for a new one: the login.",
+    check: badIdentifier,
+  }),
+  encoding: string({
+    ...atCreation,
+    equivalent,
+    describe: "Its encoding, such as `UTF8`. Default: the template's.",
+  }),
+  locale: string({
+    ...atCreation,
+    equivalent,
+    describe: "Its `LC_COLLATE` and `LC_CTYPE`, such as `C.UTF-8`. Default: the template's.",
+  }),
+  template: string({
+    ...atCreation,
+    describe:
+      "The database that a new one is a copy of. Default: `template0` with `encoding` or `locale`, else `template1`.",
+  }),
+  connection_limit: number({
+    ...keptUnlessSet,
+    describe: "Most connections at a time; -1 for any number.",
+    check: badCount(-1),
+  }),
+  extensions: stringList({
+    optional: true,
+    observed: true,
+    describe: "Extensions that it must have, with those that they need. None is ever dropped.",
+    equivalent: sameSet,
+    check: (names) => names.map(badIdentifier).find(Boolean),
+  }),
+  state: droppableState(
+    "the database is dropped with all of its data, whoever made it. The server's own databases are refused.",
+  ),
+  ...postgresqlLogin,
+  on_remove: onRemoveUnused("the database is dropped with all of its data"),
+};

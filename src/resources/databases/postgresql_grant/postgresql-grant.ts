@@ -7,13 +7,20 @@
  *
  * Reported in hashicorp/terraform-provider-postgresql#72, ansible/ansible#51073.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { guarded, obstacle, unknownNames } from "../../framework/obstacles.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import { obstacle, unknownNames } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
+import { knownSettings, stringsOf } from "../../framework/plain-settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
+import {
+  type Desired,
+  ignored,
+  type Planned,
+  type SomeValues,
+  type Stored,
+} from "../../framework/typed-settings.ts";
 import { execute } from "../shared/client.ts";
 import { expandPrivileges, unknownPrivileges, without } from "../shared/privileges.ts";
 import {
@@ -28,9 +35,9 @@ import {
   psql,
   selectJson,
 } from "../shared/psql.ts";
-import { idOnServer } from "../shared/settings.ts";
-import { checkGrant, postgresqlGrantSchema } from "./schema.ts";
-import { schemaOf, targets } from "./targets.ts";
+import { idOnServer, loginNames } from "../shared/settings.ts";
+import { checkGrant, type GrantSettings, grantSettings } from "./schema.ts";
+import { type TargetName, targets } from "./targets.ts";
 
 /** All of its own members are missing where the database cannot be entered. */
 interface GrantFacts extends PostgresqlServer {
@@ -43,12 +50,19 @@ interface GrantFacts extends PostgresqlServer {
   readonly names?: readonly string[] | null;
 }
 
-const identity = ["role", "database", "on", "schema", "object", "creator"];
+const identity = ["role", "database", "on", "schema", "object", "creator"] as const;
 
-export const postgresqlGrantKind: StepKind<GrantFacts, PlainObject | null> = {
-  role: "step",
+const querySettings = [...identity, ...loginNames] as const;
+
+type Subject = Pick<Stored<GrantSettings>, (typeof querySettings)[number]>;
+
+/** The settings that identify a grant. They are part of the id, so they are known whenever the server is read. */
+type Grant = Pick<Subject, (typeof identity)[number]>;
+
+export const postgresqlGrantKind = defineStep({
   name: "postgresql_grant",
-  type: "conn3x_postgresql_grant",
+  description:
+    "The privileges of one PostgreSQL role on a database, or on something in it. Objects that the role owns are left alone, and so is what a third role has passed on to it. Imported as `ROLE/DATABASE/ON[/SCHEMA[/OBJECT]]`.",
   example: `step "reporting_reads" {
   for_each = toset(["all_tables", "future_tables"])
   postgresql_grant {
@@ -58,43 +72,53 @@ export const postgresqlGrantKind: StepKind<GrantFacts, PlainObject | null> = {
     privileges = ["SELECT"]
   }
 }`,
-  schema: postgresqlGrantSchema,
-  id: idOnServer(identity, describe),
-  importForm: "ROLE/DATABASE/ON[/SCHEMA[/OBJECT]], such as shop/orders/all_tables/public",
-  imported(text) {
-    const [role = "", database = "", on = "", schema, object] = text.slice(1).split("/");
-    return { role, database, on, ...(schema && { schema }), ...(object && { object }) };
+  settings: grantSettings,
+  validate: checkGrant,
+  occupies: { id: idOnServer<GrantSettings>(identity, describe), lock: oneAtATime },
+  read: {
+    query: postgresqlFacts<GrantFacts, Subject, Planned<GrantSettings>>(
+      (settings) => knownSettings(settings, querySettings),
+      query,
+    ),
+    exists: ({ settings, facts, wasCreated }) => isInEffect(facts, settings, wasCreated),
+    values: ({ settings, facts }) => observe(facts, settings),
+    onFailure: reportReadFailure("grant"),
   },
-  check: checkGrant,
-  facts: postgresqlFacts(identity, query),
-  isOurs: isInEffect,
-  observe,
-  asFound: ["grant_option"],
-  exclusive: oneAtATime,
-  ...guarded<GrantFacts>({
-    noun: "grant",
-    obstacles,
-    operate,
-    remove: (prior, facts) => operate({ ...prior, privileges: [] }, facts),
-  }),
-};
+  preconditions: ({ planned, facts }) => checkObjects(planned, facts),
+  apply: ({ desired, facts }) => changePrivileges(desired, facts),
+  delete: ({ prior, facts }) => changePrivileges({ ...prior, privileges: [] }, facts),
+  import: {
+    format: "ROLE/DATABASE/ON[/SCHEMA[/OBJECT]], such as shop/orders/all_tables/public",
+    parse({ id }) {
+      const [role = "", database = "", on = "", schema, object] = id.slice(1).split("/");
+      // The core validates the result against the choices of `on`.
+      return {
+        role,
+        database,
+        on: on as TargetName,
+        schema: schema || undefined,
+        object: object || undefined,
+      };
+    },
+  },
+});
 
-function describe(grant: PlainObject): string {
+function describe(grant: Grant): string {
   const { role, database, on, object, creator } = grant;
-  const path = [database, on !== "database" && schemaOf(grant), object].filter(Boolean).join(".");
+  const path = [database, on !== "database" && grant.schema, object].filter(Boolean).join(".");
   return `${role} on ${on} ${path}${creator ? ` of ${creator}` : ""}`;
 }
 
-const isPublic = ({ role }: PlainObject): boolean => role === "PUBLIC" || role === "public";
+const isPublic = ({ role }: Pick<Grant, "role">): boolean => role === "PUBLIC" || role === "public";
 
-const granteeOid = (grant: PlainObject): string =>
+const granteeOid = (grant: Grant): string =>
   isPublic(grant) ? "0" : `(SELECT oid FROM pg_roles WHERE rolname = ${literal(grant.role)})`;
 
-const fromObjects = (grant: PlainObject): string =>
-  `FROM (${targets[String(grant.on)]!.objects(grant)}) objects WHERE owner IS DISTINCT FROM ${granteeOid(grant)}`;
+const fromObjects = (grant: Grant): string =>
+  `FROM (${targets[grant.on].objects(grant)}) objects WHERE owner IS DISTINCT FROM ${granteeOid(grant)}`;
 
-function query(grant: PlainObject): string {
-  const { aclType, names, objects } = targets[String(grant.on)]!;
+function query(grant: Grant): string {
+  const { aclType, names, objects } = targets[grant.on];
   // A superuser grants and revokes as the owner.
   const privileges = (condition: string) =>
     `ARRAY(SELECT privilege_type FROM aclexplode(acl) WHERE grantee = ${granteeOid(grant)} AND grantor = owner AND ${condition} ORDER BY 1)`;
@@ -111,41 +135,46 @@ function query(grant: PlainObject): string {
 }
 
 /** A grant on no objects is in effect once it was applied, but was not there before: its removal revokes what came of it. */
-function isInEffect(facts: GrantFacts, grant: PlainObject, made = false): boolean {
+function isInEffect(facts: GrantFacts, grant: Planned<GrantSettings>, made = false): boolean {
   const { holdings } = facts;
   if (holdings === undefined || missing(grant, facts).length > 0) return false;
   const wantsNone = Array.isArray(grant.privileges) && grant.privileges.length === 0;
   return wantsNone || holdings.some(({ held }) => held.length > 0) || (made && holdings.length === 0);
 }
 
-const wantedPrivileges = ({ privileges }: PlainObject, { all = [] }: GrantFacts) =>
-  expandPrivileges(privileges, all, { TEMP: "TEMPORARY" });
+const wantedPrivileges = (
+  { privileges }: Pick<Planned<GrantSettings>, "privileges">,
+  { all = [] }: GrantFacts,
+) => expandPrivileges(privileges, all, { TEMP: "TEMPORARY" });
 
-const optionDiffers = ({ grant_option: option }: PlainObject, { holdings = [] }: GrantFacts): boolean =>
-  holdings.some(({ held, grantable }) => grantable.length !== (option === true ? held.length : 0));
+const optionDiffers = (
+  { grant_option: option }: { readonly grant_option: boolean },
+  { holdings = [] }: GrantFacts,
+): boolean => holdings.some(({ held, grantable }) => grantable.length !== (option ? held.length : 0));
 
 /** Of several objects, the first that differs stands for all. */
-function observe(facts: GrantFacts, grant: PlainObject): PlainObject {
+function observe(facts: GrantFacts, grant: Stored<GrantSettings>): SomeValues<GrantSettings> {
   const wanted = wantedPrivileges(grant, facts);
   return {
-    ...grant,
-    privileges: facts.holdings?.find(({ held }) => !sameSet(held, wanted))?.held ?? grant.privileges!,
-    grant_option: optionDiffers(grant, facts) ? grant.grant_option !== true : grant.grant_option!,
+    privileges: facts.holdings?.find(({ held }) => !sameSet(held, wanted))?.held,
+    grant_option: optionDiffers(grant, facts) ? !grant.grant_option : undefined,
   };
 }
 
 const missing = (
-  grant: PlainObject,
+  grant: Planned<GrantSettings>,
   { roles, databases, schemas, names }: GrantFacts,
 ): readonly Diagnostic[] => [
-  ...unknownNames("role", "role", isPublic(grant) ? [] : [String(grant.role)], roles),
-  ...unknownNames("creator", "role", stringsOf([grant.creator!]), roles),
-  ...unknownNames("database", "database", [String(grant.database)], databases),
-  ...(schemas && grant.on !== "database" ? unknownNames("schema", "schema", [schemaOf(grant)], schemas) : []),
-  ...(names ? unknownNames("object", String(grant.on), [String(grant.object)], names) : []),
+  ...unknownNames("role", "role", isPublic(grant) ? [] : [grant.role], roles),
+  ...unknownNames("creator", "role", stringsOf([grant.creator]), roles),
+  ...unknownNames("database", "database", [grant.database], databases),
+  ...(schemas && grant.on !== "database"
+    ? unknownNames("schema", "schema", stringsOf([grant.schema]), schemas)
+    : []),
+  ...(names ? unknownNames("object", grant.on, stringsOf([grant.object]), names) : []),
 ];
 
-function obstacles(grant: PlainObject, facts: GrantFacts): readonly Diagnostic[] {
+function checkObjects(grant: Planned<GrantSettings>, facts: GrantFacts): readonly Diagnostic[] {
   const absent = missing(grant, facts);
   if (absent.length > 0) return absent;
   if (facts.all === undefined)
@@ -160,13 +189,13 @@ function obstacles(grant: PlainObject, facts: GrantFacts): readonly Diagnostic[]
   return unknownPrivileges(wantedPrivileges(grant, facts), facts.all);
 }
 
-function operate(grant: PlainObject, facts: GrantFacts): readonly Operation[] {
+function changePrivileges(grant: Desired<GrantSettings>, facts: GrantFacts): readonly Operation[] {
   const { holdings = [], all = [] } = facts;
   const everywhere = all.filter((privilege) => holdings.every(({ held }) => held.includes(privilege)));
   const anywhere = all.filter((privilege) => holdings.some(({ held }) => held.includes(privilege)));
-  // Null: somebody else owns the list.
-  const wanted = grant.privileges === null ? undefined : wantedPrivileges(grant, facts);
-  const [passesOn, differs] = [grant.grant_option === true, optionDiffers(grant, facts)];
+  const { privileges } = grant;
+  const wanted = privileges === ignored ? undefined : wantedPrivileges({ privileges }, facts);
+  const [passesOn, differs] = [grant.grant_option, optionDiffers(grant, facts)];
   const grantee = isPublic(grant) ? "PUBLIC" : identifier(grant.role);
   const onEach = (verb: string, privileges: readonly string[], end: string) =>
     privileges.length === 0

@@ -1,52 +1,52 @@
 /**
  * @module Settings of `conn3x_postgresql_grant`.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { oneOf, string } from "../../../values/schema/schema.ts";
 import { obstacle } from "../../framework/obstacles.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
+import type { ValidateRequest } from "../../framework/step-definition.ts";
 import { privilegeSettings } from "../shared/privileges.ts";
 import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";
-import { targets } from "./targets.ts";
+import { type TargetName, targets } from "./targets.ts";
 
 const name = { identity: true, check: badIdentifier } as const;
 
-export const postgresqlGrantSchema = hostResource(
-  "The privileges of one PostgreSQL role on a database, or on something in it. Objects that the role owns are left alone, and so is what a third role has passed on to it. Imported as `ROLE/DATABASE/ON[/SCHEMA[/OBJECT]]`.",
-  {
-    role: string({ ...name, required: true, describe: "Who holds them; `PUBLIC` for everybody." }),
-    database: string({ ...name, required: true, describe: "The database." }),
-    on: oneOf(Object.keys(targets), {
-      required: true,
-      identity: true,
-      describe:
-        "`database`, `schema`, one `table` or `sequence`; `all_tables`, `all_sequences` or `all_functions` in the schema, where a new one without the privileges is drift; or `future_tables`, `future_sequences` or `future_functions` for default privileges. Views count as tables.",
-    }),
-    schema: string({
-      ...name,
-      optional: true,
-      standard: "public",
-      describe: "The schema. Default `public`.",
-    }),
-    object: string({ ...name, optional: true, describe: "Name of the one table or sequence." }),
-    creator: string({
-      ...name,
-      optional: true,
-      describe: "The role whose future objects are meant. Default: the owner of the database.",
-    }),
-    ...privilegeSettings,
-    ...postgresqlLogin,
-    on_remove: onRemove,
-  },
-);
+export type GrantSettings = typeof grantSettings;
 
-export function checkGrant(config: PlainObject): readonly Diagnostic[] {
+export const grantSettings = {
+  role: string({ ...name, required: true, describe: "Who holds them; `PUBLIC` for everybody." }),
+  database: string({ ...name, required: true, describe: "The database." }),
+  on: oneOf(Object.keys(targets) as TargetName[], {
+    required: true,
+    identity: true,
+    describe:
+      "`database`, `schema`, one `table` or `sequence`; `all_tables`, `all_sequences` or `all_functions` in the schema, where a new one without the privileges is drift; or `future_tables`, `future_sequences` or `future_functions` for default privileges. Views count as tables.",
+  }),
+  schema: string({
+    ...name,
+    optional: true,
+    standard: "public",
+    describe: "The schema. Default `public`.",
+  }),
+  object: string({ ...name, optional: true, describe: "Name of the one table or sequence." }),
+  creator: string({
+    ...name,
+    optional: true,
+    describe: "The role whose future objects are meant. Default: the owner of the database.",
+  }),
+  ...privilegeSettings,
+  ...postgresqlLogin,
+  on_remove: onRemove,
+};
+
+export function checkGrant({ config, isSet }: ValidateRequest<GrantSettings>): readonly Diagnostic[] {
   const { on } = config;
   if (typeof on !== "string") return [];
   const applies = {
     schema: on !== "database",
-    object: targets[on]!.names !== undefined,
+    object: targets[on].names !== undefined,
     creator: on.startsWith("future_"),
   };
   if (applies.object && config.object === null)
@@ -58,9 +58,9 @@ export function checkGrant(config: PlainObject): readonly Diagnostic[] {
         "A grant on one object needs its name in object.",
       ),
     ];
-  return Object.entries(applies)
-    .filter(([setting, does]) => !does && typeof config[setting] === "string")
-    .map(([setting]) =>
+  return (["schema", "object", "creator"] as const)
+    .filter((setting) => !applies[setting] && isSet(setting) && typeof config[setting] === "string")
+    .map((setting) =>
       obstacle(
         setting,
         "inapplicable-setting",

@@ -1,8 +1,11 @@
-/**
- * @module What privileges can be held on: how such objects are listed from the catalogue, and named in GRANT.
- */
-import type { PlainObject } from "../../../values/plain.ts";
 import { literal } from "../shared/psql.ts";
+
+/** The settings that select objects inside a database. */
+export interface Selection {
+  readonly schema: string;
+  readonly object: string | null;
+  readonly creator: string | null;
+}
 
 export interface Target {
   /** The letter for its objects in `acldefault`. */
@@ -10,21 +13,19 @@ export interface Target {
   /**
    * A query for a row for each object: its `acl` and `owner`, and the SQL before GRANT (`prefix`) and after ON (`target`).
    */
-  readonly objects: (grant: PlainObject) => string;
+  readonly objects: (grant: Selection) => string;
   /** Where `object` picks one: a query for the names to pick from. */
-  readonly names?: (grant: PlainObject) => string;
+  readonly names?: (grant: Selection) => string;
 }
 
-export const schemaOf = ({ schema }: PlainObject): string => String(schema ?? "public");
-
-const namespace = (grant: PlainObject): string =>
-  `(SELECT oid FROM pg_namespace WHERE nspname = ${literal(schemaOf(grant))})`;
+const namespace = (grant: Selection): string =>
+  `(SELECT oid FROM pg_namespace WHERE nspname = ${literal(grant.schema)})`;
 
 const listed = (
   aclType: string,
   columns: string,
   target: string,
-  from: (grant: PlainObject) => string,
+  from: (grant: Selection) => string,
 ): Target => ({
   aclType,
   objects: (grant) =>
@@ -39,13 +40,18 @@ function relations(
   keyword: string,
   relkinds: string,
 ): { readonly all: Target; readonly one: Target } {
-  const from = (grant: PlainObject) =>
+  const from = (grant: Selection) =>
     `pg_class WHERE relkind IN (${relkinds}) AND relnamespace = ${namespace(grant)}`;
   const target = `'${keyword} ' || oid::regclass`;
   return {
     all: listed(aclType, "rel", target, from),
     one: {
-      ...listed(aclType, "rel", target, (grant) => `${from(grant)} AND relname = ${literal(grant.object)}`),
+      ...listed(
+        aclType,
+        "rel",
+        target,
+        (grant) => `${from(grant)} AND relname = ${literal(grant.object ?? "")}`,
+      ),
       names: (grant) => `SELECT relname FROM ${from(grant)}`,
     },
   };
@@ -70,7 +76,7 @@ const tables = relations("r", "TABLE", "'r', 'p', 'v', 'm', 'f'");
 const sequences = relations("s", "SEQUENCE", "'S'");
 
 /** By the value of `on`. */
-export const targets: Readonly<Record<string, Target>> = {
+export const targets = {
   database: listed(
     "d",
     "dat",
@@ -96,4 +102,7 @@ export const targets: Readonly<Record<string, Target>> = {
   future_tables: future("r", "r", "TABLES"),
   future_sequences: future("s", "S", "SEQUENCES"),
   future_functions: future("f", "f", "FUNCTIONS"),
-};
+} satisfies Record<string, Target>;
+
+/** A value of `on`. */
+export type TargetName = keyof typeof targets;

@@ -5,16 +5,16 @@
  * (community.postgresql#301), or where `pg_authid` may not be read; the password in the server's log; a `search_path` of several
  * schemas stored as one name; a driver for Python needed on the host.
  */
-import type { Changing } from "../../../revision/decide.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName } from "../../framework/name-id.ts";
-import { observedSettings, unmetSettings } from "../../framework/observed-settings.ts";
-import { guarded, lastingObstacle, unknownNames } from "../../framework/obstacles.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { observedValues, unmetBy } from "../../framework/compare-settings.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { lastingObstacle, unknownNames } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import { entriesOf, knownSettings, stringsOf } from "../../framework/plain-settings.ts";
+import type { ApplyRequest, Problems } from "../../framework/step-definition.ts";
+import type { Desired, Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
 import { execute } from "../shared/client.ts";
-import { droppable } from "../shared/droppable.ts";
+import { isDropped, observeDropped, reportUnlessDropped, unlessRefused } from "../shared/dropping.ts";
 import { isPasswordUnchanged } from "../shared/password.ts";
 import { without } from "../shared/privileges.ts";
 import {
@@ -27,21 +27,25 @@ import {
   psql,
   selectJson,
 } from "../shared/psql.ts";
-import { forgetOnOtherServer, idOnServer, lockOut } from "../shared/settings.ts";
-import { roleFlags, postgresqlRoleSchema as schema } from "./schema.ts";
+import { forgetServerDefaults, idOnServer, lockOut, loginNames } from "../shared/settings.ts";
+import { type RoleSettings, roleFlags, roleSettings } from "./schema.ts";
 import { hashPassword, isHashOf } from "./scram.ts";
 
 interface RoleFacts extends PostgresqlServer {
   /** Its observed settings; undefined where it does not exist. */
-  readonly role?: PlainObject;
+  readonly role?: SomeValues<RoleSettings>;
   /** Empty without a password; undefined where the login may not read it, as on managed servers. */
   readonly hash?: string;
 }
 
-const presentRole: StepKind<RoleFacts, PlainObject | null> = {
-  role: "step",
+const querySettings = ["name", ...loginNames] as const;
+
+type Subject = Pick<Stored<RoleSettings>, (typeof querySettings)[number]>;
+
+export const postgresqlRoleKind = defineStep({
   name: "postgresql_role",
-  type: "conn3x_postgresql_role",
+  description:
+    "A role of PostgreSQL: a user or a group. What is not set stays as it is, and is PostgreSQL's default for a new role.",
   example: `step "shop_role" {
   postgresql_role {
     name      = "shop"
@@ -50,33 +54,50 @@ const presentRole: StepKind<RoleFacts, PlainObject | null> = {
     settings  = { statement_timeout = "30s" }
   }
 }`,
-  schema,
-  id: idOnServer(["name"], ({ name }) => String(name)),
-  imported: importName,
-  facts: postgresqlFacts(["name"], query),
-  isOurs: ({ role }) => role !== undefined,
-  observe: ({ role = {} }, object) => observedSettings(schema, object, role),
-  fingerprint: ({ hash = "" }) => hash,
-  plan: forgetOnOtherServer(schema),
-  keepsUnlessAsked: true,
-  exclusive: oneAtATime,
-  ...guarded<RoleFacts>({
-    noun: "role",
-    obstacles: (want, { roles, self, role }) => [
-      ...unknownNames("member_of", "role", stringsOf(want.member_of), roles),
-      ...(want.name === self && endsLogin(want) ? [lockOut] : []),
-      ...(want.name === self && want.superuser === false && role?.superuser === true ? [selfDemotion] : []),
-    ],
-    operate,
-    remove: (prior, { role }) =>
-      execute(psql, prior, "drop the role", role ? [`DROP ROLE ${identifier(prior.name)};`] : []),
-  }),
-};
-
-export const postgresqlRoleKind = droppable(presentRole, {
-  text: "drops the role",
-  obstacles: ({ name }, { self }) => (name === self ? [lockOut] : []),
+  settings: roleSettings,
+  occupies: { id: idOnServer<RoleSettings>(["name"], ({ name }) => name), lock: oneAtATime },
+  read: {
+    query: postgresqlFacts<RoleFacts, Subject, Planned<RoleSettings>>(
+      (settings) => knownSettings(settings, querySettings),
+      query,
+    ),
+    exists: ({ settings, facts }) => isDropped(settings) || facts.role !== undefined,
+    values: ({ settings, facts: { role } }) =>
+      isDropped(settings)
+        ? observeDropped(role !== undefined)
+        : observedValues(roleSettings, settings, role ?? {}),
+    fingerprint: ({ facts }) => facts.hash ?? "",
+    onFailure: reportUnlessDropped("role"),
+  },
+  preconditions: ({ planned, facts }) =>
+    isDropped(planned) ? checkDrop(planned, facts) : checkRole(planned, facts),
+  plan: {
+    modify: forgetServerDefaults(roleSettings),
+    sideEffects: ({ planned, facts }) =>
+      isDropped(planned) && facts.role ? { text: ["drops the role"] } : undefined,
+  },
+  apply: (request) =>
+    isDropped(request.desired) ? dropRole(request.desired, request.facts) : createOrAlter(request),
+  delete: ({ prior, facts }) =>
+    isDropped(prior) ? [] : unlessRefused(checkDrop(prior, facts), dropRole(prior, facts)),
+  removal: { keepsByDefault: true },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
 });
+
+const checkDrop = ({ name }: { readonly name: string }, { role, self }: RoleFacts): readonly Diagnostic[] =>
+  role !== undefined && name === self ? [lockOut] : [];
+
+function checkRole(planned: Planned<RoleSettings>, { roles, self, role }: RoleFacts): Problems {
+  const isOwnRole = planned.name === self;
+  return [
+    ...unknownNames("member_of", "role", stringsOf(planned.member_of), roles),
+    ...(isOwnRole && endsLogin(planned) ? [lockOut] : []),
+    ...(isOwnRole && planned.superuser === false && role?.superuser === true ? [selfDemotion] : []),
+  ];
+}
+
+const dropRole = (settings: Subject, { role }: RoleFacts): readonly Operation[] =>
+  execute(psql, settings, "drop the role", role ? [`DROP ROLE ${identifier(settings.name)};`] : []);
 
 const selfDemotion = lastingObstacle(
   "superuser",
@@ -85,10 +106,10 @@ const selfDemotion = lastingObstacle(
   "This step logs in as the role that it changes, and only a superuser can undo superuser = false. Name another superuser in login_user.",
 );
 
-const endsLogin = ({ login, password, login_password: current }: PlainObject): boolean =>
+const endsLogin = ({ login, password, login_password: current }: Planned<RoleSettings>): boolean =>
   login === false || (typeof password === "string" && typeof current === "string" && password !== current);
 
-function query({ name }: PlainObject): string {
+function query({ name }: Subject): string {
   const role = jsonObject({
     ...Object.fromEntries(roleFlags.map(({ name, column }) => [name, column])),
     connection_limit: "rolconnlimit",
@@ -106,7 +127,7 @@ ${selectJson({ hash: "coalesce(rolpassword, '')" }, `FROM pg_authid WHERE rolnam
 }
 
 /** What CREATE ROLE makes. Only what differs is named, since a login that is no superuser may not even say NOSUPERUSER. */
-const newRole: PlainObject = {
+const newRole: SomeValues<RoleSettings> = {
   ...Object.fromEntries(roleFlags.map(({ name }) => [name, name === "inherit"])),
   connection_limit: -1,
   valid_until: "infinity",
@@ -114,20 +135,18 @@ const newRole: PlainObject = {
   settings: {},
 };
 
-function operate(
-  configured: PlainObject,
-  { role, hash }: RoleFacts,
-  prior?: PlainObject,
-  changing?: Changing,
-): readonly Operation[] {
+function createOrAlter({
+  desired: configured,
+  facts: { role, hash },
+  prior,
+  changing,
+}: ApplyRequest<RoleSettings, RoleFacts>): readonly Operation[] {
   const { password } = configured;
-  const want: PlainObject = role
-    ? configured
-    : { ...configured, login: configured.login ?? password !== null };
-  const name = identifier(want.name);
-  const differing = unmetSettings(schema, want, role ?? newRole);
-  const options = differing.flatMap((setting) => option(setting, want[setting]!));
-  if (typeof password === "string") {
+  const desired = role ? configured : { ...configured, login: configured.login ?? password !== null };
+  const name = identifier(desired.name);
+  const differing = unmetBy(roleSettings, desired, role ?? newRole);
+  const options = differing.flatMap((setting) => option(setting, desired));
+  if (password !== null) {
     const isSet =
       role !== undefined &&
       (hash === undefined ? isPasswordUnchanged(prior, changing) : isHashOf(hash, password));
@@ -138,22 +157,23 @@ function operate(
       ? []
       : [`${role ? "ALTER" : "CREATE"} ROLE ${name} ${options.join(" ")};`]),
     ...(differing.includes("member_of")
-      ? memberships(name, stringsOf(want.member_of), stringsOf(role?.member_of))
+      ? memberships(name, stringsOf(desired.member_of), stringsOf(role?.member_of))
       : []),
-    ...(differing.includes("settings") ? sessionDefaults(name, want.settings) : []),
+    ...(differing.includes("settings") ? sessionDefaults(name, desired.settings) : []),
   ];
   return statements.length === 0
     ? []
-    : execute(psql, want, `${role ? "alter" : "create"} the role`, ["BEGIN;", ...statements, "COMMIT;"]);
+    : execute(psql, desired, `${role ? "alter" : "create"} the role`, ["BEGIN;", ...statements, "COMMIT;"]);
 }
 
-function option(setting: string, value: Plain): readonly string[] {
-  if (setting === "connection_limit") return [`CONNECTION LIMIT ${value}`];
+/** Returns the clause of CREATE ROLE or ALTER ROLE for a setting, if it has one. */
+function option(setting: keyof RoleSettings, desired: Desired<RoleSettings>): readonly string[] {
+  if (setting === "connection_limit") return [`CONNECTION LIMIT ${desired.connection_limit}`];
   if (setting === "valid_until")
-    return [`VALID UNTIL ${literal(String(value).replace(/^[\d-]+$/, "$&T00:00:00Z"))}`];
+    return [`VALID UNTIL ${literal(desired.valid_until!.replace(/^[\d-]+$/, "$&T00:00:00Z"))}`];
   return roleFlags
     .filter(({ name }) => name === setting)
-    .map(({ keyword }) => (value ? keyword : `NO${keyword}`));
+    .map(({ name, keyword }) => (desired[name] ? keyword : `NO${keyword}`));
 }
 
 const memberships = (
@@ -168,7 +188,7 @@ const memberships = (
 /** Parameters for which SET takes a literal as one element (GUC_LIST_QUOTE); FROM CURRENT stores the list as it is written. */
 const listParameter = /^(?:search_path|temp_tablespaces|\w+_preload_libraries)$/i;
 
-const sessionDefaults = (role: string, settings: Plain | undefined): readonly string[] => [
+const sessionDefaults = (role: string, settings: Desired<RoleSettings>["settings"]): readonly string[] => [
   `ALTER ROLE ${role} RESET ALL;`,
   ...entriesOf(settings).map(([name, value]) =>
     listParameter.test(name)

@@ -4,45 +4,46 @@
  */
 import { lines, type Script } from "../../../host/shell/script.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain.ts";
 import { notKnownYet } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { knownSettings } from "../../framework/plain-settings.ts";
 import { AnswerError, type FactQuery, type Found } from "../../framework/reading.ts";
-import { loginNames, type ServerIdentity } from "./settings.ts";
+import { type Login, loginNames, type ServerIdentity } from "./settings.ts";
 
 /** Runs SQL on the server that `login` names, prints a line for each row, and stops at the first error. */
 export interface Client {
-  (login: PlainObject, sql: string, purpose: "read" | "write"): Script;
+  (login: Login, sql: string, purpose: "read" | "write"): Script;
   /** A query for one row that identifies the running server, whichever address, port or socket was used to reach it. */
   serverQuery: string;
 }
 
-/** `C` is what all objects on a server have in common. */
-export interface Queries<C, F> {
-  /** The settings that {@link each} gets. */
-  readonly settings: readonly string[];
-  /** Asked once for each server, before the others. */
+/** The queries of a kind. `C` is the result of the common query, `Q` the subject, and `O` the planned settings. */
+export interface Queries<C, F, Q, O> {
+  /** Returns the settings that the queries depend on, including the login, or null while one of them is unknown. */
+  readonly subject: (settings: O) => Q | null;
+  /** Runs once for each server, before the other queries. */
   readonly common: string;
   readonly parseCommon: (rows: readonly string[]) => C;
-  readonly each: (subject: PlainObject) => string;
-  readonly parse: (rows: readonly string[], common: C, subject: PlainObject) => F;
+  readonly each: (subject: Q) => string;
+  readonly parse: (rows: readonly string[], common: C, subject: Q) => F;
 }
-
-type Subject = PlainObject | null;
 
 /** No row of a query is this one: each is JSON, or has several columns. */
 const endRow = "conn3x-end";
 
-const byServer = (subjects: readonly Subject[]): readonly (readonly PlainObject[])[] => [
+const byServer = <Q extends Login>(subjects: readonly (Q | null)[]): readonly (readonly Q[])[] => [
   ...groupBy(
     subjects.filter((subject) => subject !== null),
     (subject) => JSON.stringify(loginNames.map((name) => subject[name])),
   ).values(),
 ];
 
-export const queryFacts = <C, F>(client: Client, queries: Queries<C, F>): FactQuery<F, Subject> => ({
-  subject: (object) => knownSettings(object, [...queries.settings, ...loginNames]),
+/** Returns a query that reads all objects of a kind with one run of the client for each server. */
+export const queryFacts = <C, F, Q extends Login & Plain, O>(
+  client: Client,
+  queries: Queries<C, F, Q, O>,
+): FactQuery<F & ServerIdentity, Q | null, O> => ({
+  subject: queries.subject,
   // Hashes of passwords are among the rows.
   hidesAnswer: true,
   ask: (subjects) =>
@@ -61,7 +62,7 @@ export const queryFacts = <C, F>(client: Client, queries: Queries<C, F>): FactQu
       throw new AnswerError("could not be read: the server did not answer every query");
     let next = 0;
     const rows = () => sections[next++]!.split("\n").slice(0, -1);
-    const found = new Map<Subject, Found<F>>([[null, notKnownYet]]);
+    const found = new Map<Q | null, Found<F & ServerIdentity>>([[null, notKnownYet]]);
     for (const group of groups) {
       const server: ServerIdentity = { serverId: rows().join(" ") };
       const common = queries.parseCommon(rows());
@@ -77,7 +78,7 @@ export const queryFacts = <C, F>(client: Client, queries: Queries<C, F>): FactQu
 /** One operation for all statements; none without any. */
 export const execute = (
   client: Client,
-  login: PlainObject,
+  login: Login,
   purpose: string,
   statements: readonly string[],
 ): readonly Operation[] =>

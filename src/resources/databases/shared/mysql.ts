@@ -4,7 +4,6 @@
 
 import { raw, script } from "../../../host/shell/script.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { string } from "../../../values/schema/schema.ts";
 import type { Client } from "./client.ts";
 import { badName, loginSettings } from "./settings.ts";
@@ -15,9 +14,9 @@ export const mysqlLogin = loginSettings({
   user: "Account to log in as. Default: as the acting user's `~/.my.cnf` says, else that user: `root` with `become`.",
 });
 
-export const identifier = (name: Plain | undefined): string => `\`${String(name).replaceAll("`", "``")}\``;
+export const identifier = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
 
-export const literal = (text: Plain | undefined): string => `'${String(text).replace(/['\\]/g, "$&$&")}'`;
+export const literal = (text: string): string => `'${text.replace(/['\\]/g, "$&$&")}'`;
 
 /**
  * Returns a check for a name that is stored in the grant tables. Their CHAR columns drop trailing spaces, so `"mysql "` would mean
@@ -47,10 +46,10 @@ export const accountHost = string({
 });
 
 /** Servers store it in lower case. */
-export const hostOfAccount = ({ host }: PlainObject): string => String(host ?? "localhost").toLowerCase();
+export const hostOfAccount = ({ host }: { readonly host: string }): string => host.toLowerCase();
 
-export const account = (user: Plain | undefined, object: PlainObject): string =>
-  `${literal(user)}@${literal(hostOfAccount(object))}`;
+export const account = (user: string, settings: { readonly host: string }): string =>
+  `${literal(user)}@${literal(hostOfAccount(settings))}`;
 
 /** `NAME` or `NAME@HOST`, of an import id. */
 export function parseAccount(text: string): { readonly name: string; readonly host?: string } {
@@ -64,7 +63,7 @@ export const byDialect = (sql: { readonly mysql: string; readonly mariadb: strin
 
 export const mysql: Client = (login, sql, purpose) => {
   const { login_host: host, login_port: port, login_user: user, login_password: password } = login;
-  const isSocket = String(host).startsWith("/");
+  const isSocket = host?.startsWith("/");
   const options = [
     ...(host === null ? [] : [`--${isSocket ? "socket" : "host"}=${host}`]),
     // With "localhost" the client would ignore the port, and reach another server by the socket.
@@ -78,7 +77,7 @@ if command -v mariadb >/dev/null 2>&1; then set -- mariadb
 elif command -v mysql >/dev/null 2>&1; then set -- mysql
 else echo 'the host has neither mysql nor mariadb: install one in an earlier step' >&2; exit 127
 fi
-${isSocket ? requireServerSocket(String(host)) : raw("")}
+${isSocket ? requireServerSocket(host!) : raw("")}
 ${typeof password === "string" ? withPassword(password) : raw("")}
 printf '%s\n' ${session} ${sql} | "$@" --batch --skip-column-names --skip-force --binary-mode --comments --default-character-set=utf8mb4 --connect-timeout=10 ${options}
 )`;

@@ -3,7 +3,6 @@
  */
 import { topName } from "../../../revision/comparison.ts";
 import type { Changing } from "../../../revision/decide.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { bool, string } from "../../../values/schema/schema.ts";
 
 export const passwordSettings = (describe: string, check?: (password: string) => string | undefined) => ({
@@ -24,7 +23,7 @@ export const passwordSettings = (describe: string, check?: (password: string) =>
 
 /** For a hash that cannot be verified: whether the password was set before, and neither edited nor changed by hand since. */
 export const isPasswordUnchanged = (
-  prior: PlainObject | undefined,
+  prior: { readonly password_intact: boolean | null } | undefined,
   changing: Changing | undefined,
 ): boolean =>
   prior?.password_intact === true && !changing?.changes.some(({ path }) => topName(path) === "password");

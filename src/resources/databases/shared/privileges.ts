@@ -3,7 +3,7 @@
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../../diagnostics/nearest.ts";
-import type { Plain } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
 import { bool, stringList } from "../../../values/schema/schema.ts";
 import { obstacle } from "../../framework/obstacles.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
@@ -28,6 +28,7 @@ export const privilegeSettings = {
     optional: true,
     observed: true,
     standard: false,
+    inheritsHostValue: true,
     describe: "Whether they may be passed on to others. Default false.",
   }),
 };
@@ -39,7 +40,7 @@ export const privilegeSettings = {
  * @param aliases the server's names for those that it also knows by another
  */
 export function expandPrivileges(
-  privileges: Plain | undefined,
+  privileges: MaybeUnknown<readonly string[] | null>,
   all: readonly string[],
   aliases: Readonly<Record<string, string>>,
 ): readonly string[] {

@@ -3,11 +3,11 @@
  */
 
 import { lines, raw, script } from "../../../host/shell/script.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain.ts";
 import { asUser } from "../../framework/as-user.ts";
 import { AnswerError } from "../../framework/reading.ts";
 import { type Client, queryFacts } from "./client.ts";
-import { badName, loginSettings } from "./settings.ts";
+import { badName, type Login, loginSettings, type ServerIdentity } from "./settings.ts";
 import { requireServerSocket } from "./socket-check.ts";
 
 export const postgresqlLogin = loginSettings({
@@ -18,17 +18,17 @@ export const postgresqlLogin = loginSettings({
 /** Longer names are cut off without an error (NAMEDATALEN), and would never be found again. */
 export const badIdentifier = badName(63);
 
-export const identifier = (name: Plain | undefined): string => `"${String(name).replaceAll('"', '""')}"`;
+export const identifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /** Means the same whatever `standard_conforming_strings` is. */
-export const literal = (text: Plain | undefined): string => `E'${String(text).replace(/['\\]/g, "$&$&")}'`;
+export const literal = (text: string): string => `E'${text.replace(/['\\]/g, "$&$&")}'`;
 
 /** As a connection string, since psql takes a bare name with `=` in it for one. */
-export const connect = (database: Plain | undefined): string =>
-  `\\connect -reuse-previous=on ${identifier(`dbname='${String(database).replace(/['\\]/g, "\\$&")}'`)}`;
+export const connect = (database: string): string =>
+  `\\connect -reuse-previous=on ${identifier(`dbname='${database.replace(/['\\]/g, "\\$&")}'`)}`;
 
 /** Runs the query in a database, and skips it where there is none to connect to. */
-export const inDatabase = (database: Plain | undefined, query: string): string =>
+export const inDatabase = (database: string, query: string): string =>
   `SELECT EXISTS (SELECT FROM pg_database WHERE datname = ${literal(database)} AND datallowconn AND datconnlimit <> -2) AS connectable \\gset
 \\if :connectable
 ${connect(database)}
@@ -50,7 +50,7 @@ export const psql: Client = (login, sql, purpose) => {
     PGOPTIONS: `-c search_path=pg_catalog -c ${purpose === "read" ? "statement_timeout=20s" : "lock_timeout=60s"}`,
   }).flatMap(([name, value = null]) => (value === null ? [] : script`export ${`${name}=${value}`}`));
   // libpq accepts a list of hosts, and treats each absolute path as the directory of a socket.
-  const sockets = String(login.login_host)
+  const sockets = (login.login_host ?? "")
     .split(",")
     .filter((host) => host.startsWith("/"))
     .map((directory) => `${directory}/.s.PGSQL.${login.login_port ?? 5432}`);
@@ -74,7 +74,7 @@ const asActingUser = script`${input} | ${raw(client)}`;
 const asPostgresIfRoot = script`if [ -O / ]; then ${asUser({ user: "postgres", command: `exec ${client}`, input })}
 else ${asActingUser}; fi`;
 
-export interface PostgresqlServer {
+export interface PostgresqlServer extends ServerIdentity {
   /** The role that is logged in. */
   readonly self: string;
   readonly roles: readonly string[];
@@ -91,12 +91,12 @@ export const jsonObject = (members: Readonly<Record<string, string>>): string =>
     .join(", ")})`;
 
 /** Facts that are the members of all rows of `each`, which are {@link selectJson}s, and those of the server. */
-export const postgresqlFacts = <F extends PostgresqlServer>(
-  settings: readonly string[],
-  each: (subject: PlainObject) => string,
+export const postgresqlFacts = <F extends PostgresqlServer, Q extends Login & Plain, O>(
+  subject: (settings: O) => Q | null,
+  each: (subject: Q) => string,
 ) =>
   queryFacts(psql, {
-    settings,
+    subject,
     common: selectJson({
       self: "session_user",
       roles: "ARRAY(SELECT rolname FROM pg_roles)",

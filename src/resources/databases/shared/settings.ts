@@ -1,11 +1,11 @@
 /**
  * @module Settings that the kinds for PostgreSQL and MySQL share: how the server is reached, and names in it.
  */
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { type BlockSchema, number, string } from "../../../values/schema/schema.ts";
-import type { Identifier } from "../../framework/kind.ts";
+
+import { type Attribute, number, string } from "../../../values/schema/schema.ts";
 import { lastingObstacle } from "../../framework/obstacles.ts";
+import type { IdHooks, ModifyRequest } from "../../framework/step-definition.ts";
+import type { SettingDeclarations, SettingName, Stored } from "../../framework/typed-settings.ts";
 
 /** Flags of a setting that stays as the server has it unless it is set. */
 export const keptUnlessSet = { optional: true, computed: true, observed: true } as const;
@@ -50,12 +50,18 @@ export const lockOut = lastingObstacle(
   "This step logs in as the account that it changes, and could not log in afterwards. Name another account in login_user.",
 );
 
-const serverNames = ["login_host", "login_port"];
+/** The declarations that {@link loginSettings} returns. */
+export type LoginSettings = ReturnType<typeof loginSettings>;
+
+/** The settings with which a client reaches a server. */
+export type Login = Stored<LoginSettings>;
+
+const serverNames = ["login_host", "login_port"] as const;
 
 /** The default ports of PostgreSQL and MySQL. */
 const defaultPorts = [5432, 3306];
 
-export const loginNames = [...serverNames, "login_user", "login_password"];
+export const loginNames = [...serverNames, "login_user", "login_password"] as const;
 
 /** The part of the facts of every database kind that identifies the server. */
 export interface ServerIdentity {
@@ -63,31 +69,43 @@ export interface ServerIdentity {
   readonly serverId: string;
 }
 
-/** An id that also names the server, where that is not the default one. */
-export const idOnServer = (from: readonly string[], of: (object: PlainObject) => string): Identifier => ({
+/**
+ * Returns the hooks of an id that also names the server, unless it is the default one.
+ *
+ * @param format returns the name of the object on its server
+ * @param canonicalName returns the name as the server compares it. Default: the result of `format`.
+ */
+export const idOnServer = <S extends LoginSettings, F extends ServerIdentity = ServerIdentity>(
+  from: readonly SettingName<S>[],
+  format: (settings: Stored<S>) => string,
+  canonicalName: (settings: Stored<S>, facts: F) => string = format,
+): IdHooks<S, F> => ({
   from: [...from, ...serverNames],
-  of(object) {
-    const { login_host: host, login_port: port } = object;
-    return `${of(object)}${host || port ? ` at ${host ?? "localhost"}${port ? `:${port}` : ""}` : ""}`;
+  format({ settings }) {
+    const { login_host: host, login_port: port } = settings as Login;
+    return `${format(settings)}${host || port ? ` at ${host ?? "localhost"}${port ? `:${port}` : ""}` : ""}`;
   },
-  canonical: (object, facts) => `${of(object)} on server ${(facts as ServerIdentity).serverId}`,
-  presumed(object) {
-    const host = String(object.login_host ?? "localhost").toLowerCase();
+  canonical: ({ settings, facts }) => `${canonicalName(settings, facts)} on server ${facts.serverId}`,
+  presumed({ settings }) {
+    const { login_host, login_port } = settings as Login;
+    const host = (login_host ?? "localhost").toLowerCase();
     const isLocal = /^(?:\/.*|localhost|127\.0\.0\.1|::1)$/.test(host);
-    const port = defaultPorts.includes(Number(object.login_port)) ? null : (object.login_port ?? null);
-    return JSON.stringify([of(object), isLocal ? null : host, port]);
+    const port = login_port !== null && defaultPorts.includes(login_port) ? null : login_port;
+    return JSON.stringify([format(settings), isLocal ? null : host, port]);
   },
 });
 
-/** Plan logic: what was only found on one server is not wanted on the next. */
-export const forgetOnOtherServer =
-  (schema: BlockSchema) =>
-  (diff: ResourceDiff): void => {
-    if (serverNames.some((name) => diff.hasChange(name))) forgetFound(schema, diff);
+/**
+ * Returns a `plan.modify` hook. It plans the settings that the configuration leaves to the server as unknown when the server
+ * changes, or when a dropped object is created again. A new role must not inherit the attributes of the old one, such as being a
+ * superuser.
+ */
+export const forgetServerDefaults =
+  <S extends SettingDeclarations & LoginSettings & { readonly state: Attribute<string> }>(declarations: S) =>
+  ({ diff }: ModifyRequest<S>): void => {
+    const [before, after]: readonly unknown[] = [diff.lastApplied("state"), diff.get("state")];
+    const isRecreated = before === "absent" && after !== "absent" && !diff.isTheirs("state");
+    if (!isRecreated && !serverNames.some((name) => diff.hasChange(name))) return;
+    for (const [name, { optional, computed }] of Object.entries(declarations))
+      if (optional && computed && diff.config(name) === null) diff.setNewComputed(name);
   };
-
-/** Plans the settings that the configuration leaves to the server as unknown. */
-export function forgetFound({ attributes }: BlockSchema, diff: ResourceDiff): void {
-  for (const [name, { optional, computed }] of Object.entries(attributes))
-    if (optional && computed && diff.config(name) === null) diff.setNewComputed(name);
-}

@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { postgresqlServer, readRows, sqlText } from "../shared/sql.test-helper.ts";
+import { postgresqlDatabaseKind as kind } from "./postgresql-database.ts";
+
+const database = (settings: PlainObject) => testObject(kind, { name: "shop", ...settings });
+const existing = [
+  '{"database": {"owner": "postgres", "connection_limit": -1}, "fixed": {"encoding": "UTF8", "locale": "C"}}',
+];
+const read = (settings: PlainObject, rows: readonly string[]) =>
+  readRows(kind, database(settings), postgresqlServer, rows);
+
+test.each<[string, PlainObject, readonly string[], string]>([
+  // CREATE DATABASE: only template0 may be copied with another encoding.
+  [
+    "uses template0 for an encoding",
+    { encoding: "LATIN1" },
+    [],
+    'CREATE DATABASE "shop" TEMPLATE "template0"',
+  ],
+  ["changes the owner in place", { owner: "shop" }, existing, 'ALTER DATABASE "shop" OWNER TO "shop";'],
+  ["refuses another encoding", { encoding: "LATIN1" }, existing, "refused: in-place-update-unsupported"],
+  ["drops an absent database", { state: "absent" }, existing, 'DROP DATABASE "shop";'],
+  [
+    "refuses to drop a system database",
+    { name: "template1", state: "absent" },
+    existing,
+    "refused: system-database",
+  ],
+])("%s", (_, settings, rows, expected) => {
+  expect(sqlText(kind.operate(database(settings), read(settings, rows)))).toContain(expected);
+});
+
+test("accepts another spelling of the encoding", () => {
+  expect(kind.operate(database({ encoding: "utf-8" }), read({}, existing))).toEqual([]);
+});
+
+test("refuses to delete a system database when its step is removed", () => {
+  expect(sqlText(kind.remove(database({ name: "postgres" }), read({}, existing)))).toBe(
+    "refused: system-database",
+  );
+});
+
+test("reports data loss if an absent database exists or could not be read", () => {
+  const absent = database({ state: "absent" });
+  expect([{ database: {} }, undefined, {}].map((facts) => kind.dataLoss!.onApply!(absent, facts))).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});

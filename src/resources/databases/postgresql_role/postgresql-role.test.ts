@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { postgresqlServer, readRows, sqlText } from "../shared/sql.test-helper.ts";
+import { postgresqlRoleKind as kind } from "./postgresql-role.ts";
+
+const role = (settings: PlainObject) => testObject(kind, { name: "shop", ...settings });
+const existing = [
+  '{"role": {"login": true, "superuser": false, "connection_limit": -1, "member_of": [], "settings": {}}}',
+];
+const apply = (settings: PlainObject, rows: readonly string[]) =>
+  sqlText(kind.operate(role(settings), readRows(kind, role(settings), postgresqlServer, rows)));
+
+test.each<[string, PlainObject, readonly string[], string]>([
+  ["creates a role", { login: true }, [], 'CREATE ROLE "shop" LOGIN;'],
+  [
+    "alters only the attributes that differ",
+    { login: true, superuser: true },
+    existing,
+    'ALTER ROLE "shop" SUPERUSER;',
+  ],
+  ["grants a membership", { member_of: ["postgres"] }, existing, 'GRANT "postgres" TO "shop";'],
+  ["drops an absent role", { state: "absent" }, existing, 'DROP ROLE "shop";'],
+  [
+    "refuses a membership in an unknown role",
+    { member_of: ["nosuch"] },
+    existing,
+    "refused: referenced-object-not-found",
+  ],
+  [
+    "refuses to drop its own login",
+    { name: "postgres", state: "absent" },
+    existing,
+    "refused: database-lockout",
+  ],
+])("%s", (_, settings, rows, expected) => {
+  expect(apply(settings, rows)).toContain(expected);
+});
+
+test("leaves unset attributes as the server has them", () => {
+  expect(apply({}, existing)).toBe("");
+});
+
+test("sends a hash instead of the password", () => {
+  expect(apply({ password: "correct horse" }, [])).toMatch(/PASSWORD E'SCRAM-SHA-256\$/);
+  expect(apply({ password: "correct horse" }, [])).not.toContain("correct horse");
+});
+
+test("forgets a dropped role without reaching the server", () => {
+  expect(kind.remove(role({ state: "absent" }), { state: "unreadable", why: "is down" })).toEqual([]);
+  expect(sqlText(kind.remove(role({}), { state: "unreadable", why: "is down" }))).toContain("refused");
+});

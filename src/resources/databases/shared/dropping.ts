@@ -1,0 +1,66 @@
+/**
+ * @module The hooks that databases and their accounts share, because they can be dropped with `state = "absent"`.
+ */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
+import { Unknown } from "../../../values/value.ts";
+import { reportReadFailure } from "../../framework/define-step.ts";
+import { asRefusal, lastingObstacle } from "../../framework/obstacles.ts";
+import type { Operation } from "../../framework/operation.ts";
+import { presence } from "../../framework/settings.ts";
+import type { ReadFailureRequest } from "../../framework/step-definition.ts";
+
+type State = { readonly state: MaybeUnknown<"present" | "absent"> };
+
+/** Declares the setting `state`. @param absent the effect of `absent`, as the end of a sentence */
+export const droppableState = (absent: string) => ({ ...presence(absent), inheritsHostValue: true }) as const;
+
+/** Returns whether the settings declare that the object must not exist. */
+export const isDropped = ({ state }: State): boolean => state === "absent";
+
+/** Returns the result of `read.values` for an object that must not exist. */
+export const observeDropped = (exists: boolean) => (exists ? ({ state: "present" } as const) : {});
+
+/**
+ * Returns a `read.onFailure` hook. Removing a step whose object is already dropped succeeds without the server.
+ *
+ * @param noun the name of the object in the message
+ */
+export const reportUnlessDropped =
+  (noun: string) =>
+  (request: Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & { readonly settings: State }) =>
+    request.phase === "delete" && isDropped(request.settings) ? [] : reportReadFailure(noun)(request);
+
+/** Returns the operations, or a refusal for each problem if there are any. */
+export const unlessRefused = (
+  problems: readonly Diagnostic[],
+  operations: readonly Operation[],
+): readonly Operation[] => (problems.length > 0 ? problems.map(asRefusal) : operations);
+
+/** The value of `removal.dataLoss` for a database. */
+export const databaseDataLoss = {
+  location: "the database",
+  onDelete: ({ prior }: { readonly prior: State }) => !isDropped(prior),
+  onApply: ({
+    config,
+    facts,
+  }: {
+    readonly config: State;
+    readonly facts: { readonly database?: unknown } | undefined;
+  }) =>
+    (isDropped(config) || config.state instanceof Unknown) &&
+    (facts === undefined || facts.database !== undefined),
+};
+
+/** Returns an error if the name is that of one of the server's own databases. */
+export const protectSystemDatabase = (systemNames: RegExp, name: string): readonly Diagnostic[] =>
+  systemNames.test(name)
+    ? [
+        lastingObstacle(
+          "name",
+          "system-database",
+          "System database",
+          "The server or its clients need this database: it is not dropped.",
+        ),
+      ]
+    : [];
