@@ -210,7 +210,12 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       const unmet = preconditions?.({ ...request, known: request.known as Desired<S> | undefined }) ?? [];
       return [
         ...unmet,
-        ...(plan?.check?.({ ...request, context, meetsPreconditions: unmet.length === 0 }) ?? []),
+        ...(plan?.check?.({
+          ...request,
+          context,
+          isIgnored: isIgnoredIn(object),
+          meetsPreconditions: unmet.length === 0,
+        }) ?? []),
       ];
     });
 
@@ -229,8 +234,7 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
           known: desired,
         });
         if (unmet?.length) return unmet.map(asRefusal);
-        const isIgnored = (setting: string) => ignoredSettings(object).includes(setting);
-        return definition.apply({ ...request, desired, isIgnored, changing, removals });
+        return definition.apply({ ...request, desired, isIgnored: isIgnoredIn(object), changing, removals });
       }),
     remove: (object, found, createdContainer = false, removals = undefined) =>
       withFacts(found, { object, phase: "delete" }, asRefusal, (facts) => {
@@ -241,6 +245,8 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       }),
   };
 }
+
+const isIgnoredIn = (object: PlainObject) => (setting: string) => ignoredSettings(object).includes(setting);
 
 const asDiagnostic = (problem: Diagnostic | Refusal): Diagnostic =>
   "severity" in problem ? problem : errorDiagnostic(problem.code, problem.summary, problem.detail);

@@ -288,6 +288,8 @@ export interface CheckRequest<S, F> extends PlanRequest<S>, FactsRequest<F> {
   readonly prior: Stored<S> | undefined;
   /** The rest of the run: its login, and the changes that other steps plan on the host. */
   readonly context: PlanContext | undefined;
+  /** Returns whether an unset setting is externally managed. One that has a value on the host has that value in the plan. */
+  readonly isIgnored: (name: SettingName<S>) => boolean;
   /** Whether `preconditions` returned nothing. */
   readonly meetsPreconditions: boolean;
 }
