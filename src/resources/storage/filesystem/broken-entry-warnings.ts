@@ -1,13 +1,15 @@
 /**
  * @module Warns about entries of fstab that a new label or a new file system makes unmountable.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { warningAt } from "../../framework/obstacles.ts";
 import { type FstabEntry, fstabPath, isRequiredAtBoot } from "../../framework/system/fstab.ts";
+import type { Settings } from "../../framework/typed-settings.ts";
 import { canMount } from "../mount/boot-check.ts";
 import type { FilesystemFacts } from "./facts.ts";
+import type { FilesystemSettings } from "./schema.ts";
 
 const sourcesWithTag = (tag: "UUID" | "LABEL", value: string): readonly string[] => [
   `${tag}=${value}`,
@@ -16,12 +18,12 @@ const sourcesWithTag = (tag: "UUID" | "LABEL", value: string): readonly string[]
 
 /** Returns a warning for each such entry that the boot depends on. It is no error, because a later step may update the entry. */
 export function brokenEntryWarnings(
-  want: PlainObject,
+  planned: Settings<FilesystemSettings>,
   { device, fstab }: FilesystemFacts,
 ): readonly Diagnostic[] {
   if (device.state !== "used") return [];
-  const isFormatted = device.type !== want.type && device.type === want.overwrite;
-  const label = want.label ?? (isFormatted ? "" : device.label);
+  const isFormatted = device.type !== planned.type && device.type === planned.overwrite;
+  const label = planned.label ?? (isFormatted ? "" : device.label);
   const labelSources = sourcesWithTag("LABEL", device.label);
   const lostSources = [
     ...(label === device.label ? [] : labelSources),
@@ -29,8 +31,8 @@ export function brokenEntryWarnings(
   ];
   const getsWrongType = ({ source, type }: FstabEntry) =>
     isFormatted &&
-    [want.device, ...labelSources].includes(source) &&
-    !type.split(",").some((one) => canMount(one, String(want.type)));
+    [planned.device, ...labelSources].includes(source) &&
+    !type.split(",").some((one) => canMount(one, planned.type));
   return fstab
     .filter(
       (entry) => isRequiredAtBoot(entry) && (lostSources.includes(entry.source) || getsWrongType(entry)),

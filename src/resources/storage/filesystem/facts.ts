@@ -6,10 +6,12 @@ import { lines, type Script, script } from "../../../host/shell/script.ts";
 import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
 import { type FstabEntry, fstabPath, parseFstab } from "../../framework/system/fstab.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
 import { mebibyte } from "../shared/sizes.ts";
 import { formats } from "./formats.ts";
+import type { FilesystemSettings } from "./schema.ts";
 
 export interface FilesystemFacts extends DeviceFacts {
   readonly device: Exclude<Device, { state: "unknown" }>;
@@ -27,11 +29,8 @@ export type FilesystemSubject = readonly [device: string, measured: string];
 /** File systems leave a remainder unused that is too small for another block group. Bytes. */
 const remainder = 64 * mebibyte;
 
-export const filesystemFacts: FactQuery<FilesystemFacts, FilesystemSubject> = {
-  subject: ({ device, type, grow }) => [
-    String(device),
-    grow === true && typeof type === "string" ? type : "",
-  ],
+export const filesystemFacts: FactQuery<FilesystemFacts, FilesystemSubject, Planned<FilesystemSettings>> = {
+  subject: ({ device, type, grow }) => [device, grow === true && typeof type === "string" ? type : ""],
   ask: (subjects) =>
     askSections(script`${probeFunction}
 c3x_probe ${subjects.map(([device]) => device)}

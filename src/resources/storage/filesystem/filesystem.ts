@@ -12,28 +12,35 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { lines, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { reportReadFailure } from "../../framework/define-step.ts";
 import { obstacle } from "../../framework/obstacles.ts";
 import { type Operation, reportKept } from "../../framework/operation.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
-import { converging, quickScript, slowScript } from "../../framework/system/converge.ts";
+import type {
+  ApplyRequest,
+  DeleteRequest,
+  Problems,
+  ReadRequest,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
+import { quickScript, slowScript } from "../../framework/system/converge.ts";
+import type { Desired, Settings, SomeValues } from "../../framework/typed-settings.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
 import { type Device, requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
 import { describeUuidMismatch, requireSameUuid, searchForUuid, uuidAlias } from "../shared/device-uuid.ts";
-import { withIdentityCheck } from "../shared/identity-check.ts";
+import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
 import { brokenEntryWarnings } from "./broken-entry-warnings.ts";
-import { type FilesystemFacts, type FilesystemSubject, filesystemFacts } from "./facts.ts";
+import { type FilesystemFacts, filesystemFacts } from "./facts.ts";
 import { formats } from "./formats.ts";
 import { findOverwriteMismatch, predictOverwriteTarget } from "./overwrite-target.ts";
-import { filesystemSchema } from "./schema.ts";
+import { type FilesystemSettings, filesystemSettings } from "./schema.ts";
 
-const uncheckedKind: StepKind<FilesystemFacts, FilesystemSubject> = {
-  role: "step",
-  name: "filesystem",
-  type: "conn3x_filesystem",
-  example: `step "data" {
+export const filesystemKind = defineStorageStep(
+  {
+    name: "filesystem",
+    description:
+      "A file system on a block device or in an image file. Only a blank device is formatted: another file system, a partition table, or a signature of LVM, RAID or LUKS is an error.",
+    example: `step "data" {
   filesystem {
     device = "/dev/disk/by-id/virtio-data"
     type   = "ext4"
@@ -41,59 +48,62 @@ const uncheckedKind: StepKind<FilesystemFacts, FilesystemSubject> = {
     grow   = true
   }
 }`,
-  id: { from: ["device"], of: ({ device }) => String(device), alias: uuidAlias },
-  imported: (device) => ({ device }),
-  dataLoss: {
-    location: "the file system",
-    // An earlier step may attach a missing device.
-    onApply: ({ type, overwrite }, facts) =>
-      facts === undefined || facts.device.state === "missing"
-        ? overwrite !== null
-        : facts.device.state === "used" && facts.device.type === overwrite && overwrite !== type,
+    settings: filesystemSettings,
+    validate: checkFormatLimits,
+    occupies: {
+      id: { from: ["device"], format: ({ settings }) => settings.device, alias: uuidAlias },
+      lock: ({ settings }) => settings.device,
+      // An adoption overwrites the label, so a saved plan must find the same file system in that case too.
+      displaces: ({ facts: { device } }) => (device.state === "used" ? [device.uuid] : []),
+    },
+    read: {
+      query: filesystemFacts,
+      followUp: searchForUuid<FilesystemFacts>(),
+      exists: ({ facts }) => facts.device.state === "used",
+      values: readValues,
+      onFailure: reportReadFailure("device"),
+    },
+    plan: {
+      modify({ diff }) {
+        if (diff.hasChange("type")) diff.setNewComputed("uuid");
+      },
+      check: ({ known, facts }) => known && brokenEntryWarnings(known, facts),
+      sideEffects: ({ known, facts }) => known && { text: describeOverwrite(known, facts) },
+      predict: predictOverwriteTarget,
+    },
+    apply: applyFilesystem,
+    delete: eraseFilesystem,
+    removal: {
+      keepsByDefault: true,
+      dataLoss: {
+        location: "the file system",
+        // An earlier step may attach a missing device.
+        onApply: ({ config: { type, overwrite }, facts }) =>
+          facts === undefined || facts.device.state === "missing"
+            ? overwrite !== null
+            : facts.device.state === "used" && facts.device.type === overwrite && overwrite !== type,
+      },
+    },
+    import: { parse: ({ id }) => ({ device: id }) },
   },
-  check,
-  plan(diff) {
-    if (diff.hasChange("type")) diff.setNewComputed("uuid");
+  {
+    setting: "device",
+    mismatch: (facts, { device, uuid }) => describeUuidMismatch(device, uuid, facts),
+    isDetached: ({ device }) => device.state === "missing",
+    findObstacle,
   },
-  predict: predictOverwriteTarget,
-  facts: filesystemFacts,
-  closer: searchForUuid(),
-  isOurs: ({ device }) => device.state === "used",
-  observe({ device, hasRoom }, object) {
-    if (device.state !== "used") return object;
-    const { type, uuid, label } = device;
-    return {
-      ...object,
-      type,
-      uuid,
-      ...(object.label !== null && { label }),
-      ...(hasRoom && { grow: false }),
-    };
-  },
-  // An adoption overwrites the label, so a saved plan must find the same file system in that case too.
-  removes: (_, { device }) => (device.state === "used" ? [device.uuid] : []),
-  asFound: ["type"],
-  advice: ["overwrite"],
-  keepsUnlessAsked: true,
-  exclusive: ({ device }) => String(device),
-  ...converging({
-    noun: "device",
-    schema: filesystemSchema,
-    obstacle: findObstacle,
-    warnings: brokenEntryWarnings,
-    effects,
-    operate,
-    remove,
-  }),
-};
+);
 
-export const filesystemKind = withIdentityCheck(uncheckedKind, {
-  setting: "device",
-  mismatch: (facts, { device, uuid }) => describeUuidMismatch(device, uuid, facts),
-  isDetached: ({ device }) => device.state === "missing",
-});
+function readValues({
+  settings,
+  facts: { device, hasRoom },
+}: ReadRequest<FilesystemSettings, FilesystemFacts>): SomeValues<FilesystemSettings> {
+  if (device.state !== "used") return {};
+  const { type, uuid, label } = device;
+  return { type, uuid, ...(settings.label !== null && { label }), ...(hasRoom && { grow: false }) };
+}
 
-function check({ type, label, grow }: PlainObject): readonly Diagnostic[] {
+function checkFormatLimits({ config: { type, label, grow } }: ValidateRequest<FilesystemSettings>): Problems {
   const format = typeof type === "string" ? formats[type] : undefined;
   if (format === undefined) return [];
   if (typeof label === "string" && label.length > format.longestLabel) {
@@ -111,12 +121,12 @@ function check({ type, label, grow }: PlainObject): readonly Diagnostic[] {
   ];
 }
 
-function findObstacle(
-  want: PlainObject,
-  { device, available }: FilesystemFacts,
-  prior?: PlainObject,
-): Diagnostic | undefined {
-  const [path, type] = [String(want.device), String(want.type)];
+function findObstacle({
+  desired,
+  facts: { device, available },
+  prior,
+}: ObstacleRequest<FilesystemSettings, FilesystemFacts>): Diagnostic | undefined {
+  const { device: path, type } = desired;
   if (device.state === "missing")
     return obstacle(
       "device",
@@ -125,33 +135,39 @@ function findObstacle(
       `The host has no ${path}. \`lsblk -p\` lists its devices.`,
     );
   if (device.state === "used" && device.type === type) return undefined;
-  if (device.state === "used" && device.type !== want.overwrite) {
+  if (device.state === "used" && device.type !== desired.overwrite) {
     const detail = `${path} is not blank: it holds ${device.type}. If that and all data in it may be destroyed, set overwrite = "${device.type}".`;
     return obstacle("device", "device-in-use", "Device is occupied", detail);
   }
   // A stored file system is identified by its uuid.
-  const mismatch = prior === undefined ? findOverwriteMismatch(want, device) : undefined;
+  const mismatch = prior === undefined ? findOverwriteMismatch(desired, device) : undefined;
   if (mismatch !== undefined) return mismatch;
   if (available.includes(type)) return undefined;
   return missingProgram("type", `mkfs.${type}`, formats[type]?.package ?? "it");
 }
 
-function effects(want: PlainObject, { device }: FilesystemFacts): readonly string[] {
-  if (device.state !== "used" || device.type === want.type) return [];
-  return device.type === want.overwrite
+function describeOverwrite(
+  desired: Settings<FilesystemSettings>,
+  { device }: FilesystemFacts,
+): readonly string[] {
+  if (device.state !== "used" || device.type === desired.type) return [];
+  return device.type === desired.overwrite
     ? [`DESTROYS the ${device.type} on the device, with all its data`]
     : [`fails unless the ${device.type} on the device is gone by then`];
 }
 
-function operate(want: PlainObject, { device, hasRoom }: FilesystemFacts): readonly Operation[] {
-  const path = String(want.device);
-  if (device.state !== "used" || device.type !== want.type)
-    return [onDevice(path, device, "create", create(want, device.state === "used"))];
+function applyFilesystem({
+  desired,
+  facts: { device, hasRoom },
+}: ApplyRequest<FilesystemSettings, FilesystemFacts>): readonly Operation[] {
+  const path = desired.device;
+  if (device.state !== "used" || device.type !== desired.type)
+    return [onDevice(path, device, "create", create(desired, device.state === "used"))];
   const format = formats[device.type];
   const operations: Operation[] = [];
-  if (format !== undefined && typeof want.label === "string" && want.label !== device.label)
-    operations.push(onDevice(path, device, "label", format.relabel(want.label)));
-  if (format?.growth !== undefined && want.grow === true && hasRoom)
+  if (format !== undefined && desired.label !== null && desired.label !== device.label)
+    operations.push(onDevice(path, device, "label", format.relabel(desired.label)));
+  if (format?.growth !== undefined && desired.grow === true && hasRoom)
     operations.push(onDevice(path, device, "grow", format.growth.grow));
   return operations;
 }
@@ -165,23 +181,28 @@ const requireZeros = script`if [ -f "$device" ] && [ "$(head -c 512 "$device" | 
   exit 1
 fi`;
 
-function create({ device, type, label, mkfs_options }: PlainObject, overwrites: boolean): Script {
-  const labelled =
-    typeof label === "string" && label !== "" ? [formats[String(type)]!.labelOption, label] : [];
+function create(
+  { device, type, label, mkfs_options }: Desired<FilesystemSettings>,
+  overwrites: boolean,
+): Script {
+  const labelled = label !== null && label !== "" ? [formats[type]!.labelOption, label] : [];
   return lines([
-    ...(overwrites ? [erase] : [requireBlank(String(device)), requireZeros]),
-    script`${`mkfs.${String(type)}`} ${labelled} ${stringsOf(mkfs_options)} "$device" || exit
+    ...(overwrites ? [erase] : [requireBlank(device), requireZeros]),
+    script`${`mkfs.${type}`} ${labelled} ${mkfs_options ?? []} "$device" || exit
 # A mount in the next step may name the links that udev makes.
 if [ -S /run/udev/control ]; then udevadm settle || :; fi`,
   ]);
 }
 
-function remove(prior: PlainObject, { device }: FilesystemFacts): readonly Operation[] {
+function eraseFilesystem({
+  prior,
+  facts: { device },
+}: DeleteRequest<FilesystemSettings, FilesystemFacts>): readonly Operation[] {
   if (device.state !== "used") return [];
   // The state has no UUID if the apply that created the file system failed.
   const isSame = device.uuid !== "" && device.uuid === prior.uuid;
   if (!isSame) return [quickScript("keep the file system", reportKept)];
-  const path = String(prior.device);
+  const path = prior.device;
   return [warnIfInFstab(path), onDevice(path, device, "erase", erase)];
 }
 

@@ -7,7 +7,9 @@ import { stringsOf } from "../../framework/plain-settings.ts";
 import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
+import type { LvmSettings } from "./schema.ts";
 
 /** Sizes are bytes. */
 export interface VolumeGroup {
@@ -42,7 +44,7 @@ export interface LvmFacts {
 const report = ["--noheadings", "--nosuffix", "--units", "b", "--separator", "|", "-o"];
 
 /** The subject is the list of devices: all groups are read anyway. */
-export const lvmFacts: FactQuery<LvmFacts, readonly string[]> = {
+export const lvmFacts: FactQuery<LvmFacts, readonly string[], Planned<LvmSettings>> = {
   subject: ({ devices }) => stringsOf(devices),
   ask: (subjects) =>
     askSections(script`${probeFunction}

@@ -1,25 +1,31 @@
 /**
  * @module The UUIDs of a volume group and of its physical and logical volumes: recording them, and comparing them with the host.
  */
+
 import { type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
+import type { Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
 import type { LvmFacts, VolumeGroup } from "./facts.ts";
+import type { LvmSettings } from "./schema.ts";
 
 /** Returns the UUID attributes of the object. Recorded values are kept while their volumes exist, and others are read from the host. */
-export function recordUuids(object: PlainObject, group: VolumeGroup, { devices }: LvmFacts): PlainObject {
-  const members = stringsOf(object.devices).flatMap((path) => {
+export function recordUuids(
+  stored: Stored<LvmSettings>,
+  group: VolumeGroup,
+  { devices }: LvmFacts,
+): SomeValues<LvmSettings> {
+  const members = (stored.devices ?? []).flatMap((path) => {
     const device = devices.get(path);
     return device?.state === "member" && group.physicalVolumes.has(device.uuid) ? [[path, device.uuid]] : [];
   });
-  const volumes = entriesOf(object.volumes).flatMap(([name]) => {
+  const volumes = entriesOf(stored.volumes).flatMap(([name]) => {
     const volume = group.volumes.get(name);
     return volume === undefined ? [] : [[name, volume.uuid]];
   });
-  const keptMembers = entriesOf(object.device_uuids).filter(([, uuid]) => group.physicalVolumes.has(uuid));
-  const keptVolumes = entriesOf(object.volume_uuids).filter(([name]) => group.volumes.has(name));
+  const keptMembers = entriesOf(stored.device_uuids).filter(([, uuid]) => group.physicalVolumes.has(uuid));
+  const keptVolumes = entriesOf(stored.volume_uuids).filter(([name]) => group.volumes.has(name));
   return {
-    uuid: object.uuid ?? group.uuid,
+    uuid: stored.uuid ?? group.uuid,
     device_uuids: Object.fromEntries([...members, ...keptMembers]),
     volume_uuids: Object.fromEntries([...volumes, ...keptVolumes]),
   };
@@ -28,12 +34,12 @@ export function recordUuids(object: PlainObject, group: VolumeGroup, { devices }
 /** Describes how the host differs from the recorded UUIDs; undefined if it does not. A deleted volume is ordinary drift. */
 export function describeLvmMismatch(
   facts: LvmFacts,
-  recorded: PlainObject,
-  want: PlainObject,
+  recorded: Planned<LvmSettings>,
+  target: Planned<LvmSettings>,
 ): string | undefined {
   const { name, uuid } = recorded;
   if (typeof uuid !== "string") return undefined;
-  const group = facts.groups.get(String(name));
+  const group = facts.groups.get(name);
   if (group === undefined) {
     const renamed = [...facts.groups].find(([, other]) => other.uuid === uuid);
     return renamed && `The volume group ${name} with UUID ${uuid} is now named ${renamed[0]}.`;
@@ -50,7 +56,7 @@ export function describeLvmMismatch(
           `${path} is not in the volume group ${name}. Its physical volume with UUID ${expected} is now ${location}.`,
         ];
   });
-  const managed = new Map(entriesOf(want.volumes));
+  const managed = new Map(entriesOf(target.volumes));
   const volumes = entriesOf(recorded.volume_uuids).flatMap(([volume, expected]) => {
     const actual = group.volumes.get(volume)?.uuid ?? expected;
     return actual === expected || !managed.has(volume)

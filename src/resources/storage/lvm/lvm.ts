@@ -11,97 +11,101 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
 import { script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
+import { reportReadFailure } from "../../framework/define-step.ts";
 import { lastingIfMisspelled, obstacle, warningAt } from "../../framework/obstacles.ts";
 import { type Operation, reportKept } from "../../framework/operation.ts";
 import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
-import { converging, quickScript } from "../../framework/system/converge.ts";
+import type { ApplyRequest, DeleteRequest, ReadRequest } from "../../framework/step-definition.ts";
+import { quickScript } from "../../framework/system/converge.ts";
+import type { Planned, Settings, SomeValues } from "../../framework/typed-settings.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
-import { withIdentityCheck } from "../shared/identity-check.ts";
+import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
 import { formatSize } from "../shared/sizes.ts";
 import { type LvmFacts, lvmFacts, type VolumeGroup } from "./facts.ts";
 import { describeLvmMismatch, recordUuids, requireLvmUuid } from "./identity.ts";
-import { lvmSchema } from "./schema.ts";
+import { type LvmSettings, lvmSettings } from "./schema.ts";
 import { leastSize, lvmScript, volumeOperations } from "./volumes.ts";
 
-const uncheckedKind: StepKind<LvmFacts, readonly string[]> = {
-  role: "step",
-  name: "lvm",
-  type: "conn3x_lvm",
-  example: `step "volumes" {
+export const lvmKind = defineStorageStep(
+  {
+    name: "lvm",
+    description:
+      "An LVM volume group with its logical volumes, which appear as `/dev/GROUP/VOLUME`. It only ever adds: no volume shrinks, and devices and volumes that it does not name, or no longer names, stay.",
+    example: `step "volumes" {
   lvm {
     name    = "data"
     devices = ["/dev/disk/by-id/virtio-data"]
     volumes = { database = "20G", logs = "10%VG" }
   }
 }`,
-  id: nameId,
-  imported: importName,
-  dataLoss: { location: "the logical volumes", onRemoval: ({ volumes }) => entriesOf(volumes).length > 0 },
-  plan(diff) {
-    if (diff.hasChange("devices")) diff.setNewComputed("device_uuids");
-    if (diff.hasChange("volumes")) diff.setNewComputed("volume_uuids");
+    settings: lvmSettings,
+    occupies: { id: { from: ["name"], format: ({ settings }) => settings.name }, lock: () => "lvm" },
+    read: {
+      query: lvmFacts,
+      exists: ({ facts, settings }) => facts.groups.has(settings.name),
+      values: readValues,
+      onFailure: reportReadFailure("volume group"),
+    },
+    plan: {
+      modify({ diff }) {
+        if (diff.hasChange("devices")) diff.setNewComputed("device_uuids");
+        if (diff.hasChange("volumes")) diff.setNewComputed("volume_uuids");
+      },
+      check: ({ known, facts }) => known && warnOfLargerVolumes(known, facts),
+    },
+    apply: applyGroup,
+    delete: removeGroup,
+    removal: {
+      keepsByDefault: true,
+      dataLoss: {
+        location: "the logical volumes",
+        onDelete: ({ prior }) => entriesOf(prior.volumes).length > 0,
+      },
+    },
+    import: { parse: ({ id }) => ({ name: id.slice(1) }) },
   },
-  facts: lvmFacts,
-  isOurs: ({ groups }, { name }) => groups.has(String(name)),
-  observe,
-  keepsUnlessAsked: true,
-  exclusive: () => "lvm",
-  ...converging({
-    noun: "volume group",
-    schema: lvmSchema,
-    obstacle: findObstacle,
-    warnings,
-    operate,
-    remove,
-  }),
-};
-
-export const lvmKind = withIdentityCheck(uncheckedKind, {
-  setting: "devices",
-  resolvedBy: ["name"],
-  mismatch: describeLvmMismatch,
-  isDetached,
-});
+  {
+    setting: "devices",
+    resolvedBy: ["name"],
+    mismatch: describeLvmMismatch,
+    isDetached,
+    findObstacle,
+  },
+);
 
 /** A missing group only counts as deleted if all its configured devices are present and unused. */
-function isDetached(facts: LvmFacts, { name, devices }: PlainObject): boolean {
+function isDetached(facts: LvmFacts, { name, devices }: Planned<LvmSettings>): boolean {
   const paths = stringsOf(devices);
   const isDeleted = paths.length > 0 && paths.every((path) => whyUnusable(path, facts) === undefined);
-  return !facts.groups.has(String(name)) && !isDeleted;
+  return !facts.groups.has(name) && !isDeleted;
 }
 
 /** The configured devices that are not in the group. */
-const newDevices = ({ name, devices }: PlainObject, facts: LvmFacts): readonly string[] =>
+const newDevices = ({ name, devices }: Planned<LvmSettings>, facts: LvmFacts): readonly string[] =>
   stringsOf(devices).filter((path) => {
     const device = facts.devices.get(path);
     return device?.state !== "member" || device.group !== name;
   });
 
-function observe(facts: LvmFacts, object: PlainObject): PlainObject {
-  const group = facts.groups.get(String(object.name));
-  if (group === undefined) return object;
-  const missing = new Set(newDevices(object, facts));
-  const volumes = entriesOf(object.volumes).flatMap(([name, size]) => {
+function readValues({ settings, facts }: ReadRequest<LvmSettings, LvmFacts>): SomeValues<LvmSettings> {
+  const group = facts.groups.get(settings.name);
+  if (group === undefined) return {};
+  const missing = new Set(newDevices(settings, facts));
+  const volumes = entriesOf(settings.volumes).flatMap(([name, size]) => {
     const bytes = group.volumes.get(name)?.size;
     return bytes === undefined ? [] : [[name, bytes < leastSize(size, group) ? formatSize(bytes) : size]];
   });
   return {
-    ...object,
-    ...recordUuids(object, group, facts),
-    ...(object.devices !== null && {
-      devices: stringsOf(object.devices).filter((path) => !missing.has(path)),
-    }),
-    ...(object.volumes !== null && { volumes: Object.fromEntries(volumes) }),
+    ...recordUuids(settings, group, facts),
+    devices: settings.devices?.filter((path) => !missing.has(path)),
+    volumes: settings.volumes && Object.fromEntries(volumes),
   };
 }
 
-function findObstacle(want: PlainObject, facts: LvmFacts): Diagnostic | undefined {
+function findObstacle({ desired, facts }: ObstacleRequest<LvmSettings, LvmFacts>): Diagnostic | undefined {
   if (!facts.installed) return missingProgram("name", "pvs", "lvm2");
-  const added = newDevices(want, facts);
+  const added = newDevices(desired, facts);
   const unusable = added.flatMap((path) => whyUnusable(path, facts) ?? []);
   if (unusable.length > 0)
     return obstacle(
@@ -111,7 +115,7 @@ function findObstacle(want: PlainObject, facts: LvmFacts): Diagnostic | undefine
       unusable.join("\n"),
     );
   if (added.length > 0) return undefined;
-  const name = String(want.name);
+  const { name } = desired;
   const group = facts.groups.get(name);
   if (group === undefined) {
     const hint = didYouMean(name, facts.groups.keys());
@@ -121,7 +125,7 @@ function findObstacle(want: PlainObject, facts: LvmFacts): Diagnostic | undefine
       obstacle("name", "volume-group-not-found", "No such volume group", detail),
     );
   }
-  const needed = entriesOf(want.volumes)
+  const needed = entriesOf(desired.volumes)
     .map(([volume, size]) => Math.max(0, leastSize(size, group) - (group.volumes.get(volume)?.size ?? 0)))
     .reduce((a, b) => a + b, 0);
   if (needed <= group.free) return undefined;
@@ -145,10 +149,10 @@ function whyUnusable(path: string, { devices }: LvmFacts): string | undefined {
   }
 }
 
-function warnings(want: PlainObject, { groups }: LvmFacts): readonly Diagnostic[] {
-  const group = groups.get(String(want.name));
+function warnOfLargerVolumes(desired: Settings<LvmSettings>, { groups }: LvmFacts): readonly Diagnostic[] {
+  const group = groups.get(desired.name);
   if (group === undefined) return [];
-  return entriesOf(want.volumes).flatMap(([volume, size]) => {
+  return entriesOf(desired.volumes).flatMap(([volume, size]) => {
     const bytes = group.volumes.get(volume)?.size ?? 0;
     if (size.includes("%") || bytes <= leastSize(size, group)) return [];
     const detail = `${volume} has ${formatSize(bytes)}, more than ${size}, and stays so: shrinking can destroy data. Write its size, or use \`lvreduce --resizefs\` on the host.`;
@@ -156,10 +160,10 @@ function warnings(want: PlainObject, { groups }: LvmFacts): readonly Diagnostic[
   });
 }
 
-function operate(want: PlainObject, facts: LvmFacts): readonly Operation[] {
-  const name = String(want.name);
+function applyGroup({ desired, facts }: ApplyRequest<LvmSettings, LvmFacts>): readonly Operation[] {
+  const { name } = desired;
   const group = facts.groups.get(name);
-  const added = newDevices(want, facts);
+  const added = newDevices(desired, facts);
   const verb = group === undefined ? "create" : "extend";
   // Without --yes, LVM itself refuses a device that has got a signature since it was probed.
   const joining = lvmScript(
@@ -167,11 +171,11 @@ function operate(want: PlainObject, facts: LvmFacts): readonly Operation[] {
     script`${group === undefined ? [] : requireLvmUuid(name, group)}
 ${`vg${verb}`} ${name} ${added} </dev/null`,
   );
-  return [...(added.length > 0 ? [joining] : []), ...volumeOperations(want, group, added.length > 0)];
+  return [...(added.length > 0 ? [joining] : []), ...volumeOperations(desired, group, added.length > 0)];
 }
 
-function remove(prior: PlainObject, facts: LvmFacts): readonly Operation[] {
-  const name = String(prior.name);
+function removeGroup({ prior, facts }: DeleteRequest<LvmSettings, LvmFacts>): readonly Operation[] {
+  const { name } = prior;
   const group = facts.groups.get(name);
   if (group === undefined) return [];
   const volumes = entriesOf(prior.volumes).filter(([volume]) => group.volumes.has(volume));
@@ -180,7 +184,7 @@ function remove(prior: PlainObject, facts: LvmFacts): readonly Operation[] {
     removeVolume(name, volume, group),
   ]);
   const foreign = new Set(newDevices(prior, facts));
-  const devices = stringsOf(prior.devices).filter((path) => !foreign.has(path));
+  const devices = (prior.devices ?? []).filter((path) => !foreign.has(path));
   if (devices.length === 0) return removals;
   if (volumes.length < group.volumes.size)
     return [...removals, quickScript("keep the volume group", reportKept)];

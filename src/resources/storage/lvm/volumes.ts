@@ -3,13 +3,14 @@
  */
 
 import { type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
 import { slowScript } from "../../framework/system/converge.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
 import { parseSize } from "../shared/sizes.ts";
 import type { VolumeGroup } from "./facts.ts";
 import { requireLvmUuid } from "./identity.ts";
+import type { LvmSettings } from "./schema.ts";
 
 /** Bytes that a volume must have. LVM rounds sizes up to whole extents, and shares down; `%FREE` asks for none. */
 export function leastSize(size: string, { extent, size: total }: VolumeGroup): number {
@@ -25,33 +26,33 @@ export const lvmScript = (purpose: string, body: Script): Operation =>
  * @param groupGrows whether devices are added first, so that shares of the group grow too
  */
 export function volumeOperations(
-  want: PlainObject,
+  desired: Desired<LvmSettings>,
   group: VolumeGroup | undefined,
   groupGrows: boolean,
 ): readonly Operation[] {
-  const name = String(want.name);
+  const { name } = desired;
   const takesRest = (size: string) => Number(size.endsWith("%FREE"));
-  return entriesOf(want.volumes)
+  return entriesOf(desired.volumes)
     .toSorted(([, a], [, b]) => takesRest(a) - takesRest(b))
     .flatMap(([volume, size]) => {
       const present = group?.volumes.get(volume)?.size;
-      if (group === undefined || present === undefined) return [create(want, volume, size, group)];
+      if (group === undefined || present === undefined) return [create(desired, volume, size, group)];
       const mayGrow = present < leastSize(size, group) || (groupGrows && size.endsWith("%VG"));
       return mayGrow ? [extend(name, volume, size, group)] : [];
     });
 }
 
 function create(
-  { name, lvcreate_options }: PlainObject,
+  { name, lvcreate_options }: Desired<LvmSettings>,
   volume: string,
   size: string,
   group: VolumeGroup | undefined,
 ): Operation {
   const amount = size.includes("%") ? ["-l", size] : ["-L", `${Math.ceil(parseSize(size)! / 1024)}k`];
   return lvmScript(
-    `create the logical volume ${String(name)}/${volume}`,
-    script`${group === undefined ? [] : requireLvmUuid(String(name), group)}
-lvcreate --yes -n ${volume} ${amount} ${stringsOf(lvcreate_options)} ${String(name)}`,
+    `create the logical volume ${name}/${volume}`,
+    script`${group === undefined ? [] : requireLvmUuid(name, group)}
+lvcreate --yes -n ${volume} ${amount} ${lvcreate_options ?? []} ${name}`,
   );
 }
 

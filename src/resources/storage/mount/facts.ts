@@ -3,7 +3,7 @@
  */
 
 import { lines, script } from "../../../host/shell/script.ts";
-import { type ResolvedDirectory, setting, simplePath } from "../../framework/paths/settings.ts";
+import { type ResolvedDirectory, simplePath } from "../../framework/paths/settings.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
 import { AnswerError } from "../../framework/reading.ts";
 import type { Sections } from "../../framework/sections.ts";
@@ -11,11 +11,13 @@ import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
 import { type FstabEntry, fstabPath } from "../../framework/system/fstab.ts";
 import type { TextFile } from "../../framework/text/text-file.ts";
 import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
 import { escapeField, fstabEntries } from "./fstab.ts";
 import { type LiveMount, parseMountinfo } from "./mountinfo.ts";
 import { isBind } from "./options.ts";
+import type { MountSettings } from "./schema.ts";
 
 export interface MountFacts extends DeviceFacts, ResolvedDirectory {
   readonly fstab: TextFile;
@@ -130,13 +132,13 @@ if ! [ -b ${source} ] && [ ${source} -ef ${path} ]; then c3x_section ${`bound ${
 
 const mountsIn = parsedOnce((sections: Sections) => parseMountinfo(sections.get("mountinfo") ?? ""));
 
-export const mountFacts = systemFacts<MountFacts, MountSubject>({
-  subject: (object) => [
-    simplePath(String(object.path)),
-    setting(object, "source") ?? "",
-    setting(object, "type") ?? "",
-    isBind(stringsOf(object.options)),
-    stringsOf(object.options).some((option) => option.startsWith("offset=")),
+export const mountFacts = systemFacts<MountFacts, MountSubject, Planned<MountSettings>>({
+  subject: ({ path, source, type, options }) => [
+    simplePath(path),
+    definite(source) ?? "",
+    definite(type) ?? "",
+    isBind(stringsOf(options)),
+    stringsOf(options).some((option) => option.startsWith("offset=")),
   ],
   files: () => [fstabPath],
   ask: (subjects) =>

@@ -10,37 +10,43 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { nearest } from "../../../diagnostics/nearest.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import type { View } from "../../framework/observed-settings.ts";
+import { driftedValues } from "../../framework/compare-settings.ts";
+import { reportReadFailure } from "../../framework/define-step.ts";
 import { obstacle, warningAt } from "../../framework/obstacles.ts";
-import { importPath, resolvedPathId } from "../../framework/paths/settings.ts";
+import { pathImport, realPathId } from "../../framework/paths/settings.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
-import { converging } from "../../framework/system/converge.ts";
+import type {
+  Problems,
+  ReadRequest,
+  SettingsDiff,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
+import { sharedFile } from "../../framework/system/config-files.ts";
 import { fstabPath, isRequiredAtBoot } from "../../framework/system/fstab.ts";
-import { observeViews } from "../../framework/system/observe.ts";
+import type { Settings, SomeValues, Stored } from "../../framework/typed-settings.ts";
 import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../shared/device-uuid.ts";
-import { withIdentityCheck } from "../shared/identity-check.ts";
+import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
 import { commonTypes, findBootError, findEntryError } from "./boot-check.ts";
-import { type MountFacts, type MountSubject, mountFacts } from "./facts.ts";
+import { type MountFacts, mountFacts } from "./facts.ts";
 import type { LiveMount } from "./mountinfo.ts";
 import {
+  applyMount,
+  entryValues,
+  type MountRequest,
   needsFreshMount,
-  operateMount,
   plannedEntry,
   removeMount,
-  viewOfEntry,
   wantsMounted,
 } from "./operate.ts";
 import { isBind, misspelledOptions, optionsOfLive, sameOptions } from "./options.ts";
-import { mountSchema } from "./schema.ts";
+import { type MountSettings, mountSettings } from "./schema.ts";
 
-const uncheckedKind: StepKind<MountFacts, MountSubject> = {
-  role: "step",
-  name: "mount",
-  type: "conn3x_mount",
-  example: `step "cache" {
+export const mountKind = defineStorageStep(
+  {
+    name: "mount",
+    description:
+      "A mounted file system and its entry in `/etc/fstab`. An entry that the boot depends on is written only after mounting has worked; with `mounted = false` the mount is tested in a private namespace. Removing it unmounts what Conn3x mounted and removes the entry; the mount point and all data stay.",
+    example: `step "cache" {
   mount {
     path    = "/var/cache/web"
     source  = "tmpfs"
@@ -48,50 +54,59 @@ const uncheckedKind: StepKind<MountFacts, MountSubject> = {
     options = ["size=256M", "nosuid", "nodev"]
   }
 }`,
-  id: resolvedPathId,
-  imported: importPath,
-  check,
-  plan(diff) {
-    diff.setNew("boot_error", null);
-    if (mayChangeUuid(diff)) diff.setNewComputed("uuid");
+    settings: mountSettings,
+    validate: validateMount,
+    occupies: {
+      id: realPathId,
+      paths: [{ pattern: fstabPath, occupies: sharedFile }],
+      lock: () => fstabPath,
+      createsContainer: ({ facts }) => facts !== undefined && facts.live === undefined,
+    },
+    read: {
+      query: mountFacts,
+      followUp: searchForUuid<MountFacts>(),
+      exists: ({ facts }) => facts.entries.length > 0,
+      values: readValues,
+      onFailure: reportReadFailure("mount"),
+    },
+    plan: {
+      modify({ diff }) {
+        diff.setNew("boot_error", null);
+        if (mayChangeUuid(diff)) diff.setNewComputed("uuid");
+      },
+      check: ({ known, facts, isIgnored }) => known && findWarnings({ desired: known, facts, isIgnored }),
+      sideEffects: ({ known, facts }) => known && { text: describeSideEffects(known, facts) },
+    },
+    apply: applyMount,
+    delete: removeMount,
+    import: pathImport,
   },
-  facts: mountFacts,
-  closer: searchForUuid(),
-  isOurs: ({ entries }) => entries.length > 0,
-  observe,
-  exclusive: () => fstabPath,
-  makesHolder: (found) => found.state === "present" && found.facts.live === undefined,
-  ...converging({
-    noun: "mount",
-    schema: mountSchema,
-    obstacle: findObstacle,
-    warnings,
-    effects,
-    operate: operateMount,
-    remove: removeMount,
-  }),
-};
-
-export const mountKind = withIdentityCheck(uncheckedKind, {
-  setting: "source",
-  resolvedBy: ["type"],
-  // A new type means that the source is formatted again, which changes its UUID.
-  mismatch: (facts, { source, type, uuid }) =>
-    source === facts.source && type === facts.type ? describeUuidMismatch(source, uuid, facts) : undefined,
-});
+  {
+    setting: "source",
+    resolvedBy: ["type"],
+    // A new type means that the source is formatted again, which changes its UUID.
+    mismatch: (facts, { source, type, uuid }) =>
+      source === facts.source && type === facts.type
+        ? describeUuidMismatch(facts.source, uuid, facts)
+        : undefined,
+    findObstacle,
+  },
+);
 
 /**
  * Returns whether the apply has to read the UUID again, because an earlier step may format the source. A recorded UUID of the same
  * source is kept: the apply could not read it from an absent disk.
  */
-function mayChangeUuid(diff: ResourceDiff): boolean {
+function mayChangeUuid(diff: SettingsDiff<MountSettings>): boolean {
   if (diff.hasChange("source") || diff.hasChange("type")) return true;
   const needsUuid = diff.isKnown("options") && !stringsOf(diff.get("options")).includes("noauto");
   if (needsUuid && typeof diff.get("uuid") === "string") return false;
-  return ["options", "pass", "mounted", "boot_error"].some((name) => diff.hasChange(name));
+  return (["options", "pass", "mounted", "boot_error"] as const).some((name) => diff.hasChange(name));
 }
 
-function check({ source, options, path, mounted, on_remove }: PlainObject): readonly Diagnostic[] {
+function validateMount({
+  config: { source, options, path, mounted, on_remove },
+}: ValidateRequest<MountSettings>): Problems {
   if (path === "/" && (mounted === false || on_remove === "delete"))
     return [
       obstacle(
@@ -112,47 +127,62 @@ function check({ source, options, path, mounted, on_remove }: PlainObject): read
   ];
 }
 
-function observe(facts: MountFacts, object: PlainObject): PlainObject {
+/** Drift in fstab takes precedence over drift of the live options. */
+function readValues({ settings, facts }: ReadRequest<MountSettings, MountFacts>): SomeValues<MountSettings> {
   const { entries, live, foreign, device } = facts;
   // An entry with noauto is commonly used for removable media.
-  const uuid = stringsOf(object.options).includes("noauto") ? null : uuidToRecord(object.source, device);
+  const hasUuid = settings.source !== null && !settings.options.includes("noauto");
+  const uuid = hasUuid ? uuidToRecord(settings.source, device) : null;
   const keepsUuid = device?.state === "missing" || (device?.state === "unknown" && device.uuid === undefined);
-  const stored = observeViews(mountSchema, object, ...entries.map((entry) => viewOfEntry(entry, object)));
+  const inFstab = driftedValues(
+    mountSettings,
+    settings,
+    ...entries.map((entry) => entryValues(entry, settings)),
+  );
+  const shouldBeMounted = wantsMounted({
+    mounted: settings.mounted,
+    options: inFstab.options ?? settings.options,
+  });
   const isMounted = live !== undefined || foreign.length > 0;
   const other = foreign.at(-1);
-  return observeViews(mountSchema, stored, {
+  return {
+    ...(live && driftedValues(mountSettings, settings, { options: optionsOfLive(settings.options, live) })),
+    ...inFstab,
     uuid: keepsUuid ? undefined : uuid,
     boot_error: entries.flatMap((entry) => findBootError(entry, facts) ?? [])[0] ?? null,
-    mounted: wantsMounted(stored) === !isMounted ? isMounted : undefined,
-    ...(other && viewOfForeign(other, object)),
-    options:
-      live && stored.options === object.options
-        ? [...optionsOfLive(stringsOf(object.options), live)]
-        : undefined,
-  });
+    mounted: shouldBeMounted === !isMounted ? isMounted : undefined,
+    ...(other && foreignMountValues(other, settings)),
+  };
 }
 
 /** Another mount on the path is drift even where it has the configured source and type, as one on top of ours may. */
-function viewOfForeign({ source, type }: LiveMount, object: PlainObject): View {
-  if (source !== object.source) return { source };
-  return type === object.type ? { source: `${source} (another mount)` } : { type };
+function foreignMountValues(
+  { source, type }: LiveMount,
+  settings: Stored<MountSettings>,
+): SomeValues<MountSettings> {
+  if (source !== settings.source) return { source };
+  return type === settings.type ? { source: `${source} (another mount)` } : { type };
 }
 
-function findObstacle(want: PlainObject, facts: MountFacts, prior?: PlainObject): Diagnostic | undefined {
+function findObstacle(request: ObstacleRequest<MountSettings, MountFacts>): Diagnostic | undefined {
+  const { desired, facts, prior } = request;
   const other = facts.foreign.at(-1);
-  if (other !== undefined && (prior === undefined || want.path === "/")) {
+  if (other !== undefined && (prior === undefined || desired.path === "/")) {
     const detail = `${other.source} (${other.type}) is mounted on ${other.path}. Name that as the source, or unmount it first.`;
     return obstacle("path", "mount-point-in-use", "Another file system is mounted there", detail);
   }
-  return mustBeMountable(want, facts) ? findEntryError(plannedEntry(want, facts), facts) : undefined;
+  return mustBeMountable(request) ? findEntryError(plannedEntry(request), facts) : undefined;
 }
 
-const mustBeMountable = (want: PlainObject, facts: MountFacts): boolean =>
-  wantsMounted(want) === true || facts.live !== undefined || isRequiredAtBoot(plannedEntry(want, facts));
+const mustBeMountable = (request: MountRequest): boolean =>
+  wantsMounted(request.desired) === true ||
+  request.facts.live !== undefined ||
+  isRequiredAtBoot(plannedEntry(request));
 
-function warnings(want: PlainObject, facts: MountFacts): readonly Diagnostic[] {
+function findWarnings(request: MountRequest & { readonly desired: Settings<MountSettings> }): Problems {
+  const { facts } = request;
+  const { source, type, options }: Settings<MountSettings> = request.desired;
   const { live, elsewhere, mounts, types } = facts;
-  const options = stringsOf(want.options);
   const found = misspelledOptions(options, mounts).map(([name, near]) =>
     warningAt(
       "options",
@@ -161,9 +191,9 @@ function warnings(want: PlainObject, facts: MountFacts): readonly Diagnostic[] {
       `No mount on the host has the option "${name}". Did you mean "${near}"?`,
     ),
   );
-  const error = mustBeMountable(want, facts) ? undefined : findEntryError(plannedEntry(want, facts), facts);
+  const error = mustBeMountable(request) ? undefined : findEntryError(plannedEntry(request), facts);
   if (error !== undefined) found.push({ ...error, severity: "warning" });
-  const [type, known] = [String(want.type), [...types, ...commonTypes]];
+  const known = [...types, ...commonTypes];
   const near = known.includes(type) ? undefined : nearest(type, known);
   if (near !== undefined)
     found.push(
@@ -175,25 +205,28 @@ function warnings(want: PlainObject, facts: MountFacts): readonly Diagnostic[] {
       ),
     );
   if (live === undefined && elsewhere.length > 0 && !options.some((one) => one.startsWith("subvol"))) {
-    const detail = `${String(want.source)} is mounted on ${elsewhere[0]}, and both paths would show the same files. If that is meant, write source = "${elsewhere[0]}" with the option "bind".`;
+    const detail = `${source} is mounted on ${elsewhere[0]}, and both paths would show the same files. If that is meant, write source = "${elsewhere[0]}" with the option "bind".`;
     found.push(warningAt("source", "source-already-mounted", "Source is mounted elsewhere", detail));
   }
   return found;
 }
 
-function effects(want: PlainObject, facts: MountFacts): readonly string[] {
+function describeSideEffects(desired: Settings<MountSettings>, facts: MountFacts): readonly string[] {
   const hides =
-    facts.hasContent && facts.live === undefined && wantsMounted(want) === true && want.source !== want.path;
+    facts.hasContent &&
+    facts.live === undefined &&
+    wantsMounted(desired) === true &&
+    desired.source !== desired.path;
   const ofRoot = (options: readonly string[]) => options.filter((one) => /^(?:mode|uid|gid)=/.test(one));
   const keepsRoot =
     facts.live?.type === "tmpfs" &&
-    !sameOptions(ofRoot(stringsOf(want.options)), ofRoot(facts.entries[0]?.options ?? []));
+    !sameOptions(ofRoot(desired.options), ofRoot(facts.entries[0]?.options ?? []));
   return [
     ...(keepsRoot
       ? ["keeps its mode, uid and gid until the next boot: unmounting a tmpfs would empty it"]
       : []),
     ...facts.foreign.map(({ type }) => `needs the ${type} file system that is there now to be unmounted`),
-    ...(needsFreshMount(want, facts)
+    ...(needsFreshMount(desired, facts)
       ? ["unmounts it for a moment: a remount cannot change these options"]
       : []),
     ...(hides ? ["hides the files that are in the directory now"] : []),

@@ -1,79 +1,87 @@
 /**
- * @module From a wanted mount and the facts to operations.
+ * @module Derives the operations for a mount from its settings and the facts.
  */
 
 import { script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { differingSettings, type View } from "../../framework/observed-settings.ts";
+import { differingFrom } from "../../framework/compare-settings.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { simplePath } from "../../framework/paths/settings.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
+import type { ApplyRequest, DeleteRequest } from "../../framework/step-definition.ts";
 import { slowScript } from "../../framework/system/converge.ts";
 import type { FstabEntry } from "../../framework/system/fstab.ts";
 import { isRequiredAtBoot } from "../../framework/system/fstab.ts";
-import { isTheirs, wantedOf } from "../../framework/system/observe.ts";
+import { type Desired, definite, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
 import { findBootError, testMount, testOverlay } from "./boot-check.ts";
 import type { MountFacts } from "./facts.ts";
 import { writeFstab } from "./fstab.ts";
 import { effectiveOptions, optionsOfLive, ownOptions, remountOptions, sameOptions } from "./options.ts";
-import { mountSchema } from "./schema.ts";
+import { type MountSettings, mountSettings } from "./schema.ts";
 import { mountScript, refuseReplaceablePaths, remountScript, unmountScript } from "./scripts.ts";
 
-/** Undefined: it is mounted on demand, and either is right. */
-export function wantsMounted({ mounted, options }: PlainObject): boolean | undefined {
-  if (typeof mounted === "boolean") return mounted;
-  return stringsOf(options).some((one) => one === "noauto" || one === "x-systemd.automount")
+/** The settings of a mount in a plan or an apply, and the facts about it. */
+export type MountRequest = Pick<ApplyRequest<MountSettings, MountFacts>, "desired" | "facts" | "isIgnored">;
+
+/** Returns whether the file system is to be mounted, or undefined if it is mounted on demand and either state is right. */
+export function wantsMounted({
+  mounted,
+  options,
+}: Pick<Desired<MountSettings>, "mounted" | "options">): boolean | undefined {
+  if (mounted !== null) return mounted;
+  return definite(options)?.some((one) => one === "noauto" || one === "x-systemd.automount")
     ? undefined
     : true;
 }
 
-export const viewOfEntry = ({ source, type, options, pass }: FstabEntry, object: PlainObject): View => ({
-  source,
-  type,
-  options: [...options],
-  pass: object.pass === null ? undefined : pass,
-});
+/** Returns the settings that an entry holds. `pass` is left out unless the step manages it. */
+export const entryValues = (
+  { source, type, options, pass }: FstabEntry,
+  settings: Pick<Stored<MountSettings>, "pass">,
+): SomeValues<MountSettings> => ({ source, type, options, pass: settings.pass === null ? undefined : pass });
 
-const wantedEntry = (want: PlainObject, { entries: [old] }: MountFacts): FstabEntry => ({
-  path: simplePath(String(want.path)),
-  source: String(want.source),
-  type: String(want.type),
-  options: stringsOf(want.options),
-  dump: old?.dump ?? 0,
-  pass: Number(want.pass ?? old?.pass ?? 0),
-});
-
-/** Returns the entry that fstab has after the apply. Externally managed settings keep their values from fstab. */
-export function plannedEntry(want: PlainObject, facts: MountFacts): FstabEntry {
+/**
+ * Returns the entry that fstab has after the apply. Externally managed settings keep their values from fstab. If the entry was
+ * deleted since the plan, the source and type are those that the plan saw.
+ */
+export function plannedEntry({ desired, facts, isIgnored }: MountRequest): FstabEntry {
   const [old] = facts.entries;
-  return wantedEntry(wantedOf(old === undefined ? {} : viewOfEntry(old, want), want), facts);
+  return {
+    path: simplePath(desired.path),
+    source: definite(desired.source) ?? old?.source ?? facts.source,
+    type: definite(desired.type) ?? old?.type ?? facts.type,
+    options: (isIgnored("options") ? old?.options : definite(desired.options)) ?? [],
+    dump: old?.dump ?? 0,
+    pass: desired.pass ?? old?.pass ?? 0,
+  };
 }
 
-/** Whether options change that a remount rejects, or silently ignores. */
-export function needsFreshMount({ options }: PlainObject, { live, entries: [old] }: MountFacts): boolean {
+/** Returns whether options change that a remount rejects, or silently ignores. */
+export function needsFreshMount(
+  { options }: Desired<MountSettings>,
+  { live, entries: [old] }: MountFacts,
+): boolean {
   if (live === undefined || old === undefined) return false;
   const hasFixedOptions = /^(?:nfs|cifs|smb|fuse|overlay|vfat|exfat)/.test(live.type);
   const fixed = (all: readonly string[]) =>
     ownOptions(all).filter((one) => hasFixedOptions || /^(?:subvol|offset=|r?bind$)/.test(one));
-  return !sameOptions(fixed(stringsOf(options)), fixed(old.options));
+  return !sameOptions(fixed(definite(options) ?? []), fixed(old.options));
 }
 
 /** The live mount comes first: an entry that cannot be mounted would stop the next boot. */
-export function operateMount(want: PlainObject, facts: MountFacts): readonly Operation[] {
-  const stored = facts.entries.map((old) => viewOfEntry(old, want));
-  const settings = wantedOf(stored[0] ?? {}, want);
-  const entry = wantedEntry(settings, facts);
+export function applyMount(request: MountRequest): readonly Operation[] {
+  const { desired, facts, isIgnored } = request;
+  const [old] = facts.entries;
+  const entry = plannedEntry(request);
   const isStored =
-    facts.entries[0]?.path === entry.path &&
-    stored.every((view) => differingSettings(mountSchema, settings, view).length === 0);
-  const keepsSource = entry.source === stored[0]?.source && entry.type === stored[0]?.type;
-  const isTheirMount =
-    facts.foreign.length > 0 && keepsSource && (isTheirs(want, "source") || isTheirs(want, "type"));
+    old?.path === entry.path &&
+    facts.entries.every((one) => differingFrom(mountSettings, entry, entryValues(one, desired)).length === 0);
+  const keepsSource = entry.source === old?.source && entry.type === old.type;
+  const isExternalMount =
+    facts.foreign.length > 0 && keepsSource && (isIgnored("source") || isIgnored("type"));
   const isVerified = isStored && findBootError(entry, facts) === undefined;
   return [
-    ...(isVerified || want.allow_replaceable_paths === true ? [] : [checkPaths(entry)]),
-    ...(isTheirMount ? [] : liveOperations(want, entry, facts)),
-    ...(isVerified || isTheirMount ? [] : bootTest(want, entry, facts)),
+    ...(isVerified || desired.allow_replaceable_paths === true ? [] : [checkPaths(entry)]),
+    ...(isExternalMount ? [] : liveOperations(request, entry)),
+    ...(isVerified || isExternalMount ? [] : bootTest(request, entry)),
     ...(isStored ? [] : writeEntry(facts, entry)),
   ];
 }
@@ -82,22 +90,28 @@ export function operateMount(want: PlainObject, facts: MountFacts): readonly Ope
 const writeEntry = ({ fstab, entries }: MountFacts, entry: FstabEntry | undefined): readonly Operation[] =>
   writeFstab(fstab, ({ path }) => entries.some((old) => old.path === path), entry);
 
-function endsMounted(want: PlainObject, { options }: FstabEntry, { live, foreign }: MountFacts): boolean {
+function endsMounted(
+  { desired, facts: { live, foreign }, isIgnored }: MountRequest,
+  { options }: FstabEntry,
+): boolean {
   const isMounted = live !== undefined || foreign.length > 0;
-  return wantsMounted({ ...wantedOf({ mounted: isMounted }, want), options: [...options] }) ?? isMounted;
+  return isIgnored("mounted")
+    ? isMounted
+    : (wantsMounted({ mounted: desired.mounted, options }) ?? isMounted);
 }
 
 /** Tests an entry that the boot depends on, unless the apply mounts it anyway. */
-function bootTest(want: PlainObject, entry: FstabEntry, facts: MountFacts): readonly Operation[] {
+function bootTest(request: MountRequest, entry: FstabEntry): readonly Operation[] {
+  const { desired, facts } = request;
   if (!isRequiredAtBoot(entry)) return [];
-  if (!endsMounted(want, entry, facts)) return [testMount(entry)];
+  if (!endsMounted(request, entry)) return [testMount(entry)];
   const { live, device } = facts;
   if (live?.type === "overlay" && entry.type === "overlay") return [testOverlay(entry)];
   // No remount checks the options if only "nofail" or "noauto" is removed.
   if (live?.type === "tmpfs" && entry.type === "tmpfs") return [testMount(entry, live)];
   const isMountedDevice = device?.state === "used" && live?.source.startsWith("/dev/") === true;
   if (!isMountedDevice || live.source === "/dev/root" || live.type.startsWith("fuse")) return [];
-  return needsFreshMount(want, facts) ? [] : [testMount(entry, live)];
+  return needsFreshMount(desired, facts) ? [] : [testMount(entry, live)];
 }
 
 const checkPaths = (entry: FstabEntry): Operation =>
@@ -106,7 +120,8 @@ const checkPaths = (entry: FstabEntry): Operation =>
       "Use paths below directories that only root can write to, or set allow_replaceable_paths = true if you trust those users.",
   });
 
-function liveOperations(want: PlainObject, entry: FstabEntry, facts: MountFacts): readonly Operation[] {
+function liveOperations(request: MountRequest, entry: FstabEntry): readonly Operation[] {
+  const { desired, facts } = request;
   const {
     live,
     foreign,
@@ -114,10 +129,10 @@ function liveOperations(want: PlainObject, entry: FstabEntry, facts: MountFacts)
   } = facts;
   const unmountOne = unmount(old ?? entry);
   const uncover = foreign.map(() => unmountOne);
-  if (!endsMounted(want, entry, facts)) return live === undefined ? uncover : [...uncover, unmountOne];
+  if (!endsMounted(request, entry)) return live === undefined ? uncover : [...uncover, unmountOne];
   if (live === undefined) return [...uncover, mount(entry, foreign.length > 0 ? old : undefined)];
-  if (isTheirs(want, "options")) return uncover;
-  if (needsFreshMount(want, facts)) return [...uncover, unmountOne, mount(entry, old)];
+  if (request.isIgnored("options")) return uncover;
+  if (needsFreshMount(desired, facts)) return [...uncover, unmountOne, mount(entry, old)];
   const previous = old?.options ?? [];
   const isCurrent =
     sameOptions(effectiveOptions(entry.options), effectiveOptions(previous)) &&
@@ -141,23 +156,23 @@ exit 1`,
     { advice, work: `mount ${entry.path}` },
   );
 
-const unmount = ({ path, options }: FstabEntry): Operation =>
+const unmount = ({ path, options }: Pick<FstabEntry, "path" | "options">): Operation =>
   slowScript(`unmount ${path}`, unmountScript(path, options.includes("rbind")), {
     advice: `If it is busy, \`fuser -vm ${path}\` on the host shows who uses it.`,
     work: `mount ${path}`,
   });
 
-/** @param mountedByUs false for what was mounted before it had an entry, as `/dev/shm` is: that stays mounted */
-export function removeMount(
-  prior: PlainObject,
-  facts: MountFacts,
-  mountedByUs: boolean,
-): readonly Operation[] {
-  const entry = wantedEntry(prior, facts);
-  // After drift the facts are about the source that somebody else mounted there.
-  const isOnTop = facts.source === entry.source && facts.live !== undefined && facts.foreign.length === 0;
+/** Removes the entry. A file system that was mounted before it had an entry, as `/dev/shm` is, stays mounted by default. */
+export function removeMount({
+  prior,
+  facts,
+  createdContainer: createdMount,
+}: DeleteRequest<MountSettings, MountFacts>): readonly Operation[] {
+  // After drift, the facts describe the source that was mounted there externally.
+  const isOnTop = facts.source === prior.source && facts.live !== undefined && facts.foreign.length === 0;
+  const unmounts = isOnTop && (createdMount || prior.on_remove === "delete");
   return [
-    ...(isOnTop && (mountedByUs || prior.on_remove === "delete") ? [unmount(entry)] : []),
+    ...(unmounts ? [unmount({ path: simplePath(prior.path), options: prior.options })] : []),
     ...writeEntry(facts, undefined),
   ];
 }

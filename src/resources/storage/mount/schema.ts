@@ -1,13 +1,14 @@
 /**
  * @module Settings of `conn3x_mount`.
  */
-import { bool, number, type ResourceSchema, string, stringList } from "../../../values/schema/schema.ts";
+import type { Plain } from "../../../values/plain.ts";
+import { bool, number, type Show, string, stringList } from "../../../values/schema/schema.ts";
 import { each, matching } from "../../framework/checks.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
-import { sharedFile } from "../../framework/system/config-files.ts";
-import { fstabPath, splitOptions } from "../../framework/system/fstab.ts";
+import { onRemove } from "../../framework/settings.ts";
+import { splitOptions } from "../../framework/system/fstab.ts";
 import { deviceUuid } from "../../framework/system/settings.ts";
+import { identityError } from "../shared/identity-check.ts";
 import { sameOptions } from "./options.ts";
 
 const path = absolutePath(() => ({ what: "anything", followsLinks: true }));
@@ -24,72 +25,69 @@ function checkOption(option: string): string | undefined {
     : undefined;
 }
 
-export const mountSchema: ResourceSchema = {
-  ...hostResource(
-    "A mounted file system and its entry in `/etc/fstab`. An entry that the boot depends on is written only after mounting has worked; with `mounted = false` the mount is tested in a private namespace. Removing it unmounts what Conn3x mounted and removes the entry; the mount point and all data stay.",
-    {
-      path: {
-        ...path,
-        describe: "The mount point. A missing directory is created.",
-        check: (value, show) => (value === "/" ? undefined : path.check?.(value, show)),
-      },
-      source: string({
-        required: true,
-        observed: true,
-        describe:
-          "What is mounted: a device, `UUID=…`, `LABEL=…`, `server:/export`, an image file, the directory of a bind mount, or `tmpfs`.",
-        check: matching(
-          /^[^-~\s"][^"\n]*$/,
-          'a device, a tag such as "LABEL=data" without inner quotes, an absolute path or a share',
-        ),
-      }),
-      type: string({
-        required: true,
-        observed: true,
-        describe: "Type of the file system: `ext4`, `nfs`, `tmpfs`; `none` for a bind mount.",
-        check: (type, show) =>
-          type === "swap"
-            ? "must be a file system: swap space has the kind swap"
-            : matching(/^\w[\w.,-]*$/, 'a type such as "ext4"')(type, show),
-      }),
-      options: stringList({
-        optional: true,
-        observed: true,
-        standard: [],
-        describe:
-          "Mount options. A change remounts. All are compared with fstab; with the live mount `ro`, `nosuid`, `nodev`, `noexec`, `noatime`, `nodiratime` and the `size` of a tmpfs are.",
-        check: each(checkOption),
-        equivalent: sameOptions,
-      }),
-      pass: number({
-        optional: true,
-        observed: true,
-        describe:
-          "When `fsck` checks it at boot: 0 never, 1 first, 2 afterwards. Unset: 0 in a new entry, otherwise left as it is.",
-        check: (pass) =>
-          Number.isInteger(pass) && pass >= 0 && pass <= 9 ? undefined : "must be a whole number from 0 to 9",
-      }),
-      mounted: bool({
-        optional: true,
-        observed: true,
-        describe:
-          "Whether it is mounted now. Default true; with the option `noauto` or `x-systemd.automount` it is left as it is. The options decide about the next boot.",
-      }),
-      allow_replaceable_paths: bool({
-        optional: true,
-        hostEffect: false,
-        describe:
-          "Accepts a mount point, a local source or a path in an option such as `lowerdir` in a directory that other users can change, such as a home. They can replace it by a link that the next boot follows, and so become root. Also accepts an image file that they can modify, without the options `nosuid` and `nodev`. Default false: such an entry is not written, and nothing is mounted for it.",
-      }),
-      uuid: deviceUuid,
-      boot_error: string({
-        computed: true,
-        observed: true,
-        describe:
-          "Why the entry in `/etc/fstab` cannot be mounted at the next boot; null if no reason is known. While it is set, the plan is not empty.",
-      }),
-      on_remove: onRemove,
-    },
-  ),
-  paths: [{ pattern: fstabPath, occupies: sharedFile }],
+export type MountSettings = typeof mountSettings;
+
+export const mountSettings = {
+  path: {
+    ...path,
+    describe: "The mount point. A missing directory is created.",
+    check: (value: Plain, show: Show) => (value === "/" ? undefined : path.check?.(value, show)),
+  },
+  source: string({
+    required: true,
+    observed: true,
+    describe:
+      "What is mounted: a device, `UUID=…`, `LABEL=…`, `server:/export`, an image file, the directory of a bind mount, or `tmpfs`.",
+    check: matching(
+      /^[^-~\s"][^"\n]*$/,
+      'a device, a tag such as "LABEL=data" without inner quotes, an absolute path or a share',
+    ),
+  }),
+  type: string({
+    required: true,
+    observed: true,
+    describe: "Type of the file system: `ext4`, `nfs`, `tmpfs`; `none` for a bind mount.",
+    check: (type, show) =>
+      type === "swap"
+        ? "must be a file system: swap space has the kind swap"
+        : matching(/^\w[\w.,-]*$/, 'a type such as "ext4"')(type, show),
+  }),
+  options: stringList({
+    optional: true,
+    observed: true,
+    standard: [],
+    describe:
+      "Mount options. A change remounts. All are compared with fstab; with the live mount `ro`, `nosuid`, `nodev`, `noexec`, `noatime`, `nodiratime` and the `size` of a tmpfs are.",
+    check: each(checkOption),
+    equivalent: sameOptions,
+  }),
+  pass: number({
+    optional: true,
+    observed: true,
+    describe:
+      "When `fsck` checks it at boot: 0 never, 1 first, 2 afterwards. Unset: 0 in a new entry, otherwise left as it is.",
+    check: (pass) =>
+      Number.isInteger(pass) && pass >= 0 && pass <= 9 ? undefined : "must be a whole number from 0 to 9",
+  }),
+  mounted: bool({
+    optional: true,
+    observed: true,
+    describe:
+      "Whether it is mounted now. Default true; with the option `noauto` or `x-systemd.automount` it is left as it is. The options decide about the next boot.",
+  }),
+  allow_replaceable_paths: bool({
+    optional: true,
+    hostEffect: false,
+    describe:
+      "Accepts a mount point, a local source or a path in an option such as `lowerdir` in a directory that other users can change, such as a home. They can replace it by a link that the next boot follows, and so become root. Also accepts an image file that they can modify, without the options `nosuid` and `nodev`. Default false: such an entry is not written, and nothing is mounted for it.",
+  }),
+  uuid: deviceUuid,
+  boot_error: string({
+    computed: true,
+    observed: true,
+    describe:
+      "Why the entry in `/etc/fstab` cannot be mounted at the next boot; null if no reason is known. While it is set, the plan is not empty.",
+  }),
+  on_remove: onRemove,
+  identity_error: identityError("source"),
 };

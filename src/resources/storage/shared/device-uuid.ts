@@ -1,9 +1,10 @@
 /**
  * @module Identifies a device by the UUID of its contents. Names such as `/dev/sdb` depend on the order of detection at boot.
  */
+
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import type { Plain } from "../../../values/plain.ts";
-import type { FollowUpQuery } from "../../framework/reading.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
+import type { CommandAnswer, Question } from "../../framework/operation.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 import type { Device } from "./block-devices.ts";
 
@@ -14,7 +15,10 @@ export interface DeviceFacts {
   readonly movedTo?: string | undefined;
 }
 
-const lacksUuid = (device: Device | undefined, uuid: Plain | undefined): uuid is string =>
+/** The attribute `uuid` of a planned or stored object. */
+type RecordedUuid = MaybeUnknown<string> | null;
+
+const lacksUuid = (device: Device | undefined, uuid: RecordedUuid): uuid is string =>
   typeof uuid === "string" &&
   uuid !== "" &&
   device !== undefined &&
@@ -31,10 +35,19 @@ const findDeviceWithTag = (tag: string): Script =>
 found=$(blkid -c /dev/null -o device -t ${tag}) && { [ -n "$found" ] && echo "$found" || findfs ${tag} 2>/dev/null; } || :`;
 
 /** Returns a follow-up query that searches all devices for the object's `uuid`. It is sent only if the configured one lacks it. */
-export const searchForUuid = <F extends DeviceFacts>(): FollowUpQuery<F> => ({
-  ask: ({ device }, { uuid }) =>
-    lacksUuid(device, uuid) ? { ask: "slow", script: findDeviceWithTag(`UUID=${uuid}`) } : undefined,
-  parse: ({ stdout }, facts) => ({ ...facts, movedTo: rowsOf(stdout.toString("utf8"))[0] }),
+export const searchForUuid = <F extends DeviceFacts>() => ({
+  ask: ({
+    facts,
+    settings: { uuid },
+  }: {
+    facts: F;
+    settings: { readonly uuid: RecordedUuid };
+  }): Question | undefined =>
+    lacksUuid(facts.device, uuid) ? { ask: "slow", script: findDeviceWithTag(`UUID=${uuid}`) } : undefined,
+  parse: ({ response, facts }: { response: CommandAnswer; facts: F }): F => ({
+    ...facts,
+    movedTo: rowsOf(response.stdout.toString("utf8"))[0],
+  }),
 });
 
 /**
@@ -44,8 +57,8 @@ export const searchForUuid = <F extends DeviceFacts>(): FollowUpQuery<F> => ({
  * @returns undefined if the device matches, or if no UUID was recorded
  */
 export function describeUuidMismatch(
-  path: Plain | undefined,
-  uuid: Plain | undefined,
+  path: string,
+  uuid: RecordedUuid,
   { device, movedTo }: DeviceFacts,
 ): string | undefined {
   const found = readUuid(device);
@@ -54,22 +67,21 @@ export function describeUuidMismatch(
   const actual =
     found === undefined ? `is ${device?.state}` : `holds ${contents} with UUID ${found || "unset"}`;
   const location = movedTo === undefined ? "was not found on another device" : `is now on ${movedTo}`;
-  return `${String(path)} ${actual}. The state has UUID ${uuid}, which ${location}.`;
+  return `${path} ${actual}. The state has UUID ${uuid}, which ${location}.`;
 }
 
 /**
  * Returns the UUID to record for a swap area or the source of a mount. It is null for files and for names that do not depend on
  * the order of detection. Some of those devices get a new UUID at every boot, such as zram and swap encrypted with a random key.
  */
-export function uuidToRecord(path: Plain | undefined, device: Device | undefined): string | null {
-  const mayBeRenamed = /^\/dev\/(?!mapper\/|zram|disk\/by-(?!path))/.test(String(path));
+export function uuidToRecord(path: string, device: Device | undefined): string | null {
+  const mayBeRenamed = /^\/dev\/(?!mapper\/|zram|disk\/by-(?!path))/.test(path);
   const isFile = device?.state === "used" && device.isFile;
   return mayBeRenamed && !isFile ? readUuid(device) || null : null;
 }
 
 /** Recognises one device or file under several paths, such as `/dev/sdb` and a link in `/dev/disk/by-id`. */
-export function uuidAlias(facts: unknown): string | undefined {
-  const { device } = facts as DeviceFacts;
+export function uuidAlias({ facts: { device } }: { readonly facts: DeviceFacts }): string | undefined {
   return device?.state === "used" && device.uuid !== "" ? `UUID=${device.uuid}` : undefined;
 }
 

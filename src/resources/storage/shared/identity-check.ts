@@ -8,52 +8,23 @@
  * earlier step may attach the disk.
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
-import { attributesOf, bool, string } from "../../../values/schema/schema.ts";
-import { hostLook, type StepKind } from "../../framework/kind.ts";
+import type { Plain } from "../../../values/plain.ts";
+import { type Attribute, bool, string } from "../../../values/schema/schema.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { hostLook } from "../../framework/kind.ts";
 import { asRefusal, lasting } from "../../framework/obstacles.ts";
-import type { Found } from "../../framework/reading.ts";
+import type { ApplyRequest, SettingsDiff, StepDefinition } from "../../framework/step-definition.ts";
+import type {
+  Desired,
+  Planned,
+  SettingDeclarations,
+  SettingName,
+  Stored,
+} from "../../framework/typed-settings.ts";
 
-export interface IdentityCheck<F> {
-  /** The setting that names the device. */
-  readonly setting: string;
-  /** Further settings whose edit may resolve a mismatch. */
-  readonly resolvedBy?: readonly string[];
-  /**
-   * Compares the host with the identity in the state.
-   *
-   * @param recorded the stored object
-   * @param want the planned object; the stored one in a refresh or removal
-   * @returns complete sentences that describe the mismatch; undefined if there is none
-   */
-  readonly mismatch: (facts: F, recorded: PlainObject, want: PlainObject) => string | undefined;
-  /** Whether the disk with the recorded identity may only be detached. Unset: the object does not depend on the disk's presence. */
-  readonly isDetached?: (facts: F, recorded: PlainObject) => boolean;
-}
-
-const code = "device-identity-mismatch";
-const summary = "Device identity does not match the state";
-const forget = "`conn3x state rm ADDRESS` (or `tofu state rm`)";
-
-const deviceMissing = bool({
-  computed: true,
-  observed: true,
-  describe: "True while the disk in the state is not attached; otherwise null. The state keeps its UUID.",
-});
-
-/** Returns the kind with the computed attribute `identity_error`, and with the check in its plans, applies and removals. */
-export function withIdentityCheck<F, S extends Plain>(
-  kind: StepKind<F, S>,
-  { setting, resolvedBy = [], mismatch, isDetached }: IdentityCheck<F>,
-): StepKind<F, S> {
-  const changeAdvice = `If the disk has a new name, change ${setting} to it; names in /dev/disk/by-id are stable. If the disk or volume was replaced on purpose, forget this step with ${forget}, and the next apply uses the new one.`;
-  const removalAdvice = `Nothing is removed. Forget this step with ${forget}, which leaves the disks and /etc/fstab unchanged.`;
-  const check = (found: Found<F>, prior: PlainObject, want: PlainObject, advice: string): Diagnostic[] => {
-    const isSameName = kind.id.of(prior) === kind.id.of(want);
-    const problem = found.state === "present" && isSameName ? mismatch(found.facts, prior, want) : undefined;
-    return problem === undefined ? [] : [errorDiagnostic(code, summary, `${problem} ${advice}`)];
-  };
-  const identityError = string({
+/** Declares the attribute `identity_error`. @param setting the setting that names the device */
+export const identityError = (setting: string) =>
+  string({
     computed: true,
     observed: true,
     hostEffect: false,
@@ -61,64 +32,166 @@ export function withIdentityCheck<F, S extends Plain>(
     describe:
       "How the host differs from the identity in the state; null if it matches. Plans fail while it is set.",
   });
+
+/** The attribute `device_missing`, for kinds with {@link DeviceChecks.isDetached}. */
+export const deviceMissing = bool({
+  computed: true,
+  observed: true,
+  describe: "True while the disk in the state is not attached; otherwise null. The state keeps its UUID.",
+});
+
+type IdentitySettings = { readonly uuid: Attribute<string>; readonly identity_error: Attribute<string> };
+
+/** The input of {@link DeviceChecks.findObstacle}. */
+export type ObstacleRequest<S, F> = Pick<ApplyRequest<S, F>, "desired" | "facts" | "prior" | "isIgnored">;
+
+/** The checks that protect the device of a storage kind. */
+export interface DeviceChecks<S, F> {
+  /** The setting that names the device. */
+  readonly setting: SettingName<S>;
+  /** Further settings whose edit may resolve a mismatch. */
+  readonly resolvedBy?: readonly SettingName<S>[];
+  /**
+   * Compares the host with the identity in the state.
+   *
+   * @param recorded the stored object
+   * @param target the planned or desired object; the stored one in a refresh or removal
+   * @returns complete sentences that describe the mismatch; undefined if there is none
+   */
+  readonly mismatch: (
+    facts: F,
+    recorded: Planned<S> | Stored<S>,
+    target: Planned<S> | Stored<S> | Desired<S>,
+  ) => string | undefined;
+  /** Whether the disk with the recorded identity may only be detached. Unset: the object does not depend on the disk's presence. */
+  readonly isDetached?: (facts: F, recorded: Planned<S> | Stored<S>) => boolean;
+  /**
+   * Returns the reason why the object cannot be applied. It takes the place of `preconditions`, which would run before the identity
+   * check: advice such as "erase it" must not be given about the wrong disk.
+   */
+  readonly findObstacle: (request: ObstacleRequest<S, F>) => Diagnostic | undefined;
+}
+
+const code = "device-identity-mismatch";
+const summary = "Device identity does not match the state";
+const forget = "`conn3x state rm ADDRESS` (or `tofu state rm`)";
+const removalAdvice = `Nothing is removed. Forget this step with ${forget}, which leaves the disks and /etc/fstab unchanged.`;
+
+/** Defines a step kind whose refreshes, plans, applies and removals first compare the device with the identity in the state. */
+export function defineStorageStep<
+  S extends SettingDeclarations & IdentitySettings,
+  F,
+  Q extends Plain,
+  N extends string = never,
+>(
+  definition: StepDefinition<S, F, Q, never, N> & { readonly preconditions?: never },
+  { setting, resolvedBy = [], mismatch, isDetached, findObstacle }: DeviceChecks<NoInfer<S>, NoInfer<F>>,
+): ReturnType<typeof defineStep> {
+  const { settings, occupies, read, plan } = definition;
+  const changeAdvice = `If the disk has a new name, change ${setting} to it; names in /dev/disk/by-id are stable. If the disk or volume was replaced on purpose, forget this step with ${forget}, and the next apply uses the new one.`;
+
+  function checkIdentity(
+    facts: F,
+    prior: Stored<S> | undefined,
+    target: Planned<S> | Stored<S> | Desired<S>,
+    advice: string,
+  ): Diagnostic | undefined {
+    if (prior === undefined || !occupies.id.from.every((name) => Object.is(prior[name], target[name])))
+      return undefined;
+    const problem = mismatch(facts, prior, target);
+    return problem === undefined ? undefined : errorDiagnostic(code, summary, `${problem} ${advice}`);
+  }
+
+  const isMissing = (facts: F, recorded: Planned<S> | Stored<S>): boolean =>
+    typeof recorded.uuid === "string" && isDetached?.(facts, recorded) === true;
+
+  function planIdentity(typedDiff: SettingsDiff<S>): void {
+    // TypeScript cannot resolve the types of single settings while `S` is a type parameter.
+    const diff = typedDiff as unknown as SettingsDiff<
+      IdentitySettings & { device_missing: typeof deviceMissing }
+    >;
+    const problem = diff.get("identity_error");
+    if (typeof problem === "string" && ![setting, ...resolvedBy].some((name) => typedDiff.hasChange(name)))
+      typedDiff.veto(setting, code, summary, `${problem} ${changeAdvice}`);
+    diff.setNew("identity_error", null);
+    if (isDetached === undefined) return;
+    // A blank disk that an earlier step attaches gets a new identity.
+    if (diff.get("device_missing") === true)
+      for (const [name, { recorded }] of Object.entries(settings))
+        if (recorded) typedDiff.setNewComputed(name);
+    diff.setNew("device_missing", null);
+  }
+
+  const kind: ReturnType<typeof defineStep> = defineStep<S, F, Q, never, N>({
+    ...definition,
+    read: {
+      ...read,
+      exists: (request) =>
+        mismatch(request.facts, request.settings, request.settings) !== undefined ||
+        isMissing(request.facts, request.settings) ||
+        (read.exists?.(request) ?? true),
+      values(request) {
+        const { facts, settings: recorded } = request;
+        const problem = mismatch(facts, recorded, recorded) ?? null;
+        const isAbsent = problem === null && isMissing(facts, recorded);
+        // Every value is optional, but TypeScript cannot see that while `N` is a type parameter.
+        const values =
+          problem === null && !isAbsent ? read.values(request) : ({} as ReturnType<typeof read.values>);
+        return {
+          ...values,
+          identity_error: problem,
+          ...(isDetached && problem === null && { device_missing: isAbsent || null }),
+        };
+      },
+    },
+    plan: {
+      ...plan,
+      modify(request) {
+        planIdentity(request.diff);
+        plan?.modify?.(request);
+      },
+      check(request) {
+        const { planned, known, facts, prior } = request;
+        // The planned UUID is unknown when the step moves to another host, where the stored one does not apply.
+        const error = typeof planned.uuid === "string" && checkIdentity(facts, prior, planned, changeAdvice);
+        if (error) return [lasting(error)];
+        const unmet = known && findObstacle({ ...request, desired: known });
+        const others = plan?.check?.({ ...request, meetsPreconditions: unmet === undefined }) ?? [];
+        return unmet === undefined ? others : [unmet, ...others];
+      },
+    },
+    apply(request) {
+      const error =
+        checkIdentity(request.facts, request.prior, request.desired, changeAdvice) ?? findObstacle(request);
+      return error === undefined ? definition.apply(request) : [asRefusal(error)];
+    },
+    delete(request) {
+      const error = checkIdentity(request.facts, request.prior, request.prior, removalAdvice);
+      return error === undefined ? (definition.delete?.(request) ?? []) : [asRefusal(error)];
+    },
+    removal: {
+      ...definition.removal,
+      checkLeftovers: ({ prior }) =>
+        prior.identity_error === null
+          ? undefined
+          : hostLook(kind, {
+              // The casts restore types that the core does not keep: these are this kind's own object and facts.
+              object: prior as Stored<IdentitySettings>,
+              about: kind.type,
+              means(found) {
+                const error =
+                  found.state === "present" && checkIdentity(found.facts as F, prior, prior, removalAdvice);
+                return error ? [error] : [];
+              },
+            }),
+    },
+  });
+  // The reference and plans list attributes in the order of the schema, where these two come last.
+  const { identity_error, device_missing, ...others } = kind.schema.attributes;
   const attributes = {
-    ...kind.schema.attributes,
-    identity_error: identityError,
-    ...(isDetached && { device_missing: deviceMissing }),
+    ...others,
+    identity_error: identity_error!,
+    ...(device_missing && { device_missing }),
   };
-  const recordedNames = attributesOf(kind.schema).flatMap(([name, { recorded }]) => (recorded ? [name] : []));
-  const isMissing = (facts: F, object: PlainObject): boolean =>
-    typeof object.uuid === "string" && isDetached?.(facts, object) === true;
-  return {
-    ...kind,
-    schema: { ...kind.schema, attributes },
-    isOurs: (facts, object, made) =>
-      mismatch(facts, object, object) !== undefined ||
-      isMissing(facts, object) ||
-      (kind.isOurs?.(facts, object, made) ?? true),
-    observe(facts, object) {
-      const problem = mismatch(facts, object, object) ?? null;
-      if (problem !== null) return { ...object, identity_error: problem };
-      if (isMissing(facts, object)) return { ...object, identity_error: null, device_missing: true };
-      return {
-        ...kind.observe(facts, object),
-        identity_error: null,
-        ...(isDetached && { device_missing: null }),
-      };
-    },
-    plan(diff, local) {
-      const problem = diff.get("identity_error");
-      if (typeof problem === "string" && ![setting, ...resolvedBy].some((name) => diff.hasChange(name)))
-        diff.veto(setting, code, summary, `${problem} ${changeAdvice}`);
-      diff.setNew("identity_error", null);
-      if (isDetached !== undefined) {
-        // A blank disk that an earlier step attaches gets a new identity.
-        if (diff.get("device_missing") === true) for (const name of recordedNames) diff.setNewComputed(name);
-        diff.setNew("device_missing", null);
-      }
-      kind.plan?.(diff, local);
-    },
-    planCheck(want, found, around) {
-      // The planned UUID is unknown when the step moves to another host, where the stored one does not apply.
-      const prior = typeof want.uuid === "string" ? around?.prior : undefined;
-      const errors = prior === undefined ? [] : check(found, prior, want, changeAdvice);
-      return errors.length > 0 ? errors.map(lasting) : (kind.planCheck?.(want, found, around) ?? []);
-    },
-    leftover: (prior) =>
-      prior.identity_error === null
-        ? undefined
-        : hostLook(kind, {
-            object: prior,
-            about: kind.type,
-            means: (found) => check(found, prior, prior, removalAdvice),
-          }),
-    operate(want, found, prior, ...rest) {
-      const errors = prior === undefined ? [] : check(found, prior, want, changeAdvice);
-      return errors.length > 0 ? errors.map(asRefusal) : kind.operate(want, found, prior, ...rest);
-    },
-    remove(prior, found, ...rest) {
-      const errors = check(found, prior, prior, removalAdvice);
-      return errors.length > 0 ? errors.map(asRefusal) : kind.remove(prior, found, ...rest);
-    },
-  };
+  return { ...kind, schema: { ...kind.schema, attributes } };
 }

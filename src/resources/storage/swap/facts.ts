@@ -1,15 +1,18 @@
 /**
  * @module Swap areas: their signatures, `/proc/swaps` and fstab.
  */
+
 import { script } from "../../../host/shell/script.ts";
 import { simplePath } from "../../framework/paths/settings.ts";
 import { systemFacts } from "../../framework/system/facts.ts";
 import { type FstabEntry, fstabPath, unescapeField } from "../../framework/system/fstab.ts";
 import type { TextFile } from "../../framework/text/text-file.ts";
 import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
 import { fstabEntries } from "../mount/fstab.ts";
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
+import type { SwapSettings } from "./schema.ts";
 
 export interface SwapFacts extends DeviceFacts {
   readonly fstab: TextFile;
@@ -22,8 +25,8 @@ export interface SwapFacts extends DeviceFacts {
   readonly livePriority: number | undefined;
 }
 
-export const swapFacts = systemFacts<SwapFacts, string>({
-  subject: ({ path }) => simplePath(String(path)),
+export const swapFacts = systemFacts<SwapFacts, string, Planned<SwapSettings>>({
+  subject: ({ path }) => simplePath(path),
   files: () => [fstabPath],
   ask: (paths) => script`${probeFunction}
 c3x_probe ${paths}

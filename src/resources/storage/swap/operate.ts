@@ -4,43 +4,54 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { sweep, sweepFunction, temporaryName } from "../../../host/shell/temporary-files.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { differingSettings, type View } from "../../framework/observed-settings.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { removeFileAt } from "../../framework/paths/remove-file.ts";
-import { setting, simplePath } from "../../framework/paths/settings.ts";
+import { simplePath } from "../../framework/paths/settings.ts";
+import type { ApplyRequest, DeleteRequest } from "../../framework/step-definition.ts";
 import { quickScript, slowScript } from "../../framework/system/converge.ts";
 import type { FstabEntry } from "../../framework/system/fstab.ts";
-import { wantedOf } from "../../framework/system/observe.ts";
+import { definite, type Settings } from "../../framework/typed-settings.ts";
 import { writeFstab } from "../mount/fstab.ts";
 import { requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
 import { requireSameUuid } from "../shared/device-uuid.ts";
 import { mebibyte, parseSize } from "../shared/sizes.ts";
 import type { SwapFacts } from "./facts.ts";
-import { swapSchema } from "./schema.ts";
+import type { SwapSettings } from "./schema.ts";
 
-export const viewOfSwapEntry = ({ options }: FstabEntry): View => ({
+/** The settings that the options of an entry in fstab hold. */
+type SwapOptions = Pick<Settings<SwapSettings>, "active" | "priority">;
+
+/** Returns the settings that an entry gives the area at the next boot. */
+export const parseSwapOptions = ({ options }: FstabEntry): SwapOptions => ({
   active: !options.includes("noauto"),
   priority: Number(/(?:^|,)pri=(\d+)/.exec(options.join())?.[1] ?? -1),
 });
 
 export const isSwap = ({ device }: SwapFacts): boolean => device.state === "used" && device.type === "swap";
 
-export function operateSwap(want: PlainObject, facts: SwapFacts): readonly Operation[] {
-  const path = simplePath(String(want.path));
-  const size = parseSize(setting(want, "size") ?? "");
+/** An externally managed setting keeps its value in fstab and its live value, even if the two differ. */
+export function applySwap({
+  desired,
+  facts,
+  isIgnored,
+}: ApplyRequest<SwapSettings, SwapFacts>): readonly Operation[] {
+  const path = simplePath(desired.path);
+  const size = parseSize(desired.size ?? "");
   const isInUse = facts.livePriority !== undefined;
-  const stored = wantedOf(facts.entries.map(viewOfSwapEntry)[0] ?? {}, want);
-  const live = wantedOf({ active: isInUse, priority: facts.livePriority ?? stored.priority }, want);
-  const priority = Number(live.priority ?? -1);
+  const managedActive = isIgnored("active") ? undefined : definite(desired.active);
+  const managedPriority = isIgnored("priority") ? undefined : definite(desired.priority);
+  const [old = { active: true, priority: -1 }] = facts.entries.map(parseSwapOptions);
+  const stored = { active: managedActive ?? old.active, priority: managedPriority ?? old.priority };
+  const active = managedActive ?? isInUse;
+  const priority = managedPriority ?? facts.livePriority ?? stored.priority;
   const isNewFile = size !== undefined && size !== facts.size;
-  const staysInUse = live.active !== false && !isNewFile && facts.livePriority === priority;
+  const staysInUse = active && !isNewFile && facts.livePriority === priority;
   const operations: Operation[] = [];
   if (isNewFile) operations.push(onArea(path, "create", createFile(path, size, isInUse), true));
   else if (!isSwap(facts))
     operations.push(onArea(path, "format", script`${requireBlank(path)}; mkswap ${path}`));
   else if (isInUse && !staysInUse) operations.push(deactivate(path, facts));
-  if (live.active !== false && !staysInUse)
+  if (active && !staysInUse)
     operations.push(
       onArea(path, "activate", lines([requireSameDevice(path, facts), activate(path, priority)])),
     );
@@ -52,16 +63,23 @@ export function operateSwap(want: PlainObject, facts: SwapFacts): readonly Opera
  *
  * @param isNewFile whether the file is created again, so that its previous UUID and label no longer exist
  */
-function store(want: PlainObject, path: string, facts: SwapFacts, isNewFile: boolean): readonly Operation[] {
+function store(
+  { active, priority }: SwapOptions,
+  path: string,
+  facts: SwapFacts,
+  isNewFile: boolean,
+): readonly Operation[] {
   const [old] = facts.entries;
   const isStale = ({ source }: FstabEntry) => isNewFile && !source.startsWith("/");
-  const isCurrent = (entry: FstabEntry) =>
-    !isStale(entry) && differingSettings(swapSchema, want, viewOfSwapEntry(entry)).length === 0;
+  const isCurrent = (entry: FstabEntry) => {
+    const found = parseSwapOptions(entry);
+    return !isStale(entry) && found.active === active && found.priority === priority;
+  };
   if (old !== undefined && facts.entries.every(isCurrent)) return [];
   const options = [
     ...(old?.options ?? ["sw"]).filter((one) => !/^(?:pri=|noauto$)/.test(one)),
-    ...(Number(want.priority ?? -1) < 0 ? [] : [`pri=${String(want.priority)}`]),
-    ...(want.active === false ? ["noauto"] : []),
+    ...(priority < 0 ? [] : [`pri=${priority}`]),
+    ...(active ? [] : ["noauto"]),
   ];
   const source = old === undefined || isStale(old) ? path : old.source;
   return writeEntry(facts, { path: "none", type: "swap", dump: 0, pass: 0, ...old, source, options });
@@ -110,9 +128,13 @@ ${body}`,
     { work: `device ${path}` },
   );
 
-export function removeSwap(prior: PlainObject, facts: SwapFacts, fileMade: boolean): readonly Operation[] {
-  const path = simplePath(String(prior.path));
-  const deletes = isSwap(facts) && facts.size !== undefined && (fileMade || prior.on_remove === "delete");
+export function removeSwap({
+  prior,
+  facts,
+  createdContainer: createdFile,
+}: DeleteRequest<SwapSettings, SwapFacts>): readonly Operation[] {
+  const path = simplePath(prior.path);
+  const deletes = isSwap(facts) && facts.size !== undefined && (createdFile || prior.on_remove === "delete");
   return [
     ...(facts.livePriority === undefined ? [] : [deactivate(path, facts)]),
     ...writeEntry(facts, undefined),

@@ -1,54 +1,52 @@
 /**
  * @module Settings of `conn3x_swap`.
  */
-import { bool, number, type ResourceSchema, string } from "../../../values/schema/schema.ts";
+
+import { bool, number, string } from "../../../values/schema/schema.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
-import { sharedFile } from "../../framework/system/config-files.ts";
-import { fstabPath } from "../../framework/system/fstab.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { deviceUuid } from "../../framework/system/settings.ts";
+import { deviceMissing, identityError } from "../shared/identity-check.ts";
 import { mebibyte, parseSize } from "../shared/sizes.ts";
 
-export const swapSchema: ResourceSchema = {
-  ...hostResource(
-    "Swap space in a file or on a device, in use now and listed in `/etc/fstab`. A device or an existing file that holds anything else is never formatted. Removing it also deletes a file that Conn3x created.",
-    {
-      path: {
-        ...absolutePath(() => ({ what: "anything", followsLinks: true })),
-        describe: "The swap file, or a block device.",
-      },
-      size: string({
-        optional: true,
-        observed: true,
-        describe:
-          "Size of the file in whole MiB: `512M`, `2G`. For another size a new file is made before the old one is given up. Unset for a device, or to keep an existing file.",
-        check(size) {
-          const bytes = parseSize(size) ?? 0;
-          return bytes > 0 && bytes % mebibyte === 0
-            ? undefined
-            : 'must be whole MiB with a unit, such as "512M" or "2G"';
-        },
-        equivalent: (a, b) => parseSize(a) === parseSize(b),
-      }),
-      priority: number({
-        optional: true,
-        observed: true,
-        standard: -1,
-        describe: "0 to 32767: higher ones are used first. Default -1: the kernel chooses.",
-        check: (priority) =>
-          Number.isInteger(priority) && priority >= -1 && priority <= 32767
-            ? undefined
-            : "must be a whole number from -1 to 32767",
-      }),
-      active: bool({
-        optional: true,
-        observed: true,
-        standard: true,
-        describe: "Whether it is in use, now and after a boot. Default true.",
-      }),
-      uuid: deviceUuid,
-      on_remove: onRemove,
+export type SwapSettings = typeof swapSettings;
+
+export const swapSettings = {
+  path: {
+    ...absolutePath(() => ({ what: "anything", followsLinks: true })),
+    describe: "The swap file, or a block device.",
+  },
+  size: string({
+    optional: true,
+    observed: true,
+    describe:
+      "Size of the file in whole MiB: `512M`, `2G`. For another size a new file is made before the old one is given up. Unset for a device, or to keep an existing file.",
+    check(size) {
+      const bytes = parseSize(size) ?? 0;
+      return bytes > 0 && bytes % mebibyte === 0
+        ? undefined
+        : 'must be whole MiB with a unit, such as "512M" or "2G"';
     },
-  ),
-  paths: [{ pattern: fstabPath, occupies: sharedFile }],
+    equivalent: (a, b) => parseSize(a) === parseSize(b),
+  }),
+  priority: number({
+    optional: true,
+    observed: true,
+    standard: -1,
+    describe: "0 to 32767: higher ones are used first. Default -1: the kernel chooses.",
+    check: (priority) =>
+      Number.isInteger(priority) && priority >= -1 && priority <= 32767
+        ? undefined
+        : "must be a whole number from -1 to 32767",
+  }),
+  active: bool({
+    optional: true,
+    observed: true,
+    standard: true,
+    describe: "Whether it is in use, now and after a boot. Default true.",
+  }),
+  uuid: deviceUuid,
+  on_remove: onRemove,
+  identity_error: identityError("path"),
+  device_missing: deviceMissing,
 };

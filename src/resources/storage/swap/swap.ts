@@ -10,84 +10,86 @@
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { driftedValues } from "../../framework/compare-settings.ts";
+import { reportReadFailure } from "../../framework/define-step.ts";
 import { obstacle } from "../../framework/obstacles.ts";
-import { importPath, pathId } from "../../framework/paths/settings.ts";
-import { converging } from "../../framework/system/converge.ts";
+import { pathId, pathImport } from "../../framework/paths/settings.ts";
+import type { Problems, ReadRequest, ValidateRequest } from "../../framework/step-definition.ts";
+import { sharedFile } from "../../framework/system/config-files.ts";
 import { fstabPath } from "../../framework/system/fstab.ts";
-import { observeViews } from "../../framework/system/observe.ts";
+import type { SomeValues } from "../../framework/typed-settings.ts";
 import { describeUuidMismatch, searchForUuid, uuidAlias, uuidToRecord } from "../shared/device-uuid.ts";
-import { withIdentityCheck } from "../shared/identity-check.ts";
+import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
 import { formatSize } from "../shared/sizes.ts";
 import { type SwapFacts, swapFacts } from "./facts.ts";
-import { isSwap, operateSwap, removeSwap, viewOfSwapEntry } from "./operate.ts";
-import { swapSchema } from "./schema.ts";
+import { applySwap, isSwap, parseSwapOptions, removeSwap } from "./operate.ts";
+import { type SwapSettings, swapSettings } from "./schema.ts";
 
-const uncheckedKind: StepKind<SwapFacts> = {
-  role: "step",
-  name: "swap",
-  type: "conn3x_swap",
-  example: `step "swap" {
+export const swapKind = defineStorageStep(
+  {
+    name: "swap",
+    description:
+      "Swap space in a file or on a device, in use now and listed in `/etc/fstab`. A device or an existing file that holds anything else is never formatted. Removing it also deletes a file that Conn3x created.",
+    example: `step "swap" {
   swap {
     path = "/swapfile"
     size = "2G"
   }
 }`,
-  id: { ...pathId, alias: uuidAlias },
-  imported: importPath,
-  check: ({ path, size }) =>
-    typeof path === "string" && path.startsWith("/dev/") && typeof size === "string"
-      ? [
-          obstacle(
-            "size",
-            "swap-size-on-device",
-            "Device has a size of its own",
-            "The whole device is used: leave size out.",
-          ),
-        ]
-      : [],
-  facts: swapFacts,
-  closer: searchForUuid(),
-  // An area that cannot be probed is not gone.
-  isOurs: (facts) => facts.entries.length > 0 && (isSwap(facts) || facts.device.state === "unknown"),
-  observe: ({ entries, size, livePriority, device }, object) =>
-    observeViews(swapSchema, object, ...entries.map(viewOfSwapEntry), {
-      active: livePriority !== undefined,
-      priority: livePriority,
-      size: object.size === null || size === undefined ? undefined : formatSize(size),
-      uuid: device.state === "unknown" ? undefined : uuidToRecord(object.path, device),
-    }),
-  exclusive: () => fstabPath,
-  makesHolder: (found) => found.state === "present" && found.facts.device.state === "missing",
-  ...converging({
-    noun: "swap space",
-    schema: swapSchema,
-    obstacle: findObstacle,
-    operate: operateSwap,
-    remove: removeSwap,
-  }),
-};
+    settings: swapSettings,
+    validate: rejectSizeOnDevice,
+    occupies: {
+      id: { ...pathId, alias: uuidAlias },
+      paths: [{ pattern: fstabPath, occupies: sharedFile }],
+      lock: () => fstabPath,
+      createsContainer: ({ facts }) => facts?.device.state === "missing",
+    },
+    read: {
+      query: swapFacts,
+      followUp: searchForUuid<SwapFacts>(),
+      // An area that cannot be probed may still exist.
+      exists: ({ facts }) => facts.entries.length > 0 && (isSwap(facts) || facts.device.state === "unknown"),
+      values: readValues,
+      onFailure: reportReadFailure("swap space"),
+    },
+    apply: applySwap,
+    delete: removeSwap,
+    import: pathImport,
+  },
+  {
+    setting: "path",
+    mismatch: (facts, { path, uuid }) => describeUuidMismatch(path, uuid, facts),
+    isDetached: ({ device }) => device.state === "missing",
+    findObstacle,
+  },
+);
 
-export const swapKind = withIdentityCheck(uncheckedKind, {
-  setting: "path",
-  mismatch: (facts, { path, uuid }) => describeUuidMismatch(path, uuid, facts),
-  isDetached: ({ device }) => device.state === "missing",
-});
+function rejectSizeOnDevice({ config: { path, size } }: ValidateRequest<SwapSettings>): Problems {
+  if (typeof path !== "string" || !path.startsWith("/dev/") || typeof size !== "string") return [];
+  const detail = "The whole device is used: leave size out.";
+  return [obstacle("size", "swap-size-on-device", "Device has a size of its own", detail)];
+}
 
-function findObstacle(want: PlainObject, facts: SwapFacts): Diagnostic | undefined {
+function readValues({
+  settings,
+  facts: { entries, size, livePriority, device },
+}: ReadRequest<SwapSettings, SwapFacts>): SomeValues<SwapSettings> {
+  return driftedValues(swapSettings, settings, ...entries.map(parseSwapOptions), {
+    active: livePriority !== undefined,
+    priority: livePriority,
+    size: settings.size === null || size === undefined ? undefined : formatSize(size),
+    uuid: device.state === "unknown" ? undefined : uuidToRecord(settings.path, device),
+  });
+}
+
+function findObstacle({ desired, facts }: ObstacleRequest<SwapSettings, SwapFacts>): Diagnostic | undefined {
   const { device } = facts;
   const refuse = (problem: string) =>
-    obstacle(
-      "path",
-      "unusable-swap-space",
-      "Cannot be used as swap space",
-      `${String(want.path)} ${problem}.`,
-    );
+    obstacle("path", "unusable-swap-space", "Cannot be used as swap space", `${desired.path} ${problem}.`);
   if (device.state === "unknown") return refuse(device.why);
   if (device.state === "missing")
-    return want.size === null ? refuse("does not exist. For a new swap file, set size") : undefined;
-  if (!device.isFile && want.size !== null) return refuse("is a device: leave size out");
+    return desired.size === null ? refuse("does not exist. For a new swap file, set size") : undefined;
+  if (!device.isFile && desired.size !== null) return refuse("is a device: leave size out");
   if (isSwap(facts)) return undefined;
   if (device.state === "used")
     return refuse(`holds ${device.type}. If its data may be destroyed, erase it with \`wipefs -a\``);
