@@ -8,5 +8,5 @@ test.each([
   ['"source=/srv/a""b/data",type=bind,dst=/m', '/srv/a"b/data'],
   ['dst=/m,"volume-opt=device=/srv/a,b/data"', "/srv/a,b/data"],
 ])("checks the whole host path of --mount=%s", (mount, path) => {
-  expect(containerPaths({ volumes: null, options: [`--mount=${mount}`] })).toEqual([path]);
+  expect(containerPaths({ volumes: [], options: [`--mount=${mount}`] })).toEqual([path]);
 });

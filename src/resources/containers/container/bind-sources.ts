@@ -2,18 +2,20 @@
  * @module Checks the host paths of a container or a volume. The engine follows symbolic links as root at every start, also
  * after a reboot, so a user who can replace such a path can redirect it.
  */
+
 import { posix } from "node:path";
 import { lines, script } from "../../../host/shell/script.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { bool } from "../../../values/schema/schema.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { checkUserLinks } from "../../framework/paths/owned-inputs.ts";
 import { simplePath } from "../../framework/paths/settings.ts";
 import { requireTrustedLocation } from "../../framework/paths/trusted.ts";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
 import { pathsInOptions } from "../../framework/system/fstab.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
 import { engineOperation } from "./engine.ts";
+import type { ContainerSettings } from "./schema.ts";
 
 export const allowReplaceablePaths = bool({
   optional: true,
@@ -33,19 +35,19 @@ const mountSources = (mount: string): readonly string[] =>
   );
 
 /** Returns the host paths in `volumes` and `options` of a container, and other values that may be in their place. */
-export function containerPaths({ volumes, options }: PlainObject): readonly string[] {
+export function containerPaths({
+  volumes,
+  options,
+}: Pick<Desired<ContainerSettings>, "volumes" | "options">): readonly string[] {
   const inOption = (option: string) =>
     option.startsWith("--mount=")
       ? mountSources(option.slice("--mount=".length))
       : (fileOption.exec(option)?.[1] ?? []);
-  return [
-    ...stringsOf(volumes).map((volume) => volume.split(":")[0]!),
-    ...stringsOf(options).flatMap(inOption),
-  ];
+  return [...volumes.map((volume) => volume.split(":")[0]!), ...options.flatMap(inOption)];
 }
 
 /** Returns the paths that the `local` driver of a volume passes to mount(2). */
-export function volumePaths({ options }: PlainObject): readonly string[] {
+export function volumePaths(options: Readonly<Record<string, string | null>> | null): readonly string[] {
   const values = new Map(entriesOf(options));
   const isShare = /^(?:cifs|smb)/.test(values.get("type") ?? "");
   return [isShare ? "" : (values.get("device") ?? ""), ...pathsInOptions(values.get("o")?.split(",") ?? [])];
@@ -58,7 +60,10 @@ export function volumePaths({ options }: PlainObject): readonly string[] {
  *
  * @param sources paths on the host; names of volumes and other values are ignored
  */
-export function checkBindSources(want: PlainObject, sources: readonly string[]): readonly Operation[] {
+export function checkBindSources(
+  settings: { readonly name: string; readonly allow_replaceable_paths?: boolean | null },
+  sources: readonly string[],
+): readonly Operation[] {
   // The engines remove `..` from a bind source lexically, but the kernel resolves it in the device of a volume.
   const spellings = sources.flatMap((path) =>
     path.startsWith("/") ? [simplePath(path), posix.resolve(path)] : [],
@@ -67,7 +72,7 @@ export function checkBindSources(want: PlainObject, sources: readonly string[]):
   if (paths.length === 0) return [];
   const asRoot = script`[ "$(id -u)" = 0 ] || exit 0`;
   const purpose = "accept the host paths";
-  if (want.allow_replaceable_paths === true)
+  if (settings.allow_replaceable_paths === true)
     return [engineOperation(purpose, lines([asRoot, checkUserLinks(paths)]))];
   const reason =
     "is in a directory that other users can change. If they replace it by a link, the engine follows that link as root at the next start.";

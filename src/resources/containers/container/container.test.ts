@@ -24,7 +24,7 @@ test.each([
 ])("the volume %s is %s", (text, plain) => expect(plainVolume(text)).toBe(plain));
 
 test("a quadlet has no secret, and nothing that systemd would expand", () => {
-  const text = renderQuadlet({
+  const settings = {
     name: "web",
     image: "web:1",
     command: ["sh", "-c", 'echo "$A"'],
@@ -33,7 +33,13 @@ test("a quadlet has no secret, and nothing that systemd would expand", () => {
     ports: ["81:80"],
     user: "7:7",
     restart: "unless-stopped",
-  });
+    volumes: [],
+    networks: [],
+    labels: {},
+    options: [],
+    isUserSet: true,
+  };
+  const text = renderQuadlet(settings);
   expect(text.replace(/^Label=conn3x.*\n/m, "")).toBe(String.raw`# Managed by Conn3x.
 [Container]
 ContainerName=web

@@ -7,27 +7,20 @@
  * are left behind with the data; secrets in the engine's arguments; a daemon that is down counts as "no container".
  */
 
-import type { PlainObject } from "../../../values/plain.ts";
-import type { SideEffects, StepKind } from "../../framework/kind.ts";
-import { nameId } from "../../framework/name-id.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { textOf } from "../../framework/text/text-file.ts";
-import { assignments, guardedByEngine, importByName } from "./engine.ts";
-import {
-  type ContainerFacts,
-  type ContainerSubject,
-  containerFacts,
-  prerequisites,
-  quadletPaths,
-} from "./facts.ts";
-import { imagesNamed, observeContainer, secretsOf } from "./observe.ts";
-import { isOutdated, obstacles, operate, removeContainer } from "./operate.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
+import { assignments, engineObjectId, engineObjectImport, reportEngineFailure } from "./engine.ts";
+import { type ContainerFacts, containerFacts, prerequisites, quadletPaths } from "./facts.ts";
+import { imagesNamed, readContainer, secretsOf } from "./observe.ts";
+import { applyContainer, findObstacles, isOutdated, removeContainer } from "./operate.ts";
 import { planQuadlet } from "./quadlet.ts";
-import { checkContainer, containerSchema, definition } from "./schema.ts";
+import { type ContainerSettings, containerSettings, validateContainer } from "./schema.ts";
 
-export const containerKind: StepKind<ContainerFacts, ContainerSubject> = {
-  role: "step",
+export const containerKind = defineStep({
   name: "container",
-  type: "conn3x_container",
+  description:
+    "A container of Podman or Docker. Any change but of `running` creates it anew, with the same volumes; if the new one does not start, the old one is put back (not with `quadlet`). Imported as `[ENGINE/]NAME`, like networks and volumes.",
   example: `step "web" {
   container {
     name        = "web"
@@ -39,40 +32,45 @@ export const containerKind: StepKind<ContainerFacts, ContainerSubject> = {
     restart     = "always"
   }
 }`,
-  schema: {
-    ...containerSchema,
+  settings: containerSettings,
+  validate: validateContainer,
+  occupies: {
+    id: engineObjectId,
     paths: Object.values(quadletPaths("{name}")).map((pattern) => ({
       pattern,
       occupies: (known) =>
         known("quadlet") === true ? { what: "file", followsLinks: true, whole: {} } : undefined,
     })),
+    lock: ({ settings }) => `container ${settings.name}`,
   },
-  id: nameId,
-  importForm: "NAME or ENGINE/NAME",
-  imported: importByName,
-  check: checkContainer,
-  facts: containerFacts,
-  closer: prerequisites,
-  isOurs: ({ container, quadlet }) => container !== undefined || quadlet?.unit.content !== undefined,
-  observe: observeContainer,
-  fingerprint: ({ container, quadlet }) =>
-    quadlet ? textOf(quadlet.secrets) : container && assignments(secretsOf(container)).join("\0"),
-  plan: planQuadlet,
-  besides,
-  asFound: [...definition, "running", "secret_environment"],
-  exclusive: ({ name }) => `container ${name}`,
-  ...guardedByEngine({ noun: "container", obstacles, operate, remove: removeContainer }),
-};
+  read: {
+    query: containerFacts,
+    followUp: prerequisites,
+    exists: ({ facts: { container, quadlet } }) =>
+      container !== undefined || quadlet?.unit.content !== undefined,
+    values: readContainer,
+    fingerprint: ({ facts: { container, quadlet } }) =>
+      quadlet ? textOf(quadlet.secrets) : container && assignments(secretsOf(container)).join("\0"),
+    onFailure: reportEngineFailure("container"),
+  },
+  preconditions: ({ planned, facts }) => findObstacles(planned, facts),
+  plan: {
+    modify: planQuadlet,
+    sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
+  },
+  apply: applyContainer,
+  delete: removeContainer,
+  import: engineObjectImport,
+});
 
-function besides(facts: ContainerFacts, want: PlainObject): SideEffects | undefined {
-  const outdated = isOutdated(want, facts);
+function describeSideEffects(planned: Planned<ContainerSettings>, facts: ContainerFacts): readonly string[] {
+  const outdated = isOutdated(planned, facts);
   const pulls =
     (outdated || !facts.container) &&
-    typeof want.image === "string" &&
-    imagesNamed(facts, want.image).length === 0;
-  const text = [
+    typeof planned.image === "string" &&
+    imagesNamed(facts, planned.image).length === 0;
+  return [
     ...(pulls ? ["pulls the image"] : []),
     ...(outdated ? ["creates the container anew: what it wrote outside of volumes is lost"] : []),
   ];
-  return text.length === 0 ? undefined : { text, removes: [] };
 }

@@ -3,16 +3,22 @@
  * objects of a kind with one run of it.
  */
 
+import { warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type Script, script } from "../../../host/shell/script.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain.ts";
 import { oneOf, string } from "../../../values/schema/schema.ts";
-import { guarded } from "../../framework/obstacles.ts";
+import { reportReadFailure } from "../../framework/define-step.ts";
 import type { CommandAnswer, ScriptOperation } from "../../framework/operation.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
 import { AnswerError } from "../../framework/reading.ts";
 import { askRecords, parseRecords } from "../../framework/sections.ts";
+import type { ReadFailureRequest } from "../../framework/step-definition.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
+
+/** The type is not narrower because the engine in an import id is not validated. */
+const engines: readonly string[] = ["podman", "docker"];
 
 /** The identity of containers, networks and volumes. */
 export const engineSettings = {
@@ -25,7 +31,7 @@ export const engineSettings = {
         ? undefined
         : "must be two or more letters, digits, `_`, `.` and `-`, and start with a letter or digit",
   }),
-  engine: oneOf(["podman", "docker"], {
+  engine: oneOf(engines, {
     optional: true,
     computed: true,
     observed: true,
@@ -34,18 +40,27 @@ export const engineSettings = {
   }),
 };
 
-/** `/NAME` or `/ENGINE/NAME`. */
-export function importByName(identity: string): PlainObject {
-  const [, engine, name = ""] = /^\/(?:(.*)\/)?(.*)$/.exec(identity) ?? [];
-  return { name, ...(engine && { engine }) };
-}
+/** The hooks `occupies.id` of containers, networks and volumes. */
+export const engineObjectId = {
+  from: ["name"],
+  format: ({ settings }: { readonly settings: { readonly name: string } }) => settings.name,
+} as const;
+
+/** The hooks `import` of containers, networks and volumes. */
+export const engineObjectImport = {
+  format: "NAME or ENGINE/NAME",
+  parse({ id }: { readonly id: string }) {
+    const [, engine, name = ""] = /^\/(?:(.*)\/)?(.*)$/.exec(id) ?? [];
+    return { name, engine: engine || undefined };
+  },
+};
 
 /** An empty `engine`: the one that the host has. */
 export type EngineSubject = { readonly name: string; readonly engine: string };
 
-export const engineSubject = ({ name, engine }: PlainObject): EngineSubject => ({
-  name: String(name),
-  engine: typeof engine === "string" ? engine : "",
+export const engineSubject = ({ name, engine }: Planned<typeof engineSettings>): EngineSubject => ({
+  name,
+  engine: definite(engine) ?? "",
 });
 
 export const badKeys = (map: Readonly<Record<string, string>>): string | undefined =>
@@ -79,19 +94,14 @@ export interface Inspection {
 
 const bothEngines = "the host has both podman and docker: set engine";
 
-/** A plan cannot tell an `engine` that is unset from one that is not known yet, so two engines are only a warning there. */
-export const guardedByEngine: typeof guarded = (kind) => {
-  const parts = guarded(kind);
-  return {
-    ...parts,
-    planCheck: (...question) =>
-      parts
-        .planCheck(...question)
-        .map((problem) =>
-          problem.detail.includes(bothEngines) ? { ...problem, severity: "warning" } : problem,
-        ),
-  };
-};
+/** Returns a `read.onFailure` hook. A plan cannot tell an unset `engine` from an unknown one, so it only warns about two engines. */
+export const reportEngineFailure =
+  (noun: string) => (request: Pick<ReadFailureRequest<unknown>, "failure" | "phase">) =>
+    reportReadFailure(noun)(request).map((refusal) =>
+      request.phase === "plan" && refusal.detail.includes(bothEngines)
+        ? warningDiagnostic(refusal.code, refusal.summary, refusal.detail)
+        : refusal,
+    );
 
 /** Ends an engine's JSON, in which control characters are escaped. */
 const errorsFollow = "\x1e";

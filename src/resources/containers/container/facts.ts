@@ -1,12 +1,15 @@
 /**
  * @module Reads all containers of a host with their images, in two runs of the engine, and the files of quadlets.
  */
+
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
-import type { FollowUpQuery } from "../../framework/reading.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import type { TextFile } from "../../framework/text/text-file.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
 import { type EngineSubject, engineSubject, type Inspection, inspections, listed } from "./engine.ts";
+import type { ContainerSettings } from "./schema.ts";
 
 /** The parts of `container inspect` and `image inspect` that are used; empty members are null or left out. */
 interface Config {
@@ -68,7 +71,7 @@ export type ContainerSubject = EngineSubject & {
 /** The name of a container while it is being replaced. */
 export const previousName = (name: string): string => `${name}.conn3x-old`;
 
-export const quadletPaths = (name: unknown) => ({
+export const quadletPaths = (name: string) => ({
   unit: `/etc/containers/systemd/${name}.container`,
   secrets: `/etc/containers/systemd/${name}.secrets.env`,
 });
@@ -89,12 +92,17 @@ done
 [ $# != 0 ] || set -- scratch
 c3x_inspect image "$@"`;
 
-export const containerFacts = textFacts<ContainerFacts, ContainerSubject, Inspection>({
-  subject: (object) => ({
-    ...engineSubject(object),
-    ...(object.quadlet === true && typeof object.engine !== "string" && { engine: "podman" }),
-    images: stringsOf([object.image!]),
-    isQuadlet: object.quadlet === true,
+export const containerFacts = textFacts<
+  ContainerFacts,
+  ContainerSubject,
+  Inspection,
+  Planned<ContainerSettings>
+>({
+  subject: (settings) => ({
+    ...engineSubject(settings),
+    ...(settings.quadlet === true && typeof settings.engine !== "string" && { engine: "podman" }),
+    images: stringsOf([settings.image]),
+    isQuadlet: settings.quadlet === true,
   }),
   files: ({ name, isQuadlet }) =>
     isQuadlet ? Object.values(quadletPaths(name)).map((path) => [path, true]) : [],
@@ -112,9 +120,9 @@ export const containerFacts = textFacts<ContainerFacts, ContainerSubject, Inspec
 });
 
 /** Lines about what a container needs: `network NAME` for each, `missing PATH`, `generator`, `root`, and `service` where a unit has its name. */
-export const prerequisites: FollowUpQuery<ContainerFacts> = {
-  ask({ engine, quadlet }, { name, networks, volumes }, look) {
-    if (look === "refresh" || look === "verify") return undefined;
+export const prerequisites: FollowUpHooks<ContainerSettings, ContainerFacts> = {
+  ask({ facts: { engine, quadlet }, settings: { name, networks, volumes }, purpose }) {
+    if (purpose === "refresh" || purpose === "verify") return undefined;
     const paths = stringsOf(volumes)
       .map((volume) => volume.split(":")[0]!)
       .filter((source) => source.startsWith("/"));
@@ -128,7 +136,7 @@ export const prerequisites: FollowUpQuery<ContainerFacts> = {
     ];
     return questions.length === 0 ? undefined : { ask: "script", script: lines(questions) };
   },
-  parse: (answer, facts) => ({ ...facts, host: listed(answer) }),
+  parse: ({ response, facts }) => ({ ...facts, host: listed(response) }),
 };
 
 const systemdFiles = (service: string): Script => script`for c3x_root in /etc /usr/local/lib /usr/lib /lib; do

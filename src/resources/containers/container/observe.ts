@@ -1,44 +1,57 @@
 /**
  * @module The settings of a container as it is.
  */
+
 import { isDeepStrictEqual } from "node:util";
-import type { PlainObject } from "../../../values/plain.ts";
-import { observedSettings } from "../../framework/observed-settings.ts";
+import { observedValues } from "../../framework/compare-settings.ts";
 import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import type { ReadRequest } from "../../framework/step-definition.ts";
 import { sameSet } from "../../framework/string-sets.ts";
 import { textOf } from "../../framework/text/text-file.ts";
+import type { Planned, SomeValues } from "../../framework/typed-settings.ts";
 import type { Container, ContainerFacts, Image, Mount } from "./facts.ts";
 import { type CreationRecord, recordOf } from "./record.ts";
-import { containerSchema, isNetworkMode } from "./schema.ts";
+import { type ContainerSettings, containerSettings, isNetworkMode } from "./schema.ts";
 import { shortImage, singlePorts } from "./spellings.ts";
 
 /** Stands for the value of a variable that the step does not name: it may be a secret. */
 export const notShown = "(not shown)";
 
-export function observeContainer(facts: ContainerFacts, object: PlainObject): PlainObject {
-  const found = { ...definitionOf(facts, object), engine: facts.engine, running: isRunning(facts, object) };
+/** Returns the values of the settings that the container on the host does not meet. */
+export function readContainer({
+  settings,
+  facts,
+}: ReadRequest<ContainerSettings, ContainerFacts>): SomeValues<ContainerSettings> {
+  const found = {
+    ...readDefinition(facts, settings),
+    engine: facts.engine,
+    running: isRunning(facts, settings),
+  };
   return {
-    ...observedSettings(containerSchema, object, found),
+    ...observedValues(containerSettings, settings, found),
     rendered: facts.quadlet ? textOf(facts.quadlet.unit) : null,
   };
 }
 
 /** One that is paused or keeps restarting is neither running nor stopped: it differs from whichever is wanted. */
-export function isRunning({ container }: ContainerFacts, { running }: PlainObject): boolean {
+export function isRunning({ container }: ContainerFacts, { running }: Planned<ContainerSettings>): boolean {
   const status = container?.State.Status;
   return status === "running" || (running === false && (status === "paused" || status === "restarting"));
 }
 
-/** Empty without a container. */
-export function definitionOf(facts: ContainerFacts, object: PlainObject): PlainObject {
+/** Returns the settings that the container was created from, or none if there is no container. */
+export function readDefinition(
+  facts: ContainerFacts,
+  settings: Planned<ContainerSettings>,
+): SomeValues<ContainerSettings> {
   const { container, quadlet, images } = facts;
   if (container === undefined) return {};
   const image = images.find(({ Id }) => Id === container.Image);
-  const record = recordOf(container) ?? inferredRecord(container, image?.Config ?? {}, object);
-  const [variables, labels] = [new Map(entriesOf(object.environment)), new Map(entriesOf(object.labels))];
+  const record = recordOf(container) ?? inferredRecord(container, image?.Config ?? {}, settings);
+  const [variables, labels] = [new Map(entriesOf(settings.environment)), new Map(entriesOf(settings.labels))];
   const { command, ports, volumes, options, user } = record;
   return {
-    image: imageOf(facts, container, object),
+    image: imageOf(facts, container, settings),
     command,
     environment: Object.fromEntries(
       [...variablesOf(container)]
@@ -52,7 +65,7 @@ export function definitionOf(facts: ContainerFacts, object: PlainObject): PlainO
     ),
     ports,
     volumes,
-    networks: networksOf(container, record, stringsOf(object.networks)),
+    networks: networksOf(container, record, stringsOf(settings.networks)),
     labels: Object.fromEntries(
       entriesOf(container.Config.Labels).filter(([key]) => labels.has(key) || record.labels.includes(key)),
     ),
@@ -67,7 +80,7 @@ export const variablesOf = ({ Config }: Container): ReadonlyMap<string, string> 
   new Map((Config.Env ?? []).map((text) => [text.split("=", 1)[0]!, text.slice(text.indexOf("=") + 1)]));
 
 /** The variables that it was given as `secret_environment`. */
-export function secretsOf(container: Container): PlainObject {
+export function secretsOf(container: Container): Readonly<Record<string, string>> {
   const names = recordOf(container)?.secret_environment ?? [];
   return Object.fromEntries([...variablesOf(container)].filter(([name]) => names.includes(name)));
 }
@@ -88,7 +101,11 @@ export function imagesNamed({ images, engine }: ContainerFacts, name: string): r
 }
 
 /** The wanted name if that is its image; else the name that it was created by, or its image's id where that name has moved on. */
-function imageOf(facts: ContainerFacts, { Image: id, Config }: Container, { image }: PlainObject): string {
+function imageOf(
+  facts: ContainerFacts,
+  { Image: id, Config }: Container,
+  { image }: Planned<ContainerSettings>,
+): string {
   if (typeof image !== "string") return Config.Image;
   const candidates = imagesNamed(facts, image);
   if (candidates.some(({ Id }) => Id === id)) return image;
@@ -118,14 +135,14 @@ const setByEngines = /^(?:PATH|HOME|HOSTNAME|TERM|container|(?:https?|ftp|no)_pr
 function inferredRecord(
   { Config, HostConfig, Mounts }: Container,
   image: NonNullable<Image["Config"]>,
-  object: PlainObject,
+  settings: Planned<ContainerSettings>,
 ): CreationRecord {
   const command = Config.Cmd ?? [];
   const mode = HostConfig.NetworkMode;
   return {
     command:
-      stringsOf(object.command).length === 0 && isDeepStrictEqual(command, image.Cmd ?? []) ? [] : command,
-    user: !object.user && Config.User === image.User ? [] : [Config.User ?? ""],
+      stringsOf(settings.command).length === 0 && isDeepStrictEqual(command, image.Cmd ?? []) ? [] : command,
+    user: !settings.user && Config.User === image.User ? [] : [Config.User ?? ""],
     ports: Object.entries(HostConfig.PortBindings ?? {}).flatMap(([port, bindings]) =>
       (bindings ?? []).flatMap(({ HostIp, HostPort }) =>
         singlePorts(`${HostIp.includes(":") ? `[${HostIp}]` : HostIp || "0.0.0.0"}:${HostPort}:${port}`),

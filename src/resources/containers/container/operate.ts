@@ -1,30 +1,34 @@
 /**
  * @module Decides whether a container is created anew, started, stopped, or left alone.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { script } from "../../../host/shell/script.ts";
 import { topName } from "../../../revision/comparison.ts";
 import type { Changing } from "../../../revision/decide.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { unmetSettings } from "../../framework/observed-settings.ts";
+import { unmetBy } from "../../framework/compare-settings.ts";
 import { obstacle, unknownNames } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import type { ApplyRequest, DeleteRequest } from "../../framework/step-definition.ts";
 import { textOf } from "../../framework/text/text-file.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
 import { checkBindSources, containerPaths } from "./bind-sources.ts";
 import { engineOperation, sameEntries } from "./engine.ts";
 import type { ContainerFacts } from "./facts.ts";
-import { definitionOf, imagesNamed, isRunning, notShown, secretsOf, variablesOf } from "./observe.ts";
+import { imagesNamed, isRunning, notShown, readDefinition, secretsOf, variablesOf } from "./observe.ts";
 import { removeQuadlet, renderQuadlet, restartQuadlet, stopQuadlet, writeQuadlet } from "./quadlet.ts";
-import { containerSchema, definition, isNetworkMode } from "./schema.ts";
+import type { ContainerSpec } from "./record.ts";
+import { type ContainerSettings, containerSettings, definition, isNetworkMode } from "./schema.ts";
 import { remove, replace, start, statusLegend, stop } from "./scripts.ts";
 
 const crlfAdvice =
   'Podman changes CR LF to LF in a variable that it gets as an argument. Write replace(VALUE, "\\r\\n", "\\n"), or move the variable to secret_environment.';
 
-export function obstacles(
-  want: PlainObject,
+/** Returns the reasons why the host cannot run the container. */
+export function findObstacles(
+  planned: Planned<ContainerSettings>,
   { engine, quadlet, host = [] }: ContainerFacts,
 ): readonly Diagnostic[] {
   const reported = (word: string) =>
@@ -40,7 +44,7 @@ export function obstacles(
     ...(quadlet && noQuadlet
       ? [obstacle("quadlet", "quadlet-unavailable", "Container cannot be a quadlet", noQuadlet)]
       : []),
-    ...(engine === "podman" && entriesOf(want.environment).some(([, value]) => value.includes("\r\n"))
+    ...(engine === "podman" && entriesOf(planned.environment).some(([, value]) => value.includes("\r\n"))
       ? [
           obstacle(
             "environment",
@@ -53,7 +57,7 @@ export function obstacles(
     ...unknownNames(
       "networks",
       "network",
-      stringsOf(want.networks).filter((name) => !isNetworkMode(name)),
+      stringsOf(planned.networks).filter((name) => !isNetworkMode(name)),
       ["bridge", ...reported("network")],
     ),
     // Docker would make an empty directory of a missing file.
@@ -62,80 +66,83 @@ export function obstacles(
 }
 
 /** Whether there is a container, and it was created from something else than is wanted. */
-export function isOutdated(want: PlainObject, facts: ContainerFacts): boolean {
+export function isOutdated(planned: Planned<ContainerSettings>, facts: ContainerFacts): boolean {
   const { container, quadlet } = facts;
   if (container === undefined) return false;
   const variables = variablesOf(container);
   const hasSecrets = quadlet
-    ? entriesOf(want.secret_environment).every(([name, value]) => variables.get(name) === value)
-    : sameEntries(secretsOf(container), want.secret_environment!);
-  return !hasSecrets || unmetSettings(containerSchema, want, definitionOf(facts, want)).length > 0;
+    ? entriesOf(planned.secret_environment).every(([name, value]) => variables.get(name) === value)
+    : sameEntries(secretsOf(container), planned.secret_environment);
+  return !hasSecrets || unmetBy(containerSettings, planned, readDefinition(facts, planned)).length > 0;
 }
 
-export function operate(
-  want: PlainObject,
-  facts: ContainerFacts,
-  prior?: PlainObject,
-  changing?: Changing,
-): readonly Operation[] {
-  const name = String(want.name);
+/** Returns the operations that create, replace, start or stop the container. */
+export function applyContainer({
+  desired,
+  facts,
+  prior,
+  changing,
+  isSet,
+}: ApplyRequest<ContainerSettings, ContainerFacts>): readonly Operation[] {
+  const spec = { ...desired, isUserSet: isSet("user") };
+  const { name, running } = spec;
   const mustRenew =
-    isOutdated(want, facts) || (prior !== undefined && !isDeepStrictEqual(prior.triggers, want.triggers));
-  if (facts.quadlet) return operateQuadlet(want, facts, mustRenew, changing);
+    isOutdated(spec, facts) || (prior !== undefined && !isDeepStrictEqual(prior.triggers, spec.triggers));
+  if (facts.quadlet) return operateQuadlet(spec, facts, mustRenew, changing);
   if (prior?.quadlet === true)
-    return [...prepare(want, facts), removeQuadlet(name), create(want, { ...facts, container: undefined })];
-  if (facts.container === undefined || mustRenew) return [...prepare(want, facts), create(want, facts)];
-  const running = want.running !== false;
-  if (isRunning(facts, want) === running) return [];
+    return [...prepare(spec, facts), removeQuadlet(name), create(spec, { ...facts, container: undefined })];
+  if (facts.container === undefined || mustRenew) return [...prepare(spec, facts), create(spec, facts)];
+  if (isRunning(facts, spec) === running) return [];
   return running
-    ? [...checkVolumes(want), engineOperation("start the container", start(facts, name), statusLegend)]
+    ? [...checkVolumes(spec), engineOperation("start the container", start(facts, name), statusLegend)]
     : [engineOperation("stop the container", stop(facts, name))];
 }
 
-const checkVolumes = (want: PlainObject): readonly Operation[] =>
-  checkBindSources(want, containerPaths(want));
+const checkVolumes = (spec: ContainerSpec): readonly Operation[] =>
+  checkBindSources(spec, containerPaths(spec));
 
-const prepare = (want: PlainObject, facts: ContainerFacts): readonly Operation[] => [
-  ...checkVolumes(want),
-  ...pull(want, facts),
+const prepare = (spec: ContainerSpec, facts: ContainerFacts): readonly Operation[] => [
+  ...checkVolumes(spec),
+  ...pull(spec, facts),
 ];
 
-const pull = ({ image }: PlainObject, facts: ContainerFacts): readonly Operation[] =>
-  imagesNamed(facts, String(image)).length > 0
+const pull = ({ image }: ContainerSpec, facts: ContainerFacts): readonly Operation[] =>
+  imagesNamed(facts, image).length > 0
     ? []
-    : [engineOperation("pull the image", script`${facts.engine} pull -q ${String(image)}`)];
+    : [engineOperation("pull the image", script`${facts.engine} pull -q ${image}`)];
 
 /** Where somebody else owns the environment, the values that no plan shows are carried over. */
-function create(want: PlainObject, facts: ContainerFacts): Operation {
+function create(spec: ContainerSpec, facts: ContainerFacts): Operation {
   const present = facts.container && variablesOf(facts.container);
-  const variables = entriesOf(want.environment).map(([name, value]) => [
+  const variables = entriesOf(spec.environment).map(([name, value]) => [
     name,
-    value === notShown ? present?.get(name) : value,
+    value === notShown ? (present?.get(name) ?? null) : value,
   ]);
-  const settings = { ...want, environment: Object.fromEntries(variables) };
+  const settings = { ...spec, environment: Object.fromEntries(variables) };
   return {
     ...engineOperation("create the container", replace(settings, facts), statusLegend),
-    work: `container ${want.name}`,
+    work: `container ${spec.name}`,
   };
 }
 
 function operateQuadlet(
-  want: PlainObject,
+  spec: ContainerSpec,
   facts: ContainerFacts,
   mustRenew: boolean,
   changing?: Changing,
 ): readonly Operation[] {
   const files = facts.quadlet!;
-  const isEdited = changing?.changes.some(({ path }) => definition.includes(topName(path))) ?? true;
+  const isEdited =
+    changing?.changes.some(({ path }) => definition.some((name) => name === topName(path))) ?? true;
   // Without a planned text, the drift block leaves the file to the host until the step is edited.
   const text =
-    want.rendered ??
-    (isEdited || files.unit.content === undefined ? renderQuadlet(want) : textOf(files.unit));
-  const writes = writeQuadlet(want, files, String(text));
-  const [name, running] = [String(want.name), want.running !== false];
-  if (writes.length === 0 && !mustRenew && isRunning(facts, want) === running) return [];
+    spec.rendered ??
+    (isEdited || files.unit.content === undefined ? renderQuadlet(spec) : textOf(files.unit));
+  const writes = writeQuadlet(spec, files, text);
+  const { name, running } = spec;
+  if (writes.length === 0 && !mustRenew && isRunning(facts, spec) === running) return [];
   return [
-    ...prepare(want, facts),
+    ...prepare(spec, facts),
     ...writes,
     running
       ? engineOperation(
@@ -147,7 +154,10 @@ function operateQuadlet(
   ];
 }
 
-export function removeContainer({ name }: PlainObject, facts: ContainerFacts): readonly Operation[] {
-  if (facts.quadlet) return [removeQuadlet(String(name))];
-  return facts.container ? [engineOperation("remove the container", remove(facts, String(name)))] : [];
+export function removeContainer({
+  prior: { name },
+  facts,
+}: DeleteRequest<ContainerSettings, ContainerFacts>): readonly Operation[] {
+  if (facts.quadlet) return [removeQuadlet(name)];
+  return facts.container ? [engineOperation("remove the container", remove(facts, name))] : [];
 }

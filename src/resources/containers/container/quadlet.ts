@@ -3,16 +3,15 @@
  */
 
 import { type Script, script } from "../../../host/shell/script.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import { planRendered } from "../../framework/text/rendered.ts";
+import type { ModifyRequest } from "../../framework/step-definition.ts";
+import { planRenderedText } from "../../framework/text/rendered.ts";
 import { writeText } from "../../framework/text/write.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
 import { assignments, engineOperation } from "./engine.ts";
 import { type ContainerFacts, quadletPaths } from "./facts.ts";
-import { recordLabel } from "./record.ts";
-import { definition } from "./schema.ts";
+import { type ContainerSpec, recordLabel } from "./record.ts";
+import { type ContainerSettings, containerSettings, definition } from "./schema.ts";
 
 /** Everything ends up in ExecStart, where systemd would expand specifiers and variables. */
 const unexpanded = (text: string): string => text.replace(/[%$]/g, "$&$&");
@@ -20,12 +19,15 @@ const unexpanded = (text: string): string => text.replace(/[%$]/g, "$&$&");
 /** JSON's escapes are among those of systemd.syntax(7). */
 const word = (text: string): string => (/^[\w@+=:,./-]+$/.test(text) ? text : JSON.stringify(text));
 
-export function renderQuadlet(settings: PlainObject): string {
+/** Returns the text of the unit, which contains no secrets. */
+export function renderQuadlet(
+  settings: Pick<ContainerSpec, "name" | (typeof definition)[number] | "isUserSet">,
+): string {
   const { name, image, user, restart } = settings;
   const each = (key: string, values: readonly string[]) =>
     values.map((value) => `${key}=${unexpanded(value)}`);
   const startsAtBoot = restart === "always" || restart === "unless-stopped";
-  const command = stringsOf(settings.command).map(word).join(" ");
+  const command = settings.command.map(word).join(" ");
   return [
     "# Managed by Conn3x.",
     "[Container]",
@@ -34,37 +36,42 @@ export function renderQuadlet(settings: PlainObject): string {
     ...each("Exec", command === "" ? [] : [command]),
     ...each("Environment", assignments(settings.environment).map(word)),
     `EnvironmentFile=${quadletPaths(name).secrets}`,
-    ...each("PublishPort", stringsOf(settings.ports)),
-    ...each("Volume", stringsOf(settings.volumes)),
-    ...each("Network", stringsOf(settings.networks)),
+    ...each("PublishPort", settings.ports),
+    ...each("Volume", settings.volumes),
+    ...each("Network", settings.networks),
     ...each(
       "Label",
       [...assignments(settings.labels), recordLabel({ ...settings, secret_environment: null })].map(word),
     ),
-    ...each("PodmanArgs", [...(user ? [`--user=${user}`] : []), ...stringsOf(settings.options)].map(word)),
+    ...each("PodmanArgs", [...(user ? [`--user=${user}`] : []), ...settings.options].map(word)),
     "",
     "[Service]",
-    `Restart=${startsAtBoot ? "always" : (restart ?? "no")}`,
+    `Restart=${startsAtBoot ? "always" : restart}`,
     ...(startsAtBoot ? ["", "[Install]", "WantedBy=multi-user.target"] : []),
     "",
   ].join("\n");
 }
 
-export function planQuadlet(diff: ResourceDiff): void {
+/** Plans the attribute `rendered`. */
+export function planQuadlet({ diff }: ModifyRequest<ContainerSettings>): void {
   if (!diff.isKnown("quadlet")) diff.setNewComputed("rendered");
   else if (diff.get("quadlet") === true)
-    planRendered(diff, { from: ["name", ...definition], render: renderQuadlet });
+    planRenderedText(diff, {
+      settings: containerSettings,
+      from: ["name", ...definition],
+      render: (settings) => renderQuadlet({ ...settings, isUserSet: diff.get("user") !== null }),
+    });
   else diff.setNew("rendered", null);
 }
 
 /** @param text of the unit */
 export function writeQuadlet(
-  want: PlainObject,
+  desired: Desired<ContainerSettings>,
   files: NonNullable<ContainerFacts["quadlet"]>,
   text: string,
 ): readonly Operation[] {
-  const paths = quadletPaths(want.name);
-  const secrets = assignments(want.secret_environment)
+  const paths = quadletPaths(desired.name);
+  const secrets = assignments(desired.secret_environment)
     .map((line) => `${line}\n`)
     .join("");
   return [

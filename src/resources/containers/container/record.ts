@@ -5,9 +5,11 @@
  * which is which makes other tools create containers anew on every run. These settings cannot change during a container's life,
  * so a record made at its creation stays true. Values of variables are not in it.
  */
-import type { PlainObject } from "../../../values/plain.ts";
+
 import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
 import type { Container } from "./facts.ts";
+import type { ContainerSettings } from "./schema.ts";
 
 const label = "conn3x.created-from";
 
@@ -26,17 +28,19 @@ const lists = [
 /** The settings that a container was created with, each as a list: a map as its keys, `user` as one element or none. */
 export type CreationRecord = Readonly<Record<(typeof lists)[number], readonly string[]>>;
 
-/** `KEY=VALUE` for `--label`; encoded, since Podman 4 splits values at commas and quotes. */
-export function recordLabel(want: PlainObject): string {
-  const record = lists
-    .map(
-      (name) =>
-        [
-          name,
-          [...stringsOf([want[name] ?? null].flat()), ...entriesOf(want[name]).map(([key]) => key)],
-        ] as const,
-    )
-    .filter(([, words]) => words.length > 0);
+/** Tells `user = ""` from an unset `user`. The label differs between them, and a changed label would restart a quadlet. */
+export type UserExplicitness = { readonly isUserSet: boolean };
+
+/** The settings of a container that is being created. */
+export type ContainerSpec = Desired<ContainerSettings> & UserExplicitness;
+
+/** Returns `KEY=VALUE` for `--label`. The value is encoded because Podman 4 splits values at commas and quotes. */
+export function recordLabel(spec: Pick<ContainerSpec, (typeof lists)[number] | "isUserSet">): string {
+  const words = (name: (typeof lists)[number]): readonly string[] => {
+    if (name === "user") return spec.isUserSet ? [spec.user] : [];
+    return [...stringsOf(spec[name]), ...entriesOf(spec[name]).map(([key]) => key)];
+  };
+  const record = lists.map((name) => [name, words(name)] as const).filter(([, list]) => list.length > 0);
   return `${label}=${Buffer.from(JSON.stringify(Object.fromEntries(record))).toString("base64url")}`;
 }
 

@@ -4,27 +4,27 @@
  */
 
 import { lines, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { ownableSettings } from "../../../values/schema/attribute-flags.ts";
-import { type ResourceSchema, stringMap } from "../../../values/schema/schema.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { nameId } from "../../framework/name-id.ts";
-import { observedSettings, unmetSettings } from "../../framework/observed-settings.ts";
+import { stringMap } from "../../../values/schema/schema.ts";
+import { observedValues, unmetBy } from "../../framework/compare-settings.ts";
 import { lastingObstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
+import type { CommandAnswer, Operation, Question } from "../../framework/operation.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
-import type { FactQuery, FollowUpQuery } from "../../framework/reading.ts";
+import type { FactQuery, Look } from "../../framework/reading.ts";
+import type { Explicitness, Problems } from "../../framework/step-definition.ts";
+import type { Desired, Planned, SettingDeclarations, SomeValues } from "../../framework/typed-settings.ts";
 import { checkBindSources, volumePaths } from "./bind-sources.ts";
 import {
   assignments,
   badKeys,
   type EngineSubject,
+  engineObjectId,
+  engineObjectImport,
   engineOperation,
+  type engineSettings,
   engineSubject,
-  guardedByEngine,
-  importByName,
   inspections,
   listed,
+  reportEngineFailure,
   sameEntries,
 } from "./engine.ts";
 
@@ -33,6 +33,7 @@ const someEntries = (describe: string) =>
   stringMap({
     optional: true,
     observed: true,
+    inheritsHostValue: true,
     describe: `${describe} Entries that are not named are not compared.`,
     equivalent: sameEntries,
     check: badKeys,
@@ -44,85 +45,136 @@ export const driverSettings = (example: string) => ({
   labels: someEntries("Its labels."),
 });
 
-export interface RecreatedFacts {
+type CommonSettings = typeof engineSettings & ReturnType<typeof driverSettings>;
+
+/** The observed settings of a network or volume with the declarations `S`. */
+export type InspectedValues<S> = SomeValues<S> & Pick<SomeValues<CommonSettings>, "options" | "labels">;
+
+export interface RecreatedFacts<S> {
   readonly engine: string;
-  /** Its observed settings; undefined where it does not exist. */
-  readonly settings: PlainObject | undefined;
-  /** Why it must not be removed; asked only where it would be. */
+  /** The observed settings, or undefined if the object does not exist. */
+  readonly settings: InspectedValues<S> | undefined;
+  /** The reasons not to remove the object. They are only queried if a change would remove it. */
   readonly objections?: readonly string[];
 }
 
-/** `I` is what `inspect` prints of one. */
-interface Recreated<I> {
+/** The differences between networks and volumes. `I` is the output of `inspect` for one object. */
+interface RecreatedKind<S, I> {
   readonly noun: "network" | "volume";
-  readonly schema: ResourceSchema;
-  readonly settingsOf: (inspected: I) => PlainObject;
-  /** Further arguments of the engine's `create` command, besides driver, options and labels. */
-  readonly flags?: (want: PlainObject) => readonly string[];
-  /** Prints a line for each reason to keep it, besides containers that use it. */
+  readonly settings: S;
+  readonly parse: (inspected: I) => InspectedValues<NoInfer<S>>;
+  /** Returns the arguments of the engine's `create` command, except for options and labels. */
+  readonly flags: (
+    request: { readonly desired: Desired<NoInfer<S>> } & Explicitness<NoInfer<S>>,
+  ) => readonly string[];
+  /** Returns a script that prints a line for each reason to keep the object, other than containers that use it. */
   readonly objections?: (engine: string, name: string) => Script;
 }
 
-type Parts = Omit<StepKind<RecreatedFacts, EngineSubject>, "role" | "name" | "type">;
+/** Returns the members of the definition that networks and volumes share. */
+export function recreatedHooks<S extends SettingDeclarations, I>(kind: RecreatedKind<S, I>) {
+  type Facts = RecreatedFacts<S>;
+  type AnyPhase = (Planned<S> | Desired<S>) & Planned<CommonSettings>;
+  const { noun, settings: declarations, objections } = kind;
+  const findUnmet = (settings: AnyPhase, facts: Facts) =>
+    unmetBy<S>(declarations, settings, comparedValues(settings, facts));
+  const remove = (name: string, { engine, settings }: Facts): readonly Operation[] =>
+    settings ? [engineOperation(`remove the ${noun}`, script`${engine} ${noun} rm ${name} >/dev/null`)] : [];
 
-export function recreatedKind<I>(kind: Recreated<I>): Parts {
-  const { noun, schema } = kind;
-  const differing = (facts: RecreatedFacts, want: PlainObject) =>
-    unmetSettings(schema, want, compared(facts, want));
-  const remove = ({ name }: PlainObject, { engine, settings }: RecreatedFacts) =>
-    settings
-      ? [engineOperation(`remove the ${noun}`, script`${engine} ${noun} rm ${String(name)} >/dev/null`)]
-      : [];
+  function queryObjections({
+    settings,
+    facts,
+    purpose,
+  }: {
+    settings: AnyPhase;
+    facts: Facts;
+    purpose: Look;
+  }): Question | undefined {
+    if (purpose === "refresh" || findUnmet(settings, facts).length === 0) return undefined;
+    const { engine } = facts;
+    const { name }: Planned<CommonSettings> = settings;
+    const users = script`${engine} ps -a --filter ${`${noun}=${name}`} --format 'the container {{.Names}} uses it' || exit`;
+    return { ask: "script", script: lines([users, ...(objections ? [objections(engine, name)] : [])]) };
+  }
+
+  function checkRemovable({ planned, facts }: { planned: AnyPhase; facts: Facts }): Problems {
+    const [setting] = findUnmet(planned, facts);
+    if (setting === undefined || !facts.objections?.length) return [];
+    const detail = `A change of ${setting} takes a new ${noun}, but ${facts.objections.join(", and ")}. Add a step for one with another name, and move to that.`;
+    return [
+      lastingObstacle(
+        setting,
+        "in-place-update-unsupported",
+        `The ${noun} cannot be changed in place`,
+        detail,
+      ),
+    ];
+  }
+
+  function recreate(
+    request: { desired: Desired<S> & Desired<CommonSettings>; facts: Facts } & Explicitness<S>,
+  ): readonly Operation[] {
+    const { facts } = request;
+    if (facts.settings && findUnmet(request.desired, facts).length === 0) return [];
+    const desired: Desired<CommonSettings> = request.desired;
+    return [
+      ...checkBindSources(desired, volumePaths(desired.options)),
+      ...remove(desired.name, facts),
+      create(noun, facts.engine, desired, kind.flags(request)),
+    ];
+  }
+
   return {
-    schema,
-    id: nameId,
-    importForm: "NAME or ENGINE/NAME",
-    imported: importByName,
-    facts: factsOf(kind),
-    closer: objectionsOf(kind),
-    isOurs: ({ settings }) => settings !== undefined,
-    observe: (facts, object) =>
-      observedSettings(schema, object, { engine: facts.engine, ...compared(facts, object) }),
-    besides: (facts, want) =>
-      differing(facts, want).length > 0 && !facts.objections?.length
-        ? { text: [`removes the ${noun} and creates it again`], removes: [] }
-        : undefined,
-    asFound: ownableSettings(schema),
-    ...guardedByEngine<RecreatedFacts>({
-      noun,
-      obstacles(want, facts) {
-        const [setting] = differing(facts, want);
-        if (setting === undefined || !facts.objections?.length) return [];
-        const detail = `A change of ${setting} takes a new ${noun}, but ${facts.objections.join(", and ")}. Add a step for one with another name, and move to that.`;
-        return [
-          lastingObstacle(
-            setting,
-            "in-place-update-unsupported",
-            `The ${noun} cannot be changed in place`,
-            detail,
-          ),
-        ];
+    settings: declarations,
+    occupies: { id: engineObjectId },
+    read: {
+      query: buildQuery(kind),
+      followUp: {
+        ask: queryObjections,
+        parse: ({ response, facts }: { response: CommandAnswer; facts: Facts }): Facts => ({
+          ...facts,
+          objections: listed(response),
+        }),
       },
-      operate: (want, facts) =>
-        facts.settings && differing(facts, want).length === 0
-          ? []
-          : [...checkBindSources(want, volumePaths(want)), ...remove(want, facts), create(kind, want, facts)],
-      remove,
-    }),
+      exists: ({ facts }: { facts: Facts }) => facts.settings !== undefined,
+      values: ({ settings, facts }: { settings: AnyPhase; facts: Facts }) =>
+        observedValues<S>(declarations, settings, {
+          engine: facts.engine,
+          ...comparedValues(settings, facts),
+        }),
+      onFailure: reportEngineFailure(noun),
+    },
+    preconditions: checkRemovable,
+    plan: {
+      sideEffects: ({ planned, facts }: { planned: AnyPhase; facts: Facts }) =>
+        findUnmet(planned, facts).length > 0 && !facts.objections?.length
+          ? { text: [`removes the ${noun} and creates it again`] }
+          : undefined,
+    },
+    apply: recreate,
+    delete: ({ prior, facts }: { prior: { readonly name: string }; facts: Facts }) =>
+      remove(prior.name, facts),
+    import: engineObjectImport,
   };
 }
 
-function compared({ settings }: RecreatedFacts, want: PlainObject): PlainObject {
-  const named = (map: string) => {
-    const keys = new Map(entriesOf(want[map]));
-    return Object.fromEntries(entriesOf(settings?.[map]).filter(([key]) => keys.has(key)));
+/** Returns the observed settings without the options and labels that the step does not name. */
+function comparedValues<S>(
+  settings: Planned<CommonSettings>,
+  { settings: found }: RecreatedFacts<S>,
+): SomeValues<S> {
+  const named = (map: "options" | "labels") => {
+    const keys = new Map(entriesOf(settings[map]));
+    return Object.fromEntries(entriesOf(found?.[map]).filter(([key]) => keys.has(key)));
   };
-  return settings ? { ...settings, options: named("options"), labels: named("labels") } : {};
+  return found ? { ...found, options: named("options"), labels: named("labels") } : {};
 }
 
-function factsOf<I>({ noun, settingsOf }: Recreated<I>): FactQuery<RecreatedFacts, EngineSubject> {
+function buildQuery<S, I>(
+  kind: RecreatedKind<S, I>,
+): FactQuery<RecreatedFacts<S>, EngineSubject, Planned<typeof engineSettings>> {
   const { ask, parse } = inspections(
-    (subjects) => script`c3x_inspect ${noun} ${subjects.map(({ name }) => name)}`,
+    (subjects) => script`c3x_inspect ${kind.noun} ${subjects.map(({ name }) => name)}`,
   );
   return {
     subject: engineSubject,
@@ -132,31 +184,24 @@ function factsOf<I>({ noun, settingsOf }: Recreated<I>): FactQuery<RecreatedFact
     parse: (stdout, subjects) =>
       parse(stdout, subjects).map(({ engine, byName }, i) => {
         const inspected = byName.get(subjects[i]!.name) as I | undefined;
-        return { state: "present", facts: { engine, settings: inspected && settingsOf(inspected) } };
+        return { state: "present", facts: { engine, settings: inspected && kind.parse(inspected) } };
       }),
   };
 }
 
-const objectionsOf = <I>({ noun, schema, objections }: Recreated<I>): FollowUpQuery<RecreatedFacts> => ({
-  ask(facts, want, look) {
-    if (look === "refresh" || unmetSettings(schema, want, compared(facts, want)).length === 0)
-      return undefined;
-    const [engine, name] = [facts.engine, String(want.name)];
-    const users = script`${engine} ps -a --filter ${`${noun}=${name}`} --format 'the container {{.Names}} uses it' || exit`;
-    return { ask: "script", script: lines([users, ...(objections ? [objections(engine, name)] : [])]) };
-  },
-  parse: (answer, facts) => ({ ...facts, objections: listed(answer) }),
-});
-
-function create<I>({ noun, flags }: Recreated<I>, want: PlainObject, { engine }: RecreatedFacts): Operation {
-  const words = [...(want.driver === null ? [] : [`--driver=${want.driver}`]), ...(flags?.(want) ?? [])];
+function create(
+  noun: string,
+  engine: string,
+  { name, options, labels }: Desired<CommonSettings>,
+  flags: readonly string[],
+): Operation {
   const command = script`${engine} ${noun} create`;
   return engineOperation(
     `create the ${noun}`,
     script`set --
-${appendOptions(command, "--opt", assignments(want.options))}
-${appendOptions(command, "--label", assignments(want.labels))}
-${command} "$@" ${words} ${String(want.name)}`,
+${appendOptions(command, "--opt", assignments(options))}
+${appendOptions(command, "--label", assignments(labels))}
+${command} "$@" ${flags} ${name}`,
   );
 }
 

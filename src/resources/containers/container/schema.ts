@@ -2,13 +2,12 @@
  * @module Settings of `conn3x_container`.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { bool, oneOf, string, stringList, stringMap } from "../../../values/schema/schema.ts";
 import { allOf } from "../../framework/checks.ts";
 import { obstacle } from "../../framework/obstacles.ts";
 import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
+import type { Problems, ValidateRequest } from "../../framework/step-definition.ts";
 import { sameSet } from "../../framework/string-sets.ts";
 import { renderedText } from "../../framework/text/rendered.ts";
 import { stepTriggers } from "../../framework/triggers.ts";
@@ -29,7 +28,7 @@ export const definition = [
   "user",
   "restart",
   "options",
-];
+] as const;
 
 /** Options that would work against a setting. */
 const reserved = /^--(name|env|publish|volume|net|network|label|user|restart|rm|detach)(?:=|$)/;
@@ -42,116 +41,123 @@ function badOption(option: string): string | undefined {
     : undefined;
 }
 
-const list = { optional: true, observed: true, standard: [] } as const;
-const map = { optional: true, observed: true, standard: {}, equivalent: sameEntries } as const;
+/** The type is not narrower because an engine may report other policies. */
+const restartPolicies: readonly string[] = ["no", "on-failure", "always", "unless-stopped"];
 
-export const containerSchema = hostResource(
-  "A container of Podman or Docker. Any change but of `running` creates it anew, with the same volumes; if the new one does not start, the old one is put back (not with `quadlet`). Imported as `[ENGINE/]NAME`, like networks and volumes.",
-  {
-    ...engineSettings,
-    image: string({
-      required: true,
-      observed: true,
-      describe:
-        "Its image, pulled if the host lacks it. A tag that names another image on the host by now is drift; registries are not asked.",
-      check: badImage,
-    }),
-    command: stringList({ ...list, describe: "Program and arguments. Default: the image's." }),
-    environment: stringMap({
-      ...map,
-      describe:
-        "Variables in addition to those of the image. A multi-line value is an argument of the engine, which other users of the host can see: put secrets into `secret_environment`.",
-      check: badKeys,
-    }),
-    secret_environment: stringMap({
-      optional: true,
-      sensitive: true,
-      writeOnly: "secret_intact",
-      describe:
-        "As `environment`, but in no plan, state, unit or argument list. May be ephemeral. A multi-line value passes through the engine's own environment, and so cannot have a name that the engine reads, such as `PATH`, `LD_*` or `DOCKER_*`.",
-      check: allOf(badKeys, checkMultilineSecrets),
-    }),
-    ports: stringList({
-      ...list,
-      describe:
-        "Published ports: `8080:80`, `127.0.0.1:53:53/udp`. Without an address they are open to the network, past ufw's rules.",
-      equivalent: (a, b) => sameSet(a.flatMap(singlePorts), b.flatMap(singlePorts)),
-      check: (ports, show) => ports.map((port) => badPort(port, show)).find(Boolean),
-    }),
-    volumes: stringList({
-      ...list,
-      describe:
-        "Mounts: `VOLUME:/path` or `/host/path:/path`, with options such as `:ro`. A path on the host must exist.",
-      equivalent: (a, b) => sameSet(a.map(plainVolume), b.map(plainVolume)),
-      check: (volumes, show) => volumes.map((volume) => badVolume(volume, show)).find(Boolean),
-    }),
-    networks: stringList({
-      ...list,
-      describe:
-        "Its networks; or one of `host`, `none` and `container:NAME`. Default: the engine's own network.",
-      equivalent: sameSet,
-      check: (names) =>
-        names.every((name) => /^(?:container:)?[A-Za-z0-9][\w.-]*$/.test(name))
-          ? undefined
-          : "must be names of networks",
-    }),
-    labels: stringMap({ ...map, describe: "Labels in addition to those of the image.", check: badKeys }),
-    user: string({
-      optional: true,
-      observed: true,
-      standard: "",
-      describe: "`USER[:GROUP]` inside of it. Default: the image's.",
-    }),
-    restart: oneOf(["no", "on-failure", "always", "unless-stopped"], {
-      optional: true,
-      observed: true,
-      standard: "no",
-      describe:
-        "`no` (default), `on-failure`, `always` or `unless-stopped`. The last two also start it at boot; Podman does that with `quadlet`, or for `always` with `podman-restart.service` enabled.",
-    }),
-    options: stringList({
-      ...list,
-      describe: 'Any further options of the engine\'s `create`: `["--memory=512m", "--read-only"]`.',
-      check: (options) => options.map(badOption).find(Boolean),
-    }),
-    allow_replaceable_paths: allowReplaceablePaths,
-    running: bool({
-      optional: true,
-      observed: true,
-      standard: true,
-      describe: "Whether it runs. Default true: it must still run a second after its start.",
-    }),
-    triggers: {
-      ...stepTriggers,
-      describe:
-        "The container is created anew when one of these values changes. `{ config = step.config.revision }` does so with a file that it mounts.",
-    },
-    quadlet: bool({
-      optional: true,
-      standard: false,
-      describe:
-        "Whether systemd runs it, as `NAME.service`, from `/etc/containers/systemd/NAME.container`. Needs root and Podman 4.4. Only named volumes outlast its restarts. Default false.",
-    }),
-    rendered: { ...renderedText(definition), describe: "The text of the quadlet; null without one." },
-    secret_intact: bool({
-      computed: true,
-      observed: true,
-      follows: ["secret_environment"],
-      describe: "Whether it still has the `secret_environment` that was set. Null without one.",
-    }),
-    on_remove: onRemove,
+const list = { optional: true, observed: true, inheritsHostValue: true, standard: [] } as const;
+const map = {
+  optional: true,
+  observed: true,
+  inheritsHostValue: true,
+  standard: {},
+  equivalent: sameEntries,
+} as const;
+
+export type ContainerSettings = typeof containerSettings;
+
+export const containerSettings = {
+  ...engineSettings,
+  image: string({
+    required: true,
+    observed: true,
+    inheritsHostValue: true,
+    describe:
+      "Its image, pulled if the host lacks it. A tag that names another image on the host by now is drift; registries are not asked.",
+    check: badImage,
+  }),
+  command: stringList({ ...list, describe: "Program and arguments. Default: the image's." }),
+  environment: stringMap({
+    ...map,
+    describe:
+      "Variables in addition to those of the image. A multi-line value is an argument of the engine, which other users of the host can see: put secrets into `secret_environment`.",
+    check: badKeys,
+  }),
+  secret_environment: stringMap({
+    optional: true,
+    sensitive: true,
+    inheritsHostValue: true,
+    writeOnly: "secret_intact",
+    describe:
+      "As `environment`, but in no plan, state, unit or argument list. May be ephemeral. A multi-line value passes through the engine's own environment, and so cannot have a name that the engine reads, such as `PATH`, `LD_*` or `DOCKER_*`.",
+    check: allOf(badKeys, checkMultilineSecrets),
+  }),
+  ports: stringList({
+    ...list,
+    describe:
+      "Published ports: `8080:80`, `127.0.0.1:53:53/udp`. Without an address they are open to the network, past ufw's rules.",
+    equivalent: (a, b) => sameSet(a.flatMap(singlePorts), b.flatMap(singlePorts)),
+    check: (ports, show) => ports.map((port) => badPort(port, show)).find(Boolean),
+  }),
+  volumes: stringList({
+    ...list,
+    describe:
+      "Mounts: `VOLUME:/path` or `/host/path:/path`, with options such as `:ro`. A path on the host must exist.",
+    equivalent: (a, b) => sameSet(a.map(plainVolume), b.map(plainVolume)),
+    check: (volumes, show) => volumes.map((volume) => badVolume(volume, show)).find(Boolean),
+  }),
+  networks: stringList({
+    ...list,
+    describe:
+      "Its networks; or one of `host`, `none` and `container:NAME`. Default: the engine's own network.",
+    equivalent: sameSet,
+    check: (names) =>
+      names.every((name) => /^(?:container:)?[A-Za-z0-9][\w.-]*$/.test(name))
+        ? undefined
+        : "must be names of networks",
+  }),
+  labels: stringMap({ ...map, describe: "Labels in addition to those of the image.", check: badKeys }),
+  user: string({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    standard: "",
+    describe: "`USER[:GROUP]` inside of it. Default: the image's.",
+  }),
+  restart: oneOf(restartPolicies, {
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    standard: "no",
+    describe:
+      "`no` (default), `on-failure`, `always` or `unless-stopped`. The last two also start it at boot; Podman does that with `quadlet`, or for `always` with `podman-restart.service` enabled.",
+  }),
+  options: stringList({
+    ...list,
+    describe: 'Any further options of the engine\'s `create`: `["--memory=512m", "--read-only"]`.',
+    check: (options) => options.map(badOption).find(Boolean),
+  }),
+  allow_replaceable_paths: allowReplaceablePaths,
+  running: bool({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    standard: true,
+    describe: "Whether it runs. Default true: it must still run a second after its start.",
+  }),
+  triggers: {
+    ...stepTriggers,
+    describe:
+      "The container is created anew when one of these values changes. `{ config = step.config.revision }` does so with a file that it mounts.",
   },
-);
+  quadlet: bool({
+    optional: true,
+    standard: false,
+    describe:
+      "Whether systemd runs it, as `NAME.service`, from `/etc/containers/systemd/NAME.container`. Needs root and Podman 4.4. Only named volumes outlast its restarts. Default false.",
+  }),
+  rendered: { ...renderedText(definition), describe: "The text of the quadlet; null without one." },
+  secret_intact: bool({
+    computed: true,
+    observed: true,
+    follows: ["secret_environment"],
+    describe: "Whether it still has the `secret_environment` that was set. Null without one.",
+  }),
+  on_remove: onRemove,
+};
 
-export function checkContainer({
-  quadlet,
-  command,
-  engine,
-  environment,
-  secret_environment,
-  networks,
-  volumes,
-}: PlainObject): readonly Diagnostic[] {
+/** Checks the rules that involve several settings, and the values that a quadlet cannot express. */
+export function validateContainer({ config }: ValidateRequest<ContainerSettings>): Problems {
+  const { quadlet, command, engine, environment, secret_environment, networks, volumes } = config;
   const secrets = new Map(entriesOf(secret_environment));
   if (entriesOf(environment).some(([name]) => secrets.has(name)))
     return [

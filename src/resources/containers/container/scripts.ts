@@ -2,12 +2,10 @@
  * @module Scripts that create, start, stop and remove a container.
  */
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
 import { assignments } from "./engine.ts";
 import { type Container, type ContainerFacts, previousName } from "./facts.ts";
 import { isAnonymous } from "./observe.ts";
-import { recordLabel } from "./record.ts";
+import { type ContainerSpec, recordLabel } from "./record.ts";
 import { plainVolume } from "./spellings.ts";
 import { withVariables } from "./variables.ts";
 
@@ -48,61 +46,59 @@ export const start = (facts: ContainerFacts, name: string): Script =>
     : script`${stop(facts, name)} && ${startAndWatch(facts.engine, name)}`;
 
 /** The new container is complete before the old one stops, and the old one is kept until the new one runs. */
-export function replace(want: PlainObject, facts: ContainerFacts): Script {
+export function replace(spec: ContainerSpec, facts: ContainerFacts): Script {
   const { engine, container } = facts;
-  const name = String(want.name);
+  const { name } = spec;
   const [fresh, old] = [`${name}.conn3x-new`, previousName(name)];
   if (container === undefined && facts.previous !== undefined)
     return lines([
       script`${engine} rename ${old} ${name} || exit`,
-      replace(want, { ...facts, container: facts.previous }),
+      replace(spec, { ...facts, container: facts.previous }),
     ]);
   // One at a time: Podman 4.3 removes none of several if one is missing.
   const discard = (one: string) => script`${engine} rm -f ${one} >/dev/null 2>&1`;
-  const started = want.running === false ? raw(":") : startAndWatch(engine, name);
+  const started = spec.running ? startAndWatch(engine, name) : raw(":");
   const setAside = container ? script`${stop(facts, name)} && ${engine} rename ${name} ${old}` : raw(":");
   const restart = isActive(container) ? script`${engine} start ${name} >/dev/null` : raw(":");
   const putBack = script`${engine} rename ${old} ${name} && ${restart} && echo 'the previous container was put back' >&2`;
   return script`${discard(fresh)}; ${discard(old)}
 # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
-${create(want, facts, fresh)} && ${setAside} && ${engine} rename ${fresh} ${name} || { ${discard(fresh)}; exit 3; }
+${create(spec, facts, fresh)} && ${setAside} && ${engine} rename ${fresh} ${name} || { ${discard(fresh)}; exit 3; }
 if ${started}; then ${container ? discard(old) : raw(":")}; exit 0; else c3x_status=$?; fi
 ${discard(name)}
 ${container ? putBack : raw("")}
 exit $c3x_status`;
 }
 
-function create(want: PlainObject, { engine, container }: ContainerFacts, name: string): Script {
+function create(spec: ContainerSpec, { engine, container }: ContainerFacts, name: string): Script {
   // Docker before 25 takes one network at creation.
-  const [network, ...further] = stringsOf(want.networks);
+  const [network, ...further] = spec.networks;
   const flags = [
     `--name=${name}`,
-    `--restart=${want.restart ?? "no"}`,
-    ...[...assignments(want.labels), recordLabel(want)].map((label) => `--label=${label}`),
-    ...stringsOf(want.ports).map((port) => `--publish=${port}`),
-    ...[...stringsOf(want.volumes), ...inheritedVolumes(want, container)].map(
-      (volume) => `--volume=${volume}`,
-    ),
+    `--restart=${spec.restart}`,
+    ...[...assignments(spec.labels), recordLabel(spec)].map((label) => `--label=${label}`),
+    ...spec.ports.map((port) => `--publish=${port}`),
+    ...[...spec.volumes, ...inheritedVolumes(spec, container)].map((volume) => `--volume=${volume}`),
     ...(network === undefined ? [] : [`--network=${network}`]),
-    ...(want.user ? [`--user=${want.user}`] : []),
-    ...stringsOf(want.options),
+    ...(spec.user ? [`--user=${spec.user}`] : []),
+    ...spec.options,
   ];
   const command = (variables: readonly string[]) =>
-    script`${engine} create ${flags} ${variables} ${String(want.image)} ${stringsOf(want.command)} >/dev/null`;
+    script`${engine} create ${flags} ${variables} ${spec.image} ${spec.command} >/dev/null`;
   return script`(
-${withVariables(want, command)} || exit
+${withVariables(spec, command)} || exit
 ${lines(further.map((other) => script`${engine} network connect ${other} ${name} || exit`))}
 )`;
 }
 
 /** The old container's anonymous volumes, where nothing else is mounted now: a database keeps its data in one. */
 function inheritedVolumes(
-  { volumes, options }: PlainObject,
+  { volumes, options }: ContainerSpec,
   container: Container | undefined,
 ): readonly string[] {
   const taken = [
-    ...stringsOf(volumes).map((volume) => plainVolume(volume).split(":")[1]),
-    ...stringsOf(options)
+    ...volumes.map((volume) => plainVolume(volume).split(":")[1]),
+    ...options
       .filter((option) => /^--(?:mount|tmpfs)=/.test(option))
       .flatMap((option) => option.split(/[=,:]/)),
   ];

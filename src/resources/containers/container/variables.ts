@@ -2,9 +2,10 @@
  * @module Passes environment variables to a new container. `--env-file` holds one line per variable, so a multi-line value needs
  * another way: an argument, or for a secret the environment of the engine's own process.
  */
+
 import { lines, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
+import type { ContainerSpec } from "./record.ts";
 
 /** Whether a value does not fit into a file for `--env-file`. */
 export const hasLineEnd = (value: string): boolean => /[\r\n]/.test(value);
@@ -38,8 +39,8 @@ export function checkMultilineSecrets(secrets: Readonly<Record<string, string>>)
  *
  * @param create builds the command from the options that pass the variables
  */
-export function withVariables(want: PlainObject, create: (options: readonly string[]) => Script): Script {
-  const [plain, secrets] = [entriesOf(want.environment), entriesOf(want.secret_environment)];
+export function withVariables(spec: ContainerSpec, create: (options: readonly string[]) => Script): Script {
+  const [plain, secrets] = [entriesOf(spec.environment), entriesOf(spec.secret_environment)];
   const exported = secrets.filter(([, value]) => hasLineEnd(value));
   const file = [
     ...[...plain, ...secrets].filter(([, value]) => !hasLineEnd(value)).map((entry) => entry.join("=")),

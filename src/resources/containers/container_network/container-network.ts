@@ -6,17 +6,17 @@
  *
  * Reported in containers/ansible-podman-collections#483, #1006.
  */
+
 import { isIP, isIPv4, isIPv6 } from "node:net";
 import { canonicalIPv6 } from "../../../values/ip-address.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { bool, string, stringList } from "../../../values/schema/schema.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { obstacle } from "../../framework/obstacles.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
+import type { Problems, ValidateRequest } from "../../framework/step-definition.ts";
 import { sameSet } from "../../framework/string-sets.ts";
-import { type EngineSubject, engineSettings } from "../container/engine.ts";
-import { driverSettings, type RecreatedFacts, recreatedKind } from "../container/recreated.ts";
+import { engineSettings } from "../container/engine.ts";
+import { driverSettings, type InspectedValues, recreatedHooks } from "../container/recreated.ts";
 
 const spelled = (text: string): string =>
   text.replace(/^[^/]+/, (address) => (isIPv6(address) ? canonicalIPv6(address) : address));
@@ -31,43 +31,46 @@ function isSubnet(text: string): boolean {
   return Number(bits) <= 32 && number % 2 ** (32 - Number(bits)) === 0;
 }
 
-const schema = hostResource(
-  "A network for containers, of Podman or Docker. A change creates it anew, and is an error while a container uses it.",
-  {
-    ...engineSettings,
-    driver: string({
-      optional: true,
-      observed: true,
-      standard: "bridge",
-      describe: "`bridge` (default), `macvlan`, `ipvlan`, ….",
-    }),
-    subnets: stringList({
-      optional: true,
-      observed: true,
-      equivalent,
-      describe: "Its subnets: of IPv4, and perhaps of IPv6 as well. Unset: the engine picks one.",
-      check: (subnets) =>
-        subnets.every(isSubnet) && subnets.some((subnet) => !subnet.includes(":"))
-          ? undefined
-          : "must be subnets by their first address, such as 10.89.0.0/24, with one of IPv4 among them",
-    }),
-    gateways: stringList({
-      optional: true,
-      observed: true,
-      equivalent,
-      describe: "One address for each of `subnets`. Unset: the first of each.",
-      check: (addresses) => (addresses.every(isIP) ? undefined : "must be IP addresses"),
-    }),
-    internal: bool({
-      optional: true,
-      observed: true,
-      standard: false,
-      describe: "Whether it has no route to the outside. Default false.",
-    }),
-    ...driverSettings('{ parent = "eth0" }'),
-    on_remove: onRemove,
-  },
-);
+type NetworkSettings = typeof networkSettings;
+
+const networkSettings = {
+  ...engineSettings,
+  driver: string({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    standard: "bridge",
+    describe: "`bridge` (default), `macvlan`, `ipvlan`, ….",
+  }),
+  subnets: stringList({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    equivalent,
+    describe: "Its subnets: of IPv4, and perhaps of IPv6 as well. Unset: the engine picks one.",
+    check: (subnets) =>
+      subnets.every(isSubnet) && subnets.some((subnet) => !subnet.includes(":"))
+        ? undefined
+        : "must be subnets by their first address, such as 10.89.0.0/24, with one of IPv4 among them",
+  }),
+  gateways: stringList({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    equivalent,
+    describe: "One address for each of `subnets`. Unset: the first of each.",
+    check: (addresses) => (addresses.every(isIP) ? undefined : "must be IP addresses"),
+  }),
+  internal: bool({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    standard: false,
+    describe: "Whether it has no route to the outside. Default false.",
+  }),
+  ...driverSettings('{ parent = "eth0" }'),
+  on_remove: onRemove,
+};
 
 interface DockerNetwork {
   readonly Driver: string;
@@ -75,8 +78,8 @@ interface DockerNetwork {
   readonly IPAM: {
     readonly Config: readonly { readonly Subnet: string; readonly Gateway?: string }[] | null;
   };
-  readonly Options: PlainObject | null;
-  readonly Labels: PlainObject | null;
+  readonly Options: Readonly<Record<string, string>> | null;
+  readonly Labels: Readonly<Record<string, string>> | null;
 }
 
 /** What `podman network inspect` prints, from Podman 4 on. */
@@ -85,46 +88,52 @@ interface PodmanNetwork {
   readonly internal: boolean;
   readonly subnets?: readonly { readonly subnet: string; readonly gateway?: string }[];
   readonly network_interface?: string;
-  readonly options?: PlainObject;
-  readonly labels?: PlainObject;
+  readonly options?: Readonly<Record<string, string>>;
+  readonly labels?: Readonly<Record<string, string>>;
 }
 
-export const containerNetworkKind: StepKind<RecreatedFacts, EngineSubject> = {
-  role: "step",
+export const containerNetworkKind = defineStep({
   name: "container_network",
-  type: "conn3x_container_network",
+  description:
+    "A network for containers, of Podman or Docker. A change creates it anew, and is an error while a container uses it.",
   example: `step "backend" {
   container_network {
     name    = "backend"
     subnets = ["10.89.7.0/24"]
   }
 }`,
-  check: ({ subnets, gateways }) =>
-    Array.isArray(gateways) &&
-    (subnets === null || (Array.isArray(subnets) && subnets.length !== gateways.length))
-      ? [
-          obstacle(
-            "gateways",
-            "gateway-subnet-mismatch",
-            "Gateways do not match the subnets",
-            "Name one gateway for each of subnets, in the same order.",
-          ),
-        ]
-      : [],
-  ...recreatedKind<DockerNetwork | PodmanNetwork>({
+  validate: checkGateways,
+  ...recreatedHooks({
     noun: "network",
-    schema,
-    settingsOf: (network) => ("IPAM" in network ? ofDocker(network) : ofPodman(network)),
-    flags: ({ subnets, gateways, internal }) => [
-      ...stringsOf(subnets).map((subnet) => `--subnet=${subnet}`),
-      ...stringsOf(gateways).map((gateway) => `--gateway=${gateway}`),
-      ...(stringsOf(subnets).some((subnet) => subnet.includes(":")) ? ["--ipv6"] : []),
-      ...(internal === true ? ["--internal"] : []),
+    settings: networkSettings,
+    parse: (network: DockerNetwork | PodmanNetwork) =>
+      "IPAM" in network ? parseDockerNetwork(network) : parsePodmanNetwork(network),
+    flags: ({ desired: { driver, subnets, gateways, internal }, isSet }) => [
+      ...(isSet("driver") ? [`--driver=${driver}`] : []),
+      ...(subnets ?? []).map((subnet) => `--subnet=${subnet}`),
+      ...(gateways ?? []).map((gateway) => `--gateway=${gateway}`),
+      ...(subnets?.some((subnet) => subnet.includes(":")) ? ["--ipv6"] : []),
+      ...(internal ? ["--internal"] : []),
     ],
   }),
-};
+});
 
-const ofDocker = ({ Driver, Internal, IPAM, Options, Labels }: DockerNetwork): PlainObject => ({
+function checkGateways({ config: { subnets, gateways } }: ValidateRequest<NetworkSettings>): Problems {
+  const isMismatch =
+    Array.isArray(gateways) &&
+    (subnets === null || (Array.isArray(subnets) && subnets.length !== gateways.length));
+  if (!isMismatch) return [];
+  const detail = "Name one gateway for each of subnets, in the same order.";
+  return [obstacle("gateways", "gateway-subnet-mismatch", "Gateways do not match the subnets", detail)];
+}
+
+const parseDockerNetwork = ({
+  Driver,
+  Internal,
+  IPAM,
+  Options,
+  Labels,
+}: DockerNetwork): InspectedValues<NetworkSettings> => ({
   driver: Driver,
   internal: Internal,
   subnets: (IPAM.Config ?? []).map(({ Subnet }) => Subnet),
@@ -133,14 +142,14 @@ const ofDocker = ({ Driver, Internal, IPAM, Options, Labels }: DockerNetwork): P
   labels: Labels,
 });
 
-const ofPodman = ({
+const parsePodmanNetwork = ({
   driver,
   internal,
   subnets = [],
   network_interface: device = "",
   options,
   labels = {},
-}: PodmanNetwork): PlainObject => ({
+}: PodmanNetwork): InspectedValues<NetworkSettings> => ({
   driver,
   internal,
   subnets: subnets.map(({ subnet }) => subnet),
