@@ -107,7 +107,9 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     provides: provides && ((object) => provides(requests.object(object))),
     takesAway: removes && ((object) => removes(requests.object(object))),
     removes: displaces && ((object, facts) => displaces({ ...requests.object(object), facts })),
-    makesHolder: createsContainer && ((found) => createsContainer({ facts: factsIfPresent(found) })),
+    makesHolder:
+      createsContainer &&
+      ((found) => createsContainer({ facts: factsIfPresent(found), isAbsent: found.state === "absent" })),
     members: members && {
       declared: (object) => members.declared(requests.object(object)),
       existing: (facts, object) => members.existing({ ...requests.object(object), facts }),
@@ -234,7 +236,8 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
           known: desired,
         });
         if (unmet?.length) return unmet.map(asRefusal);
-        return definition.apply({ ...request, desired, isIgnored: isIgnoredIn(object), changing, removals });
+        const flags = { isIgnored: isIgnoredIn(object), wasSet: requests.isSet(stored ?? {}) };
+        return definition.apply({ ...request, ...flags, desired, changing, removals });
       }),
     remove: (object, found, createdContainer = false, removals = undefined) =>
       withFacts(found, { object, phase: "delete" }, asRefusal, (facts) => {

@@ -142,8 +142,12 @@ export interface Occupancy<S, F> {
    * {@link DeleteRequest.createdContainer}.
    *
    * @param request.facts undefined if the object is absent or unreadable
+   * @param request.isAbsent whether the query reported the state `absent`
    */
-  readonly createsContainer?: (request: { readonly facts: F | undefined }) => boolean;
+  readonly createsContainer?: (request: {
+    readonly facts: F | undefined;
+    readonly isAbsent: boolean;
+  }) => boolean;
 }
 
 /**
@@ -347,6 +351,8 @@ export interface ApplyRequest<S, F> extends FactsRequest<F>, Explicitness<S> {
   readonly prior: Stored<S> | undefined;
   /** Returns whether a setting is externally managed. This tells such a setting from an unset one where both are null. */
   readonly isIgnored: (name: SettingName<S>) => boolean;
+  /** Like `isSet`, for the object from the state. It returns false if the object is being created. */
+  readonly wasSet: (name: SettingName<S>) => boolean;
   /** The edits and the changed dependencies that led to an update. */
   readonly changing: Changing | undefined;
   /** The removals that other steps plan on the host. */
