@@ -136,7 +136,7 @@ ln -sf half /srv/to-half`);
       size: 0,
       names: 1,
     };
-    const [operation] = setPermissions({ path, mode: "o-r" }, read);
+    const [operation] = setPermissions({ path, mode: "o-r", owner: null, group: null }, read);
     const { stderr } = await host().exec(operation?.do === "script" ? operation.script.text : "");
     expect(stderr).toContain("was changed while");
     expect(await stat(path)).toBe("4755 root:root");

@@ -10,29 +10,32 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { asAbsent, isLeftToOthers, wantsAbsent } from "../../framework/accounts/settings.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { toEachHeld } from "../../framework/directories/one-by-one.ts";
-import type { SideEffects, StepKind } from "../../framework/kind.ts";
 import { asRefusal, cannotRead, obstacle } from "../../framework/obstacles.ts";
-import { type Operation, reportKept } from "../../framework/operation.ts";
+import { type Operation, type Refusal, reportKept } from "../../framework/operation.ts";
 import { changeHeld } from "../../framework/paths/change-held.ts";
-import { pathId, setting } from "../../framework/paths/settings.ts";
-import { areKnown } from "../../framework/plain-settings.ts";
+import { pathLock } from "../../framework/paths/settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
-import type { Found } from "../../framework/reading.ts";
+import type {
+  CheckRequest,
+  DeleteRequest,
+  Problems,
+  ReadFailureRequest,
+  ReadRequest,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
+import { type Desired, definite, type Planned, type SomeValues } from "../../framework/typed-settings.ts";
 import { type AclEdit, editAclFunction } from "./edit.ts";
-import { type Entry, entryText, grants, parseEntry, permissionsText } from "./entry.ts";
-import { type AclFacts, type AclSubject, aclBelow, aclFacts } from "./facts.ts";
-import { aclSchema } from "./schema.ts";
+import { entryText, grants, parseEntry, permissionsText } from "./entry.ts";
+import { type AclFacts, aclBelow, aclFacts } from "./facts.ts";
+import { type AclSettings, aclSettings } from "./schema.ts";
 
-const entryOf = ({ entry }: PlainObject): Entry | undefined => parseEntry(String(entry));
-
-export const aclKind: StepKind<AclFacts, AclSubject> = {
-  role: "step",
+export const aclKind = defineStep({
   name: "acl",
-  type: "conn3x_acl",
+  description:
+    "One entry in the access control list of a file or directory (acl(5)); other entries stay. Needs the package `acl`. The group digit of the file's mode becomes the list's mask: a step that sets `mode` must allow there what the entry allows. No other user or group gains access: if the mask has to be widened for this entry, other entries lose the permissions that it used to mask.",
   example: `step "read_logs" {
   acl {
     path        = "/var/log/nginx"
@@ -41,50 +44,55 @@ export const aclKind: StepKind<AclFacts, AclSubject> = {
     recurse     = true
   }
 }`,
-  schema: aclSchema,
-  id: {
-    from: ["path", "entry"],
-    of(object) {
-      const entry = entryOf(object);
-      return `${object.path}:${entry ? entryText(entry) : object.entry}`;
+  settings: aclSettings,
+  validate: checkSettings,
+  occupies: {
+    id: {
+      from: ["path", "entry"],
+      format({ settings: { path, entry } }) {
+        const parsed = parseEntry(entry);
+        return `${path}:${parsed ? entryText(parsed) : entry}`;
+      },
+      alias: ({ settings, facts }) => `${settings.path}:${facts.numeric}`,
     },
-    alias: (facts, { path }) => `${path}:${(facts as AclFacts).numeric}`,
+    lock: pathLock,
+    createsContainer: ({ facts }) => facts?.needsDefaultAcl === true,
   },
-  title: ({ path, entry }) => `${entry} on ${path}`,
-  importForm: "PATH:ENTRY, such as /srv/share:user:alice",
-  // As its id: `/srv/share:user:alice`.
-  imported(identity) {
-    const [, path = identity, entry = ""] =
-      /^(.*?):((?:default:)?(?:user|group|other):[^:]*)$/.exec(identity) ?? [];
-    return { path, entry };
+  read: {
+    query: aclFacts,
+    followUp: aclBelow,
+    exists: ({ facts, settings }) => settings.state === "absent" || facts.effective !== undefined,
+    values: readValues,
+    onFailure: refuseUnreadable,
   },
-  check: checkAcl,
-  facts: aclFacts,
-  closer: aclBelow,
-  isOurs: ({ effective }, object) => wantsAbsent(object) || effective !== undefined,
-  observe: observeAcl,
-  needs(object) {
-    const { type, name } = entryOf(object)!;
-    return type === "other" || !/\D/.test(name) || wantsAbsent(object)
-      ? []
-      : [{ what: type, name, attribute: "entry" }];
+  plan: {
+    check: checkPlan,
+    needs({ planned }) {
+      const { type, name } = parseEntry(planned.entry)!;
+      return type === "other" || !/\D/.test(name) || planned.state === "absent"
+        ? []
+        : [{ what: type, name, attribute: "entry" }];
+    },
+    sideEffects: ({ planned, facts }) => ({ text: listLostPermissions(planned, facts) }),
   },
-  planCheck(object, found) {
-    // A missing account is reported as a need.
-    const problem =
-      found.state === "present" && found.facts.lacks !== "account" && problemOf(object, found.facts);
-    return problem ? [problem] : [];
+  apply: ({ desired, facts }) => setEntry(desired, facts),
+  delete: removeEntry,
+  import: {
+    format: "PATH:ENTRY, such as /srv/share:user:alice",
+    parse({ id }) {
+      const [, path = id, entry = ""] = /^(.*?):((?:default:)?(?:user|group|other):[^:]*)$/.exec(id) ?? [];
+      return { path, entry };
+    },
   },
-  asFound: ["permissions", "state"],
-  exclusive: pathId.of,
-  besides: maskedPermissionsRemoved,
-  operate: (want, found) => operateAcl(want, found),
-  makesHolder: (found) => found.state === "present" && found.facts.needsDefaultAcl,
-  remove: removeAcl,
-};
+  display: { title: ({ settings }) => `${settings.entry} on ${settings.path}` },
+});
 
-function checkAcl(object: PlainObject): readonly Diagnostic[] {
-  if (wantsAbsent(object) && entryOf(object)?.name === "")
+/** Returns whether the entry is one of the three without a name, which every default ACL has. */
+const isBaseEntry = (entry: string | undefined): boolean =>
+  entry !== undefined && parseEntry(entry)?.name === "";
+
+function checkSettings({ config }: ValidateRequest<AclSettings>): Problems {
+  if (config.state === "absent" && isBaseEntry(definite(config.entry)))
     return [
       obstacle(
         "entry",
@@ -93,7 +101,7 @@ function checkAcl(object: PlainObject): readonly Diagnostic[] {
         'Every default list has it. Set permissions = "-" instead.',
       ),
     ];
-  if (object.permissions === null && areKnown(object, ["state"]) && !wantsAbsent(object))
+  if (config.permissions === null && definite(config.state) !== undefined && config.state !== "absent")
     return [
       obstacle(
         "permissions",
@@ -105,28 +113,46 @@ function checkAcl(object: PlainObject): readonly Diagnostic[] {
   return [];
 }
 
-function observeAcl({ effective, isDirectory, differsBelow }: AclFacts, object: PlainObject): PlainObject {
-  const below = differsBelow === true && object.recurse === true && { recurse: false };
-  if (effective === undefined || isLeftToOthers(object, "permissions")) return { ...object, ...below };
-  if (wantsAbsent(object)) return { ...object, state: "present" };
-  const wanted = setting(object, "permissions");
-  return {
-    ...object,
-    ...below,
-    permissions: wanted !== undefined && grants(effective, wanted, isDirectory) ? wanted : effective,
-  };
+function readValues({
+  settings: { state, permissions, recurse },
+  facts: { effective, isDirectory, differsBelow },
+  isImport,
+}: ReadRequest<AclSettings, AclFacts>): SomeValues<AclSettings> {
+  const below = differsBelow === true && recurse === true ? { recurse: false } : {};
+  // This happens if `state` is ignored and somebody has added an entry that was to be absent. The entry is then not managed.
+  const isUnmanaged = !permissions && state !== "absent" && !isImport;
+  if (effective === undefined || isUnmanaged) return below;
+  if (state === "absent") return { state: "present" };
+  const configured = definite(permissions);
+  const isGranted = configured !== undefined && grants(effective, configured, isDirectory);
+  return { ...below, permissions: isGranted ? configured : effective };
 }
 
-function problemOf(want: PlainObject, { lacks, isDirectory }: AclFacts): Diagnostic | undefined {
-  const { isDefault, type, name } = entryOf(want)!;
+/** A deletion that would not change the list does not depend on the read. */
+function refuseUnreadable({ settings, failure, phase }: ReadFailureRequest<AclSettings>): readonly Refusal[] {
+  const changesNothing = phase === "delete" && (settings.state === "absent" || isBaseEntry(settings.entry));
+  return phase === "plan" || changesNothing ? [] : [cannotRead(settings.path, failure)];
+}
+
+/** A missing account is reported as a need instead. */
+function checkPlan({ planned, facts }: CheckRequest<AclSettings, AclFacts>): Problems {
+  const problem = facts.lacks === "account" ? undefined : findProblem(planned, facts);
+  return problem && [problem];
+}
+
+function findProblem(
+  { path, entry, state }: Pick<Planned<AclSettings>, "path" | "entry" | "state">,
+  { lacks, isDirectory }: AclFacts,
+): Diagnostic | undefined {
+  const { isDefault, type, name } = parseEntry(entry)!;
   if (lacks === "tool") return missingProgram("path", "getfacl", "the package acl");
-  if (wantsAbsent(want)) return undefined;
+  if (state === "absent") return undefined;
   if (lacks === "path")
     return obstacle(
       "path",
       "file-not-found",
       "No such file",
-      `The host has no ${want.path}. Make it in an earlier step.`,
+      `The host has no ${path}. Make it in an earlier step.`,
     );
   if (lacks === "account")
     return obstacle(
@@ -140,19 +166,19 @@ function problemOf(want: PlainObject, { lacks, isDirectory }: AclFacts): Diagnos
         "entry",
         "not-a-directory",
         "Not a directory",
-        `Only directories have default entries, and ${want.path} is none.`,
+        `Only directories have default entries, and ${path} is none.`,
       )
     : undefined;
 }
 
 /** Lists the masked permissions that other entries of the path lose, because the mask has to allow them for this entry. */
-function maskedPermissionsRemoved(
+function listLostPermissions(
+  { state, permissions }: Planned<AclSettings>,
   { masked, isDirectory }: AclFacts,
-  object: PlainObject,
-): SideEffects | undefined {
-  const wanted = wantsAbsent(object) ? "" : (setting(object, "permissions") ?? "");
+): readonly string[] {
+  const wanted = state === "absent" ? "" : (definite(permissions) ?? "");
   const letters = isDirectory ? wanted.toLowerCase() : wanted;
-  const text = masked.flatMap(({ entry, permissions }) =>
+  return masked.flatMap(({ entry, permissions }) =>
     permissions
       .filter((letter) => letters.includes(letter))
       .map(
@@ -160,24 +186,24 @@ function maskedPermissionsRemoved(
           `removes the masked permission ${letter} from ${entry.endsWith(":") ? "the owning group" : entry}`,
       ),
   );
-  return text.length === 0 ? undefined : { text, removes: [] };
 }
 
-function operateAcl(
-  want: PlainObject,
-  found: Found<AclFacts>,
+function setEntry(
+  desired: Desired<AclSettings>,
+  facts: AclFacts,
   removesDefaultAcl = false,
 ): readonly Operation[] {
-  const path = String(want.path);
-  if (found.state !== "present") return [cannotRead(path, found)];
-  const problem = problemOf(want, found.facts);
+  const { path } = desired;
+  const problem = findProblem(desired, facts);
   if (problem !== undefined) return [asRefusal(problem)];
-  const { effective, isDirectory, numeric, differsBelow } = found.facts;
-  const wanted = permissionsText(setting(want, "permissions") ?? effective ?? "");
-  const recurses = want.recurse === true && differsBelow === true;
-  if (!recurses && (wantsAbsent(want) ? effective === undefined : grants(effective, wanted, isDirectory)))
-    return [];
-  const edit = { entry: numeric, permissions: wantsAbsent(want) ? undefined : wanted, removesDefaultAcl };
+  const { effective, isDirectory, numeric, differsBelow } = facts;
+  const permissions =
+    desired.state === "absent" ? undefined : permissionsText(desired.permissions ?? effective ?? "");
+  const recurses = desired.recurse === true && differsBelow === true;
+  const isUpToDate =
+    permissions === undefined ? effective === undefined : grants(effective, permissions, isDirectory);
+  if (!recurses && isUpToDate) return [];
+  const edit = { entry: numeric, permissions, removesDefaultAcl };
   const top = changeHeld(
     path,
     script`${editAclFunction(edit)}
@@ -205,21 +231,16 @@ c3x_act() {
 find . -mindepth 1 -xdev -depth ${types} -print0 | ${toEachHeld(path, action, "give")}`;
 }
 
-/** @param createdDefaultAcl whether the directory had no default ACL before this entry */
-function removeAcl(
-  prior: PlainObject,
-  found: Found<AclFacts>,
-  createdDefaultAcl = false,
-): readonly Operation[] {
-  if (wantsAbsent(prior)) return [];
-  if (entryOf(prior)?.name === "")
+/** The container is the default ACL, if the directory had none before this entry. */
+function removeEntry({
+  prior,
+  facts,
+  createdContainer,
+}: DeleteRequest<AclSettings, AclFacts>): readonly Operation[] {
+  if (prior.state === "absent") return [];
+  if (isBaseEntry(prior.entry))
     return [{ do: "script", script: reportKept, purpose: "keep the default list", own: false }];
-  if (found.state !== "present") return [cannotRead(String(prior.path), found)];
-  // What was read says whether the tree has the entry throughout, not whether it has it anywhere.
-  const differsBelow = found.facts.isDirectory && found.facts.lacks === undefined;
-  return operateAcl(
-    asAbsent(prior),
-    { ...found, facts: { ...found.facts, differsBelow } },
-    createdDefaultAcl,
-  );
+  // The facts show whether every file below has the entry, but not whether any has it.
+  const differsBelow = facts.isDirectory && facts.lacks === undefined;
+  return setEntry({ ...prior, state: "absent" }, { ...facts, differsBelow }, createdContainer);
 }

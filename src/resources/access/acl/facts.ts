@@ -4,14 +4,14 @@
 
 import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
 import { type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
-import { wantsAbsent } from "../../framework/accounts/settings.ts";
 import { enter } from "../../framework/directories/enter.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { AnswerError, type FactQuery, type FollowUpQuery } from "../../framework/reading.ts";
+import { AnswerError, type FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { type Entry, entryText, parseEntry, permissionsText } from "./entry.ts";
+import type { AclSettings } from "./schema.ts";
 
 export interface AclFacts {
   /** What is missing on the host for the entry to be there. */
@@ -45,9 +45,9 @@ done
 c3x_programs getfacl
 if c3x_has getfacl && [ $# -gt 0 ]; then c3x_section lists; getfacl -cpn -- "$@" || exit; fi`;
 
-export const aclFacts: FactQuery<AclFacts, AclSubject> = {
+export const aclFacts: FactQuery<AclFacts, AclSubject, Planned<AclSettings>> = {
   hidesAnswer: true,
-  subject: ({ path, entry }) => [String(path), String(entry)],
+  subject: ({ path, entry }) => [path, entry],
   ask(subjects) {
     const entries = subjects.map(([, entry]) => parseEntry(entry)!).filter(({ name }) => /\D/.test(name));
     const names = (wanted: Entry["type"]) =>
@@ -114,26 +114,26 @@ const firstMismatch = `index($0, entry) == 1 { found = substr($0, length($0) - 2
 $0 == "" { if ((found == "" ? "none" : found) !~ wanted) { print "differs"; exit } found = "" }`;
 
 /** The lists are compared on the host: a tree may have millions. */
-export const aclBelow: FollowUpQuery<AclFacts> = {
-  ask({ lacks, isDirectory, numeric }, object) {
-    if (object.recurse !== true || !isDirectory || lacks !== undefined) return undefined;
+export const aclBelow: FollowUpHooks<AclSettings, AclFacts> = {
+  ask({ facts: { lacks, isDirectory, numeric }, settings }) {
+    if (settings.recurse !== true || !isDirectory || lacks !== undefined) return undefined;
     const compare = (type: "d" | "f") =>
-      script`find . -mindepth 1 -xdev -type ${type} -exec getfacl -cPn -- {} + | awk -v ${`entry=${numeric}:`} -v ${`wanted=${pattern(object, type)}`} ${firstMismatch} || exit`;
+      script`find . -mindepth 1 -xdev -type ${type} -exec getfacl -cPn -- {} + | awk -v ${`entry=${numeric}:`} -v ${`wanted=${pattern(settings, type)}`} ${firstMismatch} || exit`;
     return {
       ask: "slow",
-      script: script`${enter(String(object.path), true)}
+      script: script`${enter(settings.path, true)}
 ${compare("d")}
 ${numeric.startsWith("default:") ? script`` : compare("f")}`,
     };
   },
-  parse({ status, stdout, stderr }, facts) {
+  parse({ response: { status, stdout, stderr }, facts }) {
     if (status !== 0)
       throw new AnswerError(`${reasonPhrases.queryFailed}: ${stderr.toString("utf8").trim()}`);
     return { ...facts, differsBelow: stdout.length > 0 };
   },
 };
 
-const pattern = (object: PlainObject, type: "d" | "f"): string =>
-  wantsAbsent(object)
+const pattern = ({ state, permissions }: Planned<AclSettings>, type: "d" | "f"): string =>
+  state === "absent"
     ? "none"
-    : permissionsText(setting(object, "permissions") ?? "").replace("X", type === "d" ? "x" : "[x-]");
+    : permissionsText(definite(permissions) ?? "").replace("X", type === "d" ? "x" : "[x-]");

@@ -3,7 +3,7 @@
  */
 import { bool, string, stringMap } from "../../../values/schema/schema.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
-import { hostResource, onRemove, presence } from "../../framework/settings.ts";
+import { onRemove, presence } from "../../framework/settings.ts";
 import { entryText, parseEntry, permissionsText } from "./entry.ts";
 
 function badEntry(text: string): string | undefined {
@@ -20,39 +20,39 @@ const longForm = (text: string): string => {
   return entry ? entryText(entry) : text;
 };
 
-export const aclSchema = hostResource(
-  "One entry in the access control list of a file or directory (acl(5)); other entries stay. Needs the package `acl`. The group digit of the file's mode becomes the list's mask: a step that sets `mode` must allow there what the entry allows. No other user or group gains access: if the mask has to be widened for this entry, other entries lose the permissions that it used to mask.",
-  {
-    path: absolutePath(() => ({ what: "nothing", followsLinks: true })),
-    entry: string({
-      required: true,
-      identity: true,
-      describe:
-        "Whom it is for: `user:alice`, `group:2000`. After `default:` it is what new files in a directory inherit; there `user`, `group` and `other` without a name are possible too.",
-      check: badEntry,
-      equivalent: (a, b) => longForm(a) === longForm(b),
-    }),
-    permissions: string({
-      optional: true,
-      observed: true,
-      describe:
-        "Of `r`, `w` and `x`; `-` for none. `X` is `x` for directories and for files that somebody may execute. What the mask takes away counts as drift. Needed unless `state` is `absent`.",
-      check: (text) => (/^[rwxX-]{1,3}$/.test(text) ? undefined : 'must be letters such as "rw" or "r-x"'),
-      equivalent: (a, b) => permissionsText(a) === permissionsText(b),
-    }),
-    recurse: bool({
-      optional: true,
-      observed: true,
-      standard: false,
-      describe:
-        "Whether all files and directories below have it too. Links are not followed, and other file systems are not entered. Default false.",
-    }),
-    triggers: stringMap({
-      optional: true,
-      describe:
-        "Revisions of the steps that add files there: `{ site = step.site.revision }`. With them new files get the entry in the same run; without, in the next.",
-    }),
-    state: presence("the entry is removed."),
-    on_remove: onRemove,
-  },
-);
+export type AclSettings = typeof aclSettings;
+
+export const aclSettings = {
+  path: absolutePath(() => ({ what: "nothing", followsLinks: true })),
+  entry: string({
+    required: true,
+    identity: true,
+    describe:
+      "Whom it is for: `user:alice`, `group:2000`. After `default:` it is what new files in a directory inherit; there `user`, `group` and `other` without a name are possible too.",
+    check: badEntry,
+    equivalent: (a, b) => longForm(a) === longForm(b),
+  }),
+  permissions: string({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    describe:
+      "Of `r`, `w` and `x`; `-` for none. `X` is `x` for directories and for files that somebody may execute. What the mask takes away counts as drift. Needed unless `state` is `absent`.",
+    check: (text) => (/^[rwxX-]{1,3}$/.test(text) ? undefined : 'must be letters such as "rw" or "r-x"'),
+    equivalent: (a, b) => permissionsText(a) === permissionsText(b),
+  }),
+  recurse: bool({
+    optional: true,
+    observed: true,
+    standard: false,
+    describe:
+      "Whether all files and directories below have it too. Links are not followed, and other file systems are not entered. Default false.",
+  }),
+  triggers: stringMap({
+    optional: true,
+    describe:
+      "Revisions of the steps that add files there: `{ site = step.site.revision }`. With them new files get the entry in the same run; without, in the next.",
+  }),
+  state: { ...presence("the entry is removed."), inheritsHostValue: true } as const,
+  on_remove: onRemove,
+};

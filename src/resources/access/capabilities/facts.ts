@@ -4,7 +4,6 @@
 
 import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
 import { script } from "../../../host/shell/script.ts";
-import { pathId } from "../../framework/paths/settings.ts";
 import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 import { parseCapabilities } from "./text.ts";
@@ -16,8 +15,8 @@ export interface CapabilityFacts {
   readonly sets: ReadonlyMap<string, string>;
 }
 
-export const capabilityFacts: FactQuery<CapabilityFacts> = {
-  subject: pathId.of,
+export const capabilityFacts: FactQuery<CapabilityFacts, string, { readonly path: string }> = {
+  subject: ({ path }) => path,
   // getcap follows no link. With -v it prints a line for each file, which starts with its name: one with a line end is left out.
   ask: (paths) =>
     askSections(script`set --

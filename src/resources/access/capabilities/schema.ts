@@ -5,7 +5,7 @@ import { nearest } from "../../../diagnostics/nearest.ts";
 import { type Show, string, stringList } from "../../../values/schema/schema.ts";
 import { each } from "../../framework/checks.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
 import { capabilityNames, fullName, sortedFlags } from "./text.ts";
 
@@ -16,29 +16,30 @@ function badCapability(name: string, show: Show): string | undefined {
   return `is no capability${show(`: ${JSON.stringify(name)}${near ? `, which may mean "${near}"` : ""}`)}`;
 }
 
-export const capabilitiesSchema = hostResource(
-  "The capabilities of a program (capabilities(7)). Needs `setcap`. Root's symbolic links are followed. A file that is replaced, as by an upgrade, loses them: the next plan shows that.",
-  {
-    path: absolutePath(() => ({ what: "nothing", followsLinks: true })),
-    capabilities: stringList({
-      required: true,
-      observed: true,
-      describe:
-        "All that the file has: `cap_net_bind_service`, or `NET_BIND_SERVICE`. An empty list takes all away.",
-      check: each(badCapability),
-      equivalent: (a, b) => sameSet(a.map(fullName), b.map(fullName)),
-    }),
-    flags: string({
-      optional: true,
-      observed: true,
-      standard: "ep",
-      describe: "The sets that they are in: `e`ffective, `i`nheritable, `p`ermitted. Default `ep`.",
-      check: (flags) =>
-        /^[eip]+$/.test(flags) && /[ip]/.test(flags)
-          ? undefined
-          : 'must be letters of "eip", with "p" or "i" among them',
-      equivalent: (a, b) => sortedFlags(a) === sortedFlags(b),
-    }),
-    on_remove: onRemove,
-  },
-);
+export type CapabilitiesSettings = typeof capabilitiesSettings;
+
+export const capabilitiesSettings = {
+  path: absolutePath(() => ({ what: "nothing", followsLinks: true })),
+  capabilities: stringList({
+    required: true,
+    observed: true,
+    inheritsHostValue: true,
+    describe:
+      "All that the file has: `cap_net_bind_service`, or `NET_BIND_SERVICE`. An empty list takes all away.",
+    check: each(badCapability),
+    equivalent: (a, b) => sameSet(a.map(fullName), b.map(fullName)),
+  }),
+  flags: string({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    standard: "ep",
+    describe: "The sets that they are in: `e`ffective, `i`nheritable, `p`ermitted. Default `ep`.",
+    check: (flags) =>
+      /^[eip]+$/.test(flags) && /[ip]/.test(flags)
+        ? undefined
+        : 'must be letters of "eip", with "p" or "i" among them',
+    equivalent: (a, b) => sortedFlags(a) === sortedFlags(b),
+  }),
+  on_remove: onRemove,
+};

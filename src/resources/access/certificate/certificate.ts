@@ -8,30 +8,37 @@
  * Reported in ansible-collections/community.crypto#400, saltstack/salt#50680.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Script } from "../../../host/shell/script.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { changesAny, driftDetails } from "../../framework/drift-list.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { guarded, obstacle } from "../../framework/obstacles.ts";
+import { obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { removeFileAt } from "../../framework/paths/remove-file.ts";
-import { importPath, metadataChange, namedOwners, pathId, setting } from "../../framework/paths/settings.ts";
+import { metadataChange, namedOwners, pathId, pathImport } from "../../framework/paths/settings.ts";
 import { refuseSquatted } from "../../framework/paths/squatted.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
-import { type CertificateFacts, type CertificateSubject, certificateFacts, publicKey } from "./facts.ts";
-import { generateKey, issue, keyFileOf, rewriteKey } from "./issue.ts";
+import type {
+  ApplyRequest,
+  DeleteRequest,
+  ModifyRequest,
+  PreconditionRequest,
+  Problems,
+  ReadRequest,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
+import { type Displayed, definite, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import { type CertificateFacts, certificateFacts, publicKey } from "./facts.ts";
+import { generateKey, issue, keyMetadata, rewriteKey } from "./issue.ts";
 import { validDaysOf } from "./profile.ts";
 import { expiryOf, parseCertificate, reasonsToIssue } from "./reasons.ts";
-import { certificateSchema, contentSettings, keyFileSettings } from "./schema.ts";
+import { type CertificateSettings, certificateSettings, contentSettings, keyFileSettings } from "./schema.ts";
 
-export const certificateKind: StepKind<CertificateFacts, CertificateSubject> = {
-  role: "step",
+export const certificateKind = defineStep({
   name: "certificate",
-  type: "conn3x_certificate",
+  description:
+    "An X.509 certificate, made with the host's `openssl`: self-signed, an authority of your own, signed by one, or a signing request. The private key is generated on the host and never leaves it. A certificate that is about to expire, or that no longer fits its settings, key or authority, is drift, and is issued again with the same key. For one authority and many hosts, let each make a `request`, sign its `pem` as the `csr` of a step that runs on the authority's host, and write that step's `pem` with `file`.",
   example: `step "authority" {
   certificate {
     path        = "/etc/ssl/shop/ca.crt"
@@ -52,39 +59,46 @@ step "server" {
     triggers    = { ca = step.authority.revision }
   }
 }`,
-  schema: certificateSchema,
-  id: pathId,
-  shown: {
-    details: driftDetails("differing"),
-    drift: ({ differing }) => (needsIssuing(differing) ? "is issued again" : undefined),
+  settings: certificateSettings,
+  validate: checkSettings,
+  occupies: {
+    id: pathId,
+    // Two steps with one key must not both generate it.
+    lock: ({ settings }) => definite(settings.key_path) ?? settings.path,
+    createsContainer: ({ facts }) => facts !== undefined && facts.key === undefined,
   },
-  imported: importPath,
-  check: checkCertificate,
-  facts: certificateFacts,
-  closer: publicKey,
-  isOurs: ({ pem }) => pem !== undefined,
-  observe: observeCertificate,
-  plan: planCertificate,
-  needs: (object) =>
-    namedOwners(keyFileOf(object)).map((need) => ({ ...need, attribute: `key_${need.attribute}` })),
-  asFound: ["path"],
-  // Two steps with one key must not both generate it.
-  exclusive: (object) => String(object.key_path ?? object.path),
-  makesHolder: (found) => found.state === "present" && found.facts.key === undefined,
-  dataLoss: { location: "a generated key file", onRemoval: ({ key_path: key }) => typeof key === "string" },
-  ...guarded<CertificateFacts>({
-    noun: "certificate",
-    obstacles,
-    operate: operateCertificate,
-    remove: removeCertificate,
-  }),
-};
+  read: {
+    query: certificateFacts,
+    followUp: publicKey,
+    exists: ({ facts }) => facts.pem !== undefined,
+    values: readValues,
+    onFailure: reportReadFailure("certificate"),
+  },
+  preconditions: checkCanIssue,
+  plan: {
+    modify: planCertificate,
+    needs: ({ planned }) =>
+      namedOwners(keyMetadata(planned)).map((need) => ({ ...need, attribute: `key_${need.attribute}` })),
+  },
+  apply: applyCertificate,
+  delete: removeCertificate,
+  removal: {
+    dataLoss: { location: "a generated key file", onDelete: ({ prior }) => prior.key_path !== null },
+  },
+  import: pathImport,
+  display: {
+    details: ({ before, after }) => driftDetails("differing")(before, after),
+    drift: ({ settings }) => (needsIssuing(settings.differing) ? "is issued again" : undefined),
+  },
+});
 
-function checkCertificate(config: PlainObject): readonly Diagnostic[] {
-  const isSet = (name: string) => typeof config[name] === "string";
-  const isUnset = (name: string) => config[name] === null;
-  const { renew_days: renewDays } = config;
-  const rules: readonly (readonly [broken: boolean, setting: string, detail: string])[] = [
+function checkSettings({ config }: ValidateRequest<CertificateSettings>): Problems {
+  // An unknown value is neither set nor unset.
+  const isSet = (name: keyof CertificateSettings) => typeof config[name] === "string";
+  const isUnset = (name: keyof CertificateSettings) => config[name] === null;
+  const { renew_days, valid_days, is_ca } = config;
+  const isLifetimeKnown = !(valid_days instanceof Unknown || is_ca instanceof Unknown);
+  const rules: readonly (readonly [broken: boolean, setting: keyof CertificateSettings, detail: string])[] = [
     [isUnset("key_path") && isUnset("csr"), "key_path", "A certificate needs key_path or csr."],
     [isSet("key_path") && config.key_path === config.path, "key_path", "The key needs a file of its own."],
     [
@@ -109,7 +123,7 @@ function checkCertificate(config: PlainObject): readonly Diagnostic[] {
       "A request has no authority: leave ca_path out.",
     ],
     [
-      typeof renewDays === "number" && !(config.is_ca instanceof Unknown) && renewDays >= validDaysOf(config),
+      typeof renew_days === "number" && isLifetimeKnown && renew_days >= validDaysOf({ valid_days, is_ca }),
       "renew_days",
       "renew_days must be less than valid_days, or every run would issue a new certificate.",
     ],
@@ -121,36 +135,41 @@ function checkCertificate(config: PlainObject): readonly Diagnostic[] {
 
 const wrongKeyFile = "the key's file has another owner or mode";
 
-const needsIssuing = (differing: Plain | undefined): boolean =>
+const needsIssuing = (differing: Displayed<CertificateSettings>["differing"]): boolean =>
   stringsOf(differing).some((reason) => reason !== wrongKeyFile);
 
-const hasWrongKeyFile = ({ key }: CertificateFacts, object: PlainObject): boolean =>
-  key !== undefined && metadataChange(keyFileOf(object), key) !== undefined;
+const hasWrongKeyFile = ({ key }: CertificateFacts, settings: Stored<CertificateSettings>): boolean =>
+  key !== undefined && metadataChange(keyMetadata(settings), key) !== undefined;
 
-function observeCertificate(facts: CertificateFacts, object: PlainObject): PlainObject {
+function readValues({
+  facts,
+  settings,
+}: ReadRequest<CertificateSettings, CertificateFacts>): SomeValues<CertificateSettings> {
   const certificate = parseCertificate(facts.pem);
   // An import has no settings yet.
-  const reasons = object.key_path === null && object.csr === null ? [] : reasonsToIssue(facts, object);
+  const reasons = settings.key_path === null && settings.csr === null ? [] : reasonsToIssue(facts, settings);
   return {
-    ...object,
-    common_name: object.common_name ?? String(certificate?.toLegacyObject().subject?.CN ?? ""),
+    common_name: settings.common_name ?? String(certificate?.toLegacyObject().subject?.CN ?? ""),
     pem: facts.pem ?? null,
     not_after: certificate === undefined ? null : expiryOf(certificate),
     key_sha256: facts.key?.sha256 ?? null,
-    differing: [...reasons, ...(hasWrongKeyFile(facts, object) ? [wrongKeyFile] : [])],
+    differing: [...reasons, ...(hasWrongKeyFile(facts, settings) ? [wrongKeyFile] : [])],
   };
 }
 
 /** An apply issues only where the plan has left `pem` unknown: other steps may have been planned with the old one. */
-function planCertificate(diff: ResourceDiff): void {
+function planCertificate({ diff }: ModifyRequest<CertificateSettings>): void {
   const isEdited = changesAny(diff, [...contentSettings, "renew_days", "triggers"]);
   if (!isEdited && !changesAny(diff, keyFileSettings) && diff.isTheirs("path")) return;
   diff.setNew("differing", []);
   if (isEdited || needsIssuing(diff.prior("differing")))
-    for (const name of ["pem", "not_after", "key_sha256"]) diff.setNewComputed(name);
+    for (const name of ["pem", "not_after", "key_sha256"] as const) diff.setNewComputed(name);
 }
 
-function obstacles({ path, ca_path: ca }: PlainObject, facts: CertificateFacts): readonly Diagnostic[] {
+function checkCanIssue({
+  planned: { path, ca_path: ca },
+  facts,
+}: PreconditionRequest<CertificateSettings, CertificateFacts>): Problems {
   if (!facts.hasOpenssl) return [missingProgram("path", "openssl")];
   if (facts.holdsKey)
     return [
@@ -158,7 +177,7 @@ function obstacles({ path, ca_path: ca }: PlainObject, facts: CertificateFacts):
         "path",
         "file-contains-private-key",
         "File holds a private key",
-        `${String(path)} is not overwritten. Choose another path for the certificate.`,
+        `${path} is not overwritten. Choose another path for the certificate.`,
       ),
     ];
   if (typeof ca !== "string") return [];
@@ -178,37 +197,42 @@ function obstacles({ path, ca_path: ca }: PlainObject, facts: CertificateFacts):
 
 const run = (purpose: string, script: Script): Operation => ({ do: "script", script, purpose, own: true });
 
-function operateCertificate(want: PlainObject, facts: CertificateFacts): readonly Operation[] {
-  const [path, keyPath] = [String(want.path), String(want.key_path)];
-  const owner = setting(want, "key_owner");
+function applyCertificate({
+  desired,
+  facts,
+}: ApplyRequest<CertificateSettings, CertificateFacts>): readonly Operation[] {
+  const { path, key_path: keyPath } = desired;
+  const owner = desired.key_owner ?? undefined;
   const squatted =
-    refuseSquatted(keyPath, facts.key, owner, "key_owner") ??
+    (keyPath === null ? undefined : refuseSquatted(keyPath, facts.key, owner, "key_owner")) ??
     refuseSquatted(path, facts.file, owner, "key_owner");
   if (squatted !== undefined) return [squatted];
-  const adjust = hasWrongKeyFile(facts, want)
-    ? [run(`set owner and mode of ${keyPath}`, rewriteKey(want))]
-    : [];
-  // What a request says is not read back: it is written whenever it may differ.
-  if (want.pem !== null || (want.request !== true && reasonsToIssue(facts, want).length === 0)) return adjust;
-  const generate =
-    want.key_path !== null && facts.key === undefined
-      ? [run(`generate the key ${keyPath}`, generateKey(want))]
+  const adjust =
+    keyPath !== null && hasWrongKeyFile(facts, desired)
+      ? [run(`set owner and mode of ${keyPath}`, rewriteKey(desired, keyPath))]
       : [];
-  return [...adjust, ...generate, run(`issue ${path}`, issue(want, facts.authorityPem))];
+  // The content of a request is not read back, so it is written whenever it may differ.
+  if (desired.pem !== null || (!desired.request && reasonsToIssue(facts, desired).length === 0))
+    return adjust;
+  const generate =
+    keyPath !== null && facts.key === undefined
+      ? [run(`generate the key ${keyPath}`, generateKey(desired, keyPath))]
+      : [];
+  return [...adjust, ...generate, run(`issue ${path}`, issue(desired, facts.authorityPem))];
 }
 
-function removeCertificate(
-  prior: PlainObject,
-  facts: CertificateFacts,
-  keyMade = false,
-): readonly Operation[] {
-  const { pem, holdsKey, key } = facts;
+/** The container is the key, which is only deleted on request, and only if it is still the one that Conn3x generated. */
+function removeCertificate({
+  prior,
+  facts: { pem, holdsKey, key },
+  createdContainer,
+}: DeleteRequest<CertificateSettings, CertificateFacts>): readonly Operation[] {
   const removesKey =
-    prior.on_remove === "delete" && keyMade && key !== undefined && key.sha256 === prior.key_sha256;
+    prior.on_remove === "delete" && createdContainer && key !== undefined && key.sha256 === prior.key_sha256;
   const paths = [
     ...(pem === undefined || holdsKey ? [] : [prior.path]),
-    ...(removesKey ? [prior.key_path] : []),
-  ].map(String);
+    ...(removesKey && prior.key_path !== null ? [prior.key_path] : []),
+  ];
   return paths.map((path) => ({
     do: "script",
     script: removeFileAt(path, { follow: false }),

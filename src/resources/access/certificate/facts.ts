@@ -2,15 +2,18 @@
  * @module Facts about a certificate, its key and its authority. Of a private key only the hash of its file and its public half
  * leave the host.
  */
+
 import { lines, type Script, script } from "../../../host/shell/script.ts";
 import { printHeld } from "../../framework/paths/held.ts";
 import { askPaths, type DanglingLink, type PathFacts, takePaths } from "../../framework/paths/path-facts.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import type { Squatter } from "../../framework/paths/squatted.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
-import { AnswerError, type FactQuery, type FollowUpQuery, type Found } from "../../framework/reading.ts";
+import { AnswerError, type Found } from "../../framework/reading.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import { textOf } from "../../framework/text/text-file.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
+import type { CertificateSettings } from "./schema.ts";
 
 export interface CertificateFacts {
   /** The first certificate or request in the file, and nothing else of it. Empty if it has none; undefined without a file. */
@@ -41,16 +44,13 @@ const keysOf = (subjects: readonly CertificateSubject[]): readonly PathSubject[]
 const firstBlock = (text: string): string =>
   /-----BEGIN (CERTIFICATE(?: REQUEST)?)-----[^-]+-----END \1-----/.exec(text)?.[0].concat("\n") ?? "";
 
-export const certificateFacts: FactQuery<CertificateFacts, CertificateSubject> = textFacts<
+export const certificateFacts = textFacts<
   CertificateFacts,
   CertificateSubject,
-  KeyAnswer
+  KeyAnswer,
+  Planned<CertificateSettings>
 >({
-  subject: (object) => [
-    String(object.path),
-    setting(object, "key_path") ?? "",
-    setting(object, "ca_path") ?? "",
-  ],
+  subject: (settings) => [settings.path, definite(settings.key_path) ?? "", definite(settings.ca_path) ?? ""],
   files: ([path, , ca]) => [[path, false], ...(ca === "" ? [] : [[ca, true] as const])],
   also: {
     ask: (subjects) => lines([askPaths(keysOf(subjects), true), script`date +%s; command -v openssl`]),
@@ -96,18 +96,15 @@ export const printKey = (path: string): Script =>
 export const derOf = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/g, ""), "base64");
 
 /** Asked only if the certificate or the key is not the one of the last apply. */
-export const publicKey: FollowUpQuery<CertificateFacts> = {
-  ask({ pem, key, hasOpenssl }, object) {
-    if (!pem || !hasOpenssl || (pem === object.pem && (key?.sha256 ?? null) === object.key_sha256))
+export const publicKey: FollowUpHooks<CertificateSettings, CertificateFacts> = {
+  ask({ facts: { pem, key, hasOpenssl }, settings }) {
+    if (!pem || !hasOpenssl || (pem === settings.pem && (key?.sha256 ?? null) === settings.key_sha256))
       return undefined;
-    if (typeof object.csr === "string")
-      return { ask: "script", script: script`printf %s ${object.csr} | openssl req -noout -pubkey` };
-    return (
-      key && {
-        ask: "script",
-        script: script`${printKey(String(object.key_path))} | openssl pkey -passin pass: -pubout`,
-      }
-    );
+    if (typeof settings.csr === "string")
+      return { ask: "script", script: script`printf %s ${settings.csr} | openssl req -noout -pubkey` };
+    const keyPath = definite(settings.key_path);
+    if (key === undefined || keyPath === undefined) return undefined;
+    return { ask: "script", script: script`${printKey(keyPath)} | openssl pkey -passin pass: -pubout` };
   },
-  parse: ({ stdout }, facts) => ({ ...facts, publicKey: derOf(stdout.toString("utf8")) }),
+  parse: ({ response: { stdout }, facts }) => ({ ...facts, publicKey: derOf(stdout.toString("utf8")) }),
 };

@@ -3,8 +3,9 @@
  */
 
 import { isIP } from "node:net";
-import type { PlainObject } from "../../../values/plain.ts";
 import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import type { Stored } from "../../framework/typed-settings.ts";
+import type { CertificateSettings } from "./schema.ts";
 
 /** In the order in which a subject has them. */
 export const subjectFields = ["C", "ST", "L", "O", "OU", "emailAddress"];
@@ -53,29 +54,35 @@ export function alternativeName(name: string): string {
   return `IP:${isIP(name) === 4 ? name : new URL(`http://[${name}]`).hostname.slice(1, -1)}`;
 }
 
-export const validDaysOf = (object: PlainObject): number =>
-  Number(object.valid_days ?? (object.is_ca === true ? 3650 : 365));
+/** Returns the lifetime in days of a new certificate. */
+export const validDaysOf = ({
+  valid_days,
+  is_ca,
+}: {
+  readonly valid_days: number | null;
+  readonly is_ca: boolean;
+}): number => valid_days ?? (is_ca ? 3650 : 365);
 
-export function profileOf(object: PlainObject): Profile {
-  const commonName = String(object.common_name);
-  const isCa = object.is_ca === true;
+export function profileOf(settings: Stored<CertificateSettings>): Profile {
+  const commonName = settings.common_name ?? "";
+  const isCa = settings.is_ca;
   const isAddress = isIP(commonName) !== 0 && !commonName.includes("%");
   const isHostName = !isAddress && /^(\*\.)?[\w-]+(\.[\w-]+)*$/.test(commonName);
   const names = [
-    ...stringsOf(object.dns_names ?? (isHostName && !isCa ? [commonName] : [])),
-    ...stringsOf(object.ip_addresses ?? (isAddress && !isCa ? [commonName] : [])),
+    ...stringsOf(settings.dns_names ?? (isHostName && !isCa ? [commonName] : [])),
+    ...stringsOf(settings.ip_addresses ?? (isAddress && !isCa ? [commonName] : [])),
   ];
-  const fields = entriesOf(object.subject).toSorted(
+  const fields = entriesOf(settings.subject).toSorted(
     ([a], [b]) => subjectFields.indexOf(a) - subjectFields.indexOf(b),
   );
   return {
     subject: [...fields, ["CN", commonName]],
     names: [...new Set(names.map(alternativeName))],
     isCa,
-    usages: stringsOf(object.usages ?? (isCa ? [] : ["server_auth", "client_auth"])).map(
+    usages: stringsOf(settings.usages ?? (isCa ? [] : ["server_auth", "client_auth"])).map(
       (name) => usageIds[name]!,
     ),
-    validDays: validDaysOf(object),
-    renewDays: Number(object.renew_days ?? validDaysOf(object) / 3),
+    validDays: validDaysOf(settings),
+    renewDays: settings.renew_days ?? validDaysOf(settings) / 3,
   };
 }

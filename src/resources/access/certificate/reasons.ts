@@ -1,11 +1,13 @@
 /**
  * @module Why a certificate has to be issued again. It is judged by what it says, not by who wrote it.
  */
+
 import { X509Certificate } from "node:crypto";
-import type { PlainObject } from "../../../values/plain.ts";
 import { sameSet } from "../../framework/string-sets.ts";
+import type { Stored } from "../../framework/typed-settings.ts";
 import { type CertificateFacts, derOf } from "./facts.ts";
 import { alternativeName, profileOf } from "./profile.ts";
+import type { CertificateSettings } from "./schema.ts";
 import { subjectPublicKey } from "./subject-public-key.ts";
 
 const day = 86_400_000;
@@ -26,26 +28,29 @@ export const expiryOf = ({ validTo }: X509Certificate): string =>
   new Date(validTo).toISOString().replace(".000", "");
 
 /** Empty if the file can stay. No reason changes with the time, so that a saved plan stays valid. */
-export function reasonsToIssue(facts: CertificateFacts, object: PlainObject): readonly string[] {
+export function reasonsToIssue(
+  facts: CertificateFacts,
+  settings: Stored<CertificateSettings>,
+): readonly string[] {
   const { pem = "", key, publicKey } = facts;
-  if (typeof object.key_path === "string" && key === undefined) return ["its private key is missing"];
+  if (settings.key_path !== null && key === undefined) return ["its private key is missing"];
   const certificate = parseCertificate(pem);
-  if (object.request === true ? !pem.includes("REQUEST") : certificate === undefined)
-    return [`the file is no ${object.request === true ? "request" : "certificate"}`];
+  if (settings.request ? !pem.includes("REQUEST") : certificate === undefined)
+    return [`the file is no ${settings.request ? "request" : "certificate"}`];
   const certified = subjectPublicKey(certificate?.raw ?? derOf(pem), certificate ? "certificate" : "request");
   if (publicKey !== undefined && !certified?.equals(publicKey)) return ["it is for another key"];
-  if (certificate !== undefined) return mismatches(certificate, facts, object);
-  return typeof object.pem === "string" && object.pem !== pem ? ["the request was replaced"] : [];
+  if (certificate !== undefined) return mismatches(certificate, facts, settings);
+  return typeof settings.pem === "string" && settings.pem !== pem ? ["the request was replaced"] : [];
 }
 
 function mismatches(
   certificate: X509Certificate,
   { authorityPem, now }: CertificateFacts,
-  object: PlainObject,
+  settings: Stored<CertificateSettings>,
 ): readonly string[] {
-  const profile = profileOf(object);
+  const profile = profileOf(settings);
   const [from, to] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
-  const issuer = object.ca_path === null ? certificate : parseCertificate(authorityPem);
+  const issuer = settings.ca_path === null ? certificate : parseCertificate(authorityPem);
   const subject = Object.entries(certificate.toLegacyObject().subject ?? {});
   const names = (certificate.subjectAltName?.split(", ") ?? []).map((name) =>
     alternativeName(name.replace(/^(DNS|IP Address):/, "")),
@@ -54,7 +59,7 @@ function mismatches(
     [to - now > profile.renewDays * day, `it is valid until ${expiryOf(certificate)} only`],
     [from < now + day, "it is not valid yet"],
     [
-      object.valid_days === null || Math.round((to - from) / day) === profile.validDays,
+      settings.valid_days === null || Math.round((to - from) / day) === profile.validDays,
       "it has another lifetime",
     ],
     [sameSet(subject.map(String), profile.subject.map(String)), "it has another subject"],

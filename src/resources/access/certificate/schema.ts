@@ -8,7 +8,7 @@ import { each, entries, matching, wholeNumber } from "../../framework/checks.ts"
 import { driftList } from "../../framework/drift-list.ts";
 import { hostPath } from "../../framework/paths/checks.ts";
 import { absolutePath, ambiguousModeProblem } from "../../framework/paths/settings.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
 import { stepTriggers } from "../../framework/triggers.ts";
 import { keyAlgorithms, subjectFields, usageIds } from "./profile.ts";
@@ -26,142 +26,141 @@ export const contentSettings = [
   "is_ca",
   "usages",
   "valid_days",
-];
-export const keyFileSettings = ["key_owner", "key_group", "key_mode"];
+] as const;
+export const keyFileSettings = ["key_owner", "key_group", "key_mode"] as const;
 
 const among = (words: readonly string[]) =>
   matching(new RegExp(`^(${words.join("|")})$`), `one of ${words.join(", ")}`);
 const subjectText = matching(/^(?! )\P{Cc}{1,64}(?<! )$/u, "1 to 64 characters in one line");
 const principal = matching(/^[^:\n]+$/, "a name or a number");
 
-export const certificateSchema = hostResource(
-  "An X.509 certificate, made with the host's `openssl`: self-signed, an authority of your own, signed by one, or a signing request. The private key is generated on the host and never leaves it. A certificate that is about to expire, or that no longer fits its settings, key or authority, is drift, and is issued again with the same key. For one authority and many hosts, let each make a `request`, sign its `pem` as the `csr` of a step that runs on the authority's host, and write that step's `pem` with `file`.",
-  {
-    path: absolutePath(() => ({ what: "file", followsLinks: false })),
-    key_path: string({
-      optional: true,
-      oneOf: "key",
-      occupies: () => ({ what: "file", followsLinks: true }),
-      describe:
-        "Path of the private key. It is generated if it is missing, and never replaced. Removing the step deletes a generated key only if `on_remove` is `delete`.",
-      check: hostPath,
-    }),
-    csr: string({
-      optional: true,
-      oneOf: "key",
-      describe:
-        "Instead of `key_path`: a signing request in PEM, to be signed by `ca_path`. Only its public key is used: names and rights come from this step.",
-      check: (text) =>
-        /-----BEGIN (NEW )?CERTIFICATE REQUEST-----/.test(text) && !text.includes("PRIVATE KEY")
-          ? undefined
-          : "must be a certificate request in PEM",
-    }),
-    request: bool({
-      optional: true,
-      standard: false,
-      describe: "True writes a signing request (CSR) instead of a certificate. Default false.",
-    }),
-    ca_path: string({
-      optional: true,
-      describe: "Path on the host of the certificate of the authority that signs. Unset: self-signed.",
-      check: hostPath,
-    }),
-    ca_key_path: string({
-      optional: true,
-      hostEffect: false,
-      describe:
-        "Path on the host of that authority's private key. Nothing is signed if anyone but root, the effective user, `key_owner` and system accounts can modify it or `ca_path`.",
-      check: hostPath,
-    }),
-    common_name: string({ required: true, describe: "The subject's common name.", check: subjectText }),
-    subject: stringMap({
-      optional: true,
-      describe: `Further fields of the subject: ${subjectFields.map((name) => `\`${name}\``).join(", ")}.`,
-      check: (fields, show) =>
-        entries(among(subjectFields), subjectText)(fields, show) ??
-        (/^[A-Z]{2}$/.test(fields.C ?? "XX") ? undefined : "must have a country code of two capitals as C"),
-    }),
-    dns_names: stringList({
-      optional: true,
-      describe:
-        "Host names that it is valid for. Default: `common_name`, if that is one and this is no authority: clients ignore the common name itself.",
-      check: each((name, show) =>
-        isIP(name) === 0
-          ? matching(/^(\*\.)?[\w-]+(\.[\w-]+)*$/, "a host name in ASCII")(name, show)
-          : "is an address, and belongs into ip_addresses",
-      ),
-      equivalent: sameSet,
-    }),
-    ip_addresses: stringList({
-      optional: true,
-      describe: "IPv4 and IPv6 addresses that it is valid for. Default: `common_name`, if that is one.",
-      check: each((address) =>
-        isIP(address) === 0 || address.includes("%") ? "must be an IP address" : undefined,
-      ),
-      equivalent: sameSet,
-    }),
-    is_ca: bool({
-      optional: true,
-      standard: false,
-      describe: "Whether it may sign other certificates. Default false.",
-    }),
-    usages: stringList({
-      optional: true,
-      describe: `Extended key usages: ${Object.keys(usageIds)
-        .map((name) => `\`${name}\``)
-        .join(", ")}. Default: the first two, and none for an authority.`,
-      check: each(among(Object.keys(usageIds))),
-      equivalent: sameSet,
-    }),
-    valid_days: number({
-      optional: true,
-      describe: "Its lifetime in days. Unset: a new one gets 365, an authority 3650.",
-      check: (days, show) =>
-        wholeNumber(1)(days, show) ?? (days > 365_000 ? "must be at most 365000" : undefined),
-    }),
-    renew_days: number({
-      optional: true,
-      hostEffect: false,
-      describe:
-        "It is issued again when fewer days than these are left, by the host's clock. Default: a third of `valid_days`.",
-      check: wholeNumber(0),
-    }),
-    key_algorithm: oneOf(Object.keys(keyAlgorithms), {
-      optional: true,
-      hostEffect: false,
-      describe:
-        "Of a key that is generated: `ecdsa-p256` (default), `ecdsa-p384`, `ed25519`, `rsa-2048`, `rsa-3072` or `rsa-4096`.",
-    }),
-    key_owner: string({
-      optional: true,
-      describe: "Owner of the key's file. Unset: a new one belongs to the acting user.",
-      check: principal,
-    }),
-    key_group: string({ optional: true, describe: "Group of the key's file.", check: principal }),
-    key_mode: string({
-      optional: true,
-      describe: "Permission bits of the key's file. Unset: a new one gets `0600`.",
-      check: (mode, show) =>
-        ambiguousModeProblem(mode, show) ??
-        matching(/^0?[4-7][0-7]{2}$/, 'octal permission bits such as "0640"')(mode, show),
-    }),
-    triggers: {
-      ...stepTriggers,
-      describe:
-        "Values whose change has it checked again in the same run: `{ ca = step.authority.revision }`. Without them, an authority that a run replaces is drift in the next plan.",
-    },
-    pem: string({ computed: true, observed: true, describe: "The certificate or request in PEM." }),
-    not_after: string({
-      computed: true,
-      observed: true,
-      describe: "When it expires, in RFC 3339; null for a request.",
-    }),
-    key_sha256: string({
-      computed: true,
-      observed: true,
-      describe: "SHA-256 of the key's file, by which a replaced key is noticed; null with `csr`.",
-    }),
-    differing: driftList(["path"], "Why it has to be issued again, or what is wrong with the key's file."),
-    on_remove: onRemove,
+export type CertificateSettings = typeof certificateSettings;
+
+export const certificateSettings = {
+  path: { ...absolutePath(() => ({ what: "file", followsLinks: false })), inheritsHostValue: true } as const,
+  key_path: string({
+    optional: true,
+    oneOf: "key",
+    occupies: () => ({ what: "file", followsLinks: true }),
+    describe:
+      "Path of the private key. It is generated if it is missing, and never replaced. Removing the step deletes a generated key only if `on_remove` is `delete`.",
+    check: hostPath,
+  }),
+  csr: string({
+    optional: true,
+    oneOf: "key",
+    describe:
+      "Instead of `key_path`: a signing request in PEM, to be signed by `ca_path`. Only its public key is used: names and rights come from this step.",
+    check: (text) =>
+      /-----BEGIN (NEW )?CERTIFICATE REQUEST-----/.test(text) && !text.includes("PRIVATE KEY")
+        ? undefined
+        : "must be a certificate request in PEM",
+  }),
+  request: bool({
+    optional: true,
+    standard: false,
+    describe: "True writes a signing request (CSR) instead of a certificate. Default false.",
+  }),
+  ca_path: string({
+    optional: true,
+    describe: "Path on the host of the certificate of the authority that signs. Unset: self-signed.",
+    check: hostPath,
+  }),
+  ca_key_path: string({
+    optional: true,
+    hostEffect: false,
+    describe:
+      "Path on the host of that authority's private key. Nothing is signed if anyone but root, the effective user, `key_owner` and system accounts can modify it or `ca_path`.",
+    check: hostPath,
+  }),
+  common_name: string({ required: true, describe: "The subject's common name.", check: subjectText }),
+  subject: stringMap({
+    optional: true,
+    describe: `Further fields of the subject: ${subjectFields.map((name) => `\`${name}\``).join(", ")}.`,
+    check: (fields, show) =>
+      entries(among(subjectFields), subjectText)(fields, show) ??
+      (/^[A-Z]{2}$/.test(fields.C ?? "XX") ? undefined : "must have a country code of two capitals as C"),
+  }),
+  dns_names: stringList({
+    optional: true,
+    describe:
+      "Host names that it is valid for. Default: `common_name`, if that is one and this is no authority: clients ignore the common name itself.",
+    check: each((name, show) =>
+      isIP(name) === 0
+        ? matching(/^(\*\.)?[\w-]+(\.[\w-]+)*$/, "a host name in ASCII")(name, show)
+        : "is an address, and belongs into ip_addresses",
+    ),
+    equivalent: sameSet,
+  }),
+  ip_addresses: stringList({
+    optional: true,
+    describe: "IPv4 and IPv6 addresses that it is valid for. Default: `common_name`, if that is one.",
+    check: each((address) =>
+      isIP(address) === 0 || address.includes("%") ? "must be an IP address" : undefined,
+    ),
+    equivalent: sameSet,
+  }),
+  is_ca: bool({
+    optional: true,
+    standard: false,
+    describe: "Whether it may sign other certificates. Default false.",
+  }),
+  usages: stringList({
+    optional: true,
+    describe: `Extended key usages: ${Object.keys(usageIds)
+      .map((name) => `\`${name}\``)
+      .join(", ")}. Default: the first two, and none for an authority.`,
+    check: each(among(Object.keys(usageIds))),
+    equivalent: sameSet,
+  }),
+  valid_days: number({
+    optional: true,
+    describe: "Its lifetime in days. Unset: a new one gets 365, an authority 3650.",
+    check: (days, show) =>
+      wholeNumber(1)(days, show) ?? (days > 365_000 ? "must be at most 365000" : undefined),
+  }),
+  renew_days: number({
+    optional: true,
+    hostEffect: false,
+    describe:
+      "It is issued again when fewer days than these are left, by the host's clock. Default: a third of `valid_days`.",
+    check: wholeNumber(0),
+  }),
+  key_algorithm: oneOf(Object.keys(keyAlgorithms), {
+    optional: true,
+    hostEffect: false,
+    describe:
+      "Of a key that is generated: `ecdsa-p256` (default), `ecdsa-p384`, `ed25519`, `rsa-2048`, `rsa-3072` or `rsa-4096`.",
+  }),
+  key_owner: string({
+    optional: true,
+    describe: "Owner of the key's file. Unset: a new one belongs to the acting user.",
+    check: principal,
+  }),
+  key_group: string({ optional: true, describe: "Group of the key's file.", check: principal }),
+  key_mode: string({
+    optional: true,
+    describe: "Permission bits of the key's file. Unset: a new one gets `0600`.",
+    check: (mode, show) =>
+      ambiguousModeProblem(mode, show) ??
+      matching(/^0?[4-7][0-7]{2}$/, 'octal permission bits such as "0640"')(mode, show),
+  }),
+  triggers: {
+    ...stepTriggers,
+    describe:
+      "Values whose change has it checked again in the same run: `{ ca = step.authority.revision }`. Without them, an authority that a run replaces is drift in the next plan.",
   },
-);
+  pem: string({ computed: true, observed: true, describe: "The certificate or request in PEM." }),
+  not_after: string({
+    computed: true,
+    observed: true,
+    describe: "When it expires, in RFC 3339; null for a request.",
+  }),
+  key_sha256: string({
+    computed: true,
+    observed: true,
+    describe: "SHA-256 of the key's file, by which a replaced key is noticed; null with `csr`.",
+  }),
+  differing: driftList(["path"], "Why it has to be issued again, or what is wrong with the key's file."),
+  on_remove: onRemove,
+};

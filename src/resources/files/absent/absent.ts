@@ -5,68 +5,100 @@
  * variable at the end of the path deletes the directory above; a link that leads nowhere counts as gone, and so does what the
  * user may not see; a user's link on the way makes root delete elsewhere.
  */
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+
 import { lines, raw } from "../../../host/shell/script.ts";
 import { plainPath } from "../../../values/host-path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import { bool } from "../../../values/schema/schema.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { goToHolder } from "../../framework/directories/enter.ts";
 import { removeWithContents } from "../../framework/directories/remove-tree.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { guarded, lastingObstacle, obstacle } from "../../framework/obstacles.ts";
+import { lastingObstacle, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { removeFileAt } from "../../framework/paths/remove-file.ts";
-import { pathId } from "../../framework/paths/settings.ts";
-import { describeEntry, type LinkFacts, linkFacts } from "../link/facts.ts";
-import { absentSchema } from "./schema.ts";
+import { absolutePath, pathId, pathLock } from "../../framework/paths/settings.ts";
+import type { FactQuery } from "../../framework/reading.ts";
+import type { Problems, ValidateRequest } from "../../framework/step-definition.ts";
+import { type Config, definite } from "../../framework/typed-settings.ts";
+import { describeEntry, type LinkFacts, type LinkSubject, linkFacts } from "../link/facts.ts";
 
-/** What is at the path; null for nothing. */
+type AbsentSettings = typeof absentSettings;
+
+const absentSettings = {
+  path: {
+    ...absolutePath(() => ({ what: "absent", followsLinks: false })),
+    inheritsHostValue: true,
+  } as const,
+  recurse: bool({
+    optional: true,
+    hostEffect: false,
+    describe:
+      "Whether a directory is deleted with everything in it, unless something is mounted there. Default false: one that is not empty is an error.",
+  }),
+  exists: bool({
+    computed: true,
+    observed: true,
+    inheritsHostValue: true,
+    follows: ["path"],
+    describe: "Whether something is at the path: false after an apply.",
+  }),
+};
+
+/** The entry at the path, or null if there is none. */
 type Entry = LinkFacts | null;
 
-export const absentKind: StepKind<Entry, readonly [string, string]> = {
-  role: "step",
+/** A missing entry is the desired state, so the query never reports the object as absent. */
+const entryFacts: FactQuery<Entry, LinkSubject, { readonly path: string }> = {
+  subject: ({ path }) => [path, ""],
+  ask: linkFacts.ask,
+  parse: (...answer) =>
+    linkFacts
+      .parse(...answer)
+      .map((found) => (found.state === "absent" ? { ...found, state: "present", facts: null } : found)),
+};
+
+export const absentKind = defineStep({
   name: "absent",
-  type: "conn3x_absent",
+  description:
+    "A path at which nothing may be, such as a package's default site. A file, link or empty directory there is deleted, also when it comes back; of a link never its target. The path is no pattern. Removing the step brings nothing back. What a step has made goes with that step, and needs none of these.",
   example: `step "default_site" {
   absent {
     path = "/etc/nginx/sites-enabled/default"
   }
 }`,
-  schema: absentSchema,
-  id: pathId,
-  check,
-  facts: {
-    ...linkFacts,
-    parse: (...answer) =>
-      linkFacts
-        .parse(...answer)
-        .map((found) => (found.state === "absent" ? { ...found, state: "present", facts: null } : found)),
+  settings: absentSettings,
+  validate: checkPath,
+  occupies: { id: pathId, lock: pathLock },
+  read: {
+    query: entryFacts,
+    isPresent: () => false,
+    values: ({ facts }) => ({ exists: facts !== null }),
+    onFailure: reportReadFailure("path"),
   },
-  observe: (entry, object) => ({ ...object, exists: entry !== null }),
-  isThere: () => false,
-  plan(diff) {
-    if (!diff.isTheirs("path") || diff.hasChange("path")) diff.setNew("exists", false);
+  preconditions: ({ planned, facts }) =>
+    willBeDeleted(planned, facts) && facts.kind === "directory" && !planned.recurse ? [notEmpty] : [],
+  plan: {
+    modify({ diff }) {
+      if (!diff.isTheirs("path") || diff.hasChange("path")) diff.setNew("exists", false);
+    },
+    sideEffects: ({ planned, facts }) =>
+      willBeDeleted(planned, facts) ? { text: [`removes ${describeEntry(facts)}`] } : undefined,
   },
-  asFound: ["path", "exists"],
-  besides: (entry, object) =>
-    isToGo(object, entry) ? { text: [`removes ${describeEntry(entry)}`], removes: [] } : undefined,
-  dataLoss: {
-    location: "the directory",
-    onApply: (want, entry) =>
-      Boolean(want.recurse) && (entry === undefined || (isToGo(want, entry) && entry.kind === "directory")),
+  apply: ({ desired, facts }) => (willBeDeleted(desired, facts) ? [deleteEntry(desired.path, facts)] : []),
+  removal: {
+    dataLoss: {
+      location: "the directory",
+      onApply: ({ config, facts }) =>
+        Boolean(config.recurse) &&
+        (facts === undefined || (willBeDeleted(config, facts) && facts.kind === "directory")),
+    },
   },
-  exclusive: pathId.of,
-  ...guarded<Entry>({
-    noun: "path",
-    obstacles: (want, entry) =>
-      isToGo(want, entry) && entry.kind === "directory" && !want.recurse ? [notEmpty] : [],
-    operate: (want, entry) => (isToGo(want, entry) ? [removal(String(want.path), entry)] : []),
-    remove: () => [],
-  }),
-};
+});
 
-/** `exists` stays true in a plan where drift is only warned of. */
-const isToGo = ({ exists }: PlainObject, entry: Entry): entry is LinkFacts =>
-  entry !== null && exists !== true;
+/** Under `drift.mode = "warn"`, `exists` stays true in the plan and the entry is kept. */
+const willBeDeleted = (
+  { exists }: Pick<Config<AbsentSettings>, "exists">,
+  entry: Entry,
+): entry is LinkFacts => entry !== null && exists !== true;
 
 const notEmpty = lastingObstacle(
   "path",
@@ -75,13 +107,14 @@ const notEmpty = lastingObstacle(
   "The path is a directory with something in it. To delete it with all that, set recurse = true.",
 );
 
-function check({ path, recurse }: PlainObject): readonly Diagnostic[] {
-  if (typeof path !== "string" || !path.startsWith("/")) return [];
+function checkPath({ config }: ValidateRequest<AbsentSettings>): Problems {
+  const path = definite(config.path);
+  if (!path?.startsWith("/")) return [];
   if (/\/(?:\/|$)/.test(path)) {
     const detail = "It ends with a slash or has two in a row, as it does when a variable in it is empty.";
     return [obstacle("path", "empty-path-component", "Path has an empty part", detail)];
   }
-  return recurse === true && plainPath(path).lastIndexOf("/") === 0
+  return config.recurse === true && plainPath(path).lastIndexOf("/") === 0
     ? [
         obstacle(
           "recurse",
@@ -93,7 +126,7 @@ function check({ path, recurse }: PlainObject): readonly Diagnostic[] {
     : [];
 }
 
-function removal(path: string, { kind }: LinkFacts): Operation {
+function deleteEntry(path: string, { kind }: LinkFacts): Operation {
   const operation = { do: "script", purpose: `remove ${path}`, own: false } as const;
   if (kind === "directory") return { ...operation, script: removeWithContents(path), own: true };
   if (kind === "empty")

@@ -1,66 +1,84 @@
 /**
  * @module The content of a directory for `recurse` and `purge`: one question for both.
  */
+
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { lines, raw, script } from "../../../host/shell/script.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import { at } from "../../../values/path.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { CommandAnswer, Question } from "../../framework/operation.ts";
 import { askNames, hasOtherNames, takeNames } from "../../framework/paths/owner-names.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
+import { hasUnknown } from "../../framework/plain-settings.ts";
 import { AnswerError } from "../../framework/reading.ts";
-import { parseNames } from "./listed-names.ts";
+import type { Detail } from "../../framework/shown.ts";
+import type { ModifyRequest, SettingsDiff } from "../../framework/step-definition.ts";
+import {
+  type Displayed,
+  definite,
+  type Planned,
+  type SomeValues,
+  type Stored,
+} from "../../framework/typed-settings.ts";
 import { findAll, findExtra } from "./purge.ts";
 import { findOthers, recursive } from "./recurse.ts";
+import type { DirectorySettings } from "./schema.ts";
 
 /** Names relative to the directory; absent where that was not looked at. */
 export interface Contents {
   /** What is not as `recurse` wants it. */
   readonly differing?: readonly string[];
-  /** What `purge` is to remove, or what goes with the directory: see {@link going}. */
+  /** What `purge` is to remove, or what goes with the directory: see {@link PlannedDirectory}. */
   readonly extra?: readonly string[];
 }
 
-/** As which a plan of its removal looks at a directory: all that is in it goes along, if that is to be. */
-export const going = (prior: PlainObject): PlainObject => ({
-  ...prior,
-  recurse: null,
-  purge: null,
-  goes: prior.on_remove === "delete",
-});
+/**
+ * A directory in a plan. If the plan removes it, `goes` tells whether its contents are deleted too. No setting can express that, so
+ * {@link settingsForRemoval} adds this member, which Conn3x passes on to the follow-up query and the plan hooks.
+ */
+export type PlannedDirectory = Planned<DirectorySettings> & { readonly goes?: boolean };
 
-/** The names of owners, the names that `recurse` is about and a line, and those that `purge` is about. */
-export function askContents(facts: PathFacts, object: PlainObject): Question | undefined {
-  if (object.goes !== undefined) return object.goes === true ? askAll(object) : undefined;
-  const isUnknown = object.managed instanceof Unknown || object.keep instanceof Unknown;
-  const recurse = object.recurse === true && !isUnknown && isKnown(object);
-  const purge = object.purge === true && !isUnknown;
+/** The hook `removal.asSettings`: the plan of a removal lists all contents, and ignores `recurse` and `purge`. */
+export function settingsForRemoval({
+  prior,
+}: {
+  readonly prior: Stored<DirectorySettings>;
+}): SomeValues<DirectorySettings> {
+  const values = { recurse: null, purge: null, goes: prior.on_remove === "delete" };
+  return values;
+}
+
+/** Returns the query for the names of the owners, the entries that `recurse` changes, and the entries that `purge` removes. */
+export function askContents(facts: PathFacts, settings: PlannedDirectory): Question | undefined {
+  if (settings.goes !== undefined) return settings.goes ? askAll(settings.path) : undefined;
+  const isUnknown = settings.managed instanceof Unknown || settings.keep instanceof Unknown;
+  const recurse = settings.recurse === true && !isUnknown && isRecursionKnown(settings);
+  const purge = settings.purge === true && !isUnknown;
   if (!recurse && !purge) {
-    return hasOtherNames(object, facts)
-      ? { ask: "script", script: lines([askNames(object, facts), raw("echo - && echo -")]) }
+    return hasOtherNames(settings, facts)
+      ? { ask: "script", script: lines([askNames(settings, facts), raw("echo - && echo -")]) }
       : undefined;
   }
   return {
     ask: "slow",
     script: lines([
-      askNames(object, facts),
-      recurse ? script`echo differing && ${findOthers(object)} && echo || exit` : raw("echo -"),
-      purge ? script`echo extra && ${findExtra(object)}` : raw("echo -"),
+      askNames(settings, facts),
+      recurse ? script`echo differing && ${findOthers(settings)} && echo || exit` : raw("echo -"),
+      purge ? script`echo extra && ${findExtra(settings)}` : raw("echo -"),
     ]),
   };
 }
 
-const askAll = (object: PlainObject): Question => ({
+const askAll = (path: string): Question => ({
   ask: "slow",
-  script: script`printf '\n\n-\nextra\n' && ${findAll(object)}`,
+  script: script`printf '\n\n-\nextra\n' && ${findAll(path)}`,
 });
 
-/** Whether it is known what is handed on: computed values are not. */
-const isKnown = ({ hands_on: names, ...object }: PlainObject): boolean =>
-  Array.isArray(names) && names.every((name) => !(object[String(name)] instanceof Unknown));
+function isRecursionKnown(settings: Planned<DirectorySettings>): boolean {
+  const names = definite(settings.hands_on);
+  return names !== undefined && !recursive.some((name) => names.includes(name) && hasUnknown(settings[name]));
+}
 
 /** @throws AnswerError when the host answered something else */
 export function parseContents(
@@ -112,7 +130,7 @@ function lengthOfNames(answer: Buffer): number {
 }
 
 /** After an apply nothing is left of either, unless somebody else decides about that. */
-export function planContents(diff: ResourceDiff): void {
+export function planContents({ diff }: ModifyRequest<DirectorySettings>): void {
   planNames(diff, "purge", "extra");
   planNames(diff, "recurse", "differing");
   if (diff.isTheirs("recurse")) return;
@@ -124,11 +142,19 @@ export function planContents(diff: ResourceDiff): void {
   else diff.setNew("hands_on", diff.get("recurse") === true ? set : null);
 }
 
-export function planNames(diff: ResourceDiff, setting: string, names: string): void {
-  if (diff.isTheirs(setting)) return;
-  const wanted = diff.get(setting);
-  if (wanted instanceof Unknown) diff.setNewComputed(names);
-  else diff.setNew(names, wanted === true ? [] : null);
+/** Plans the list of pending entries for a flag: empty if the flag is true, and null otherwise. */
+function planNames(
+  diff: SettingsDiff<DirectorySettings>,
+  flag: "purge" | "recurse",
+  names: "extra" | "differing",
+): void {
+  if (!diff.isTheirs(flag)) diff.setNew(names, plannedNames(diff.get(flag)));
+}
+
+/** Returns the planned value of a list of pending entries, given the flag that enables it. */
+export function plannedNames(flag: Unknown | boolean | null): Unknown | readonly string[] | null {
+  if (flag instanceof Unknown) return new Unknown();
+  return flag === true ? [] : null;
 }
 
 const namesShown = 20;
@@ -138,30 +164,30 @@ export const onOneLine = (name: string): string => (quoted(name) === `"${name}"`
 
 /** Reported also where the plan shows no change of `extra`: nothing is stored yet, or `keep` was edited. */
 export const willBeRemoved = (
-  { path, extra: planned }: PlainObject,
+  { path, extra: planned }: Pick<Planned<DirectorySettings>, "path" | "extra">,
   extra: readonly string[],
   sparing = "keep",
 ) =>
   listed(planned, extra, "purge", "directory-files-purged", "Files are removed from a directory", [
-    `No step put these into ${String(path)}, and purge removes them:`,
+    `No step put these into ${path}, and purge removes them:`,
     `Name in ${sparing} what is to stay.`,
   ]);
 
 /** Like {@link willBeRemoved}, but for owner, group and mode. */
 export const willBeSet = (
-  { path, hands_on: settings, differing: planned }: PlainObject,
+  { path, hands_on: settings, differing: planned }: Planned<DirectorySettings>,
   names: readonly string[],
 ) =>
   listed(planned, names, "recurse", "recursive-permission-change", "Owner or mode changes in a directory", [
-    `With recurse, ${Array.isArray(settings) ? settings.join(" and ") : ""} of ${String(path)} is set for these as well:`,
+    `With recurse, ${definite(settings)?.join(" and ") ?? ""} of ${path} is set for these as well:`,
     "Name in keep what is to stay as it is.",
   ]);
 
 /** @param planned what somebody else decides about is planned to stay */
 function listed(
-  planned: Plain | undefined,
+  planned: Planned<DirectorySettings>["extra"],
   names: readonly string[],
-  setting: string,
+  setting: "purge" | "recurse",
   code: string,
   summary: string,
   [before, after]: readonly [string, string],
@@ -174,4 +200,45 @@ function listed(
       attribute: at(setting),
     }),
   ];
+}
+
+type DisplayedPurge = Pick<Displayed<DirectorySettings>, "path" | "keep" | "managed" | "extra"> & {
+  readonly exclude?: Displayed<DirectorySettings>["keep"];
+};
+
+/**
+ * Returns a line of the plan for each entry that a purge removes, because the warning has no names under an external engine. There
+ * are no lines if the names are sensitive, or if they were listed under other settings than the planned ones.
+ */
+export function purgedNames(before: DisplayedPurge, after: DisplayedPurge): readonly Detail[] {
+  const isEdited = (["path", "keep", "exclude", "managed"] as const).some(
+    (name) => String(before[name]) !== String(after[name]),
+  );
+  if (isEdited || !Array.isArray(before.extra) || !Array.isArray(after.extra) || after.extra.length > 0)
+    return [];
+  return before.extra.map((name) => ["-", onOneLine(name)]);
+}
+
+/** Names that are listed; of more only how many there are. */
+const namesListed = 1000;
+
+/**
+ * @param names each after `./` and before a NUL
+ * @returns names relative to the directory, in the order of their bytes
+ * @throws AnswerError when it is not of that form
+ */
+export function parseNames(names: Buffer): readonly string[] {
+  if (names.length === 0) return [];
+  const all = names.toString("utf8").split("\0");
+  if (all.pop() !== "" || !all.every((name) => name.startsWith("./"))) {
+    throw new AnswerError("the answer about what is in it is not one name after the other");
+  }
+  return listNames(all.map((name) => name.slice(2)));
+}
+
+/** In the order of their bytes; of very many only the first ones and the number of the rest. */
+export function listNames(names: readonly string[]): readonly string[] {
+  const sorted = names.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
+  if (sorted.length <= namesListed) return sorted;
+  return [...sorted.slice(0, namesListed), `(and ${sorted.length - namesListed} more)`];
 }

@@ -5,16 +5,16 @@
  * mode of what is new (#9902); a removal goes on into a mounted file system.
  */
 
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { lines, raw, type Script } from "../../../host/shell/script.ts";
 import { sweepIn } from "../../../host/shell/temporary-files.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { findKeyPathLockout } from "../../framework/accounts/key-path-lockout.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { goToHolder } from "../../framework/directories/enter.ts";
 import { removeWithContents } from "../../framework/directories/remove-tree.ts";
-import type { PlanContext, StepKind } from "../../framework/kind.ts";
-import { keptAnswer, type Operation, reportKept } from "../../framework/operation.ts";
+import type { PlanContext, SideEffects } from "../../framework/kind.ts";
+import { keptAnswer, type Operation, type Refusal, reportKept } from "../../framework/operation.ts";
 import { inTheWay, refusedFor } from "../../framework/paths/in-the-way.ts";
 import {
   askPaths,
@@ -23,42 +23,59 @@ import {
   parsePaths,
   pathsQuery,
 } from "../../framework/paths/path-facts.ts";
-import { pathInSeries } from "../../framework/paths/series.ts";
+import { pathBatch } from "../../framework/paths/series.ts";
 import {
   exactPrincipals,
-  importPath,
   metadataChange,
   namedOwners,
   observeMetadata,
   pathId,
-  setting,
+  pathImport,
+  pathLock,
 } from "../../framework/paths/settings.ts";
 import { refuseSquatted } from "../../framework/paths/squatted.ts";
 import { type PathSubject, pathSubject } from "../../framework/paths/subject.ts";
-import type { Found } from "../../framework/reading.ts";
+import { refuseUnreadablePath } from "../../framework/paths/whole-file.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { sharing } from "../../framework/split-query.ts";
+import type {
+  ApplyRequest,
+  DeleteRequest,
+  Problems,
+  ReadRequest,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
+import type { Desired, Planned, SomeValues } from "../../framework/typed-settings.ts";
 import {
   askContents,
   type Contents,
-  going,
   onOneLine,
+  type PlannedDirectory,
   parseContents,
   planContents,
+  purgedNames,
+  settingsForRemoval,
   willBeRemoved,
   willBeSet,
 } from "./contents.ts";
 import { makeDirectory, setDirectory } from "./make.ts";
 import { removeExtra } from "./purge.ts";
-import { purgedNames } from "./purged-names.ts";
 import { setAll } from "./recurse.ts";
-import { directorySchema } from "./schema.ts";
+import { type DirectorySettings, directorySettings } from "./schema.ts";
 
 type DirectoryFacts = (PathFacts & Contents) | DanglingLink;
 
-export const directoryKind: StepKind<DirectoryFacts, PathSubject> = {
-  role: "step",
+const directoryFacts: FactQuery<DirectoryFacts, PathSubject, Planned<DirectorySettings>> = {
+  subject: pathSubject,
+  split: sharing(pathsQuery),
+  ask: (paths) => askPaths(paths, false),
+  parse: (stdout, paths) => parsePaths(stdout, paths, false),
+};
+
+export const directoryKind = defineStep({
   name: "directory",
-  type: "conn3x_directory",
+  description:
+    "A directory. Missing parents are created with mode `0755`; in a directory of a user they belong to that user. It is only removed when it is empty, unless `on_remove` is `delete`, which removes its content, too; nothing is deleted if something is mounted at the path or below it.",
   example: `step "site" {
   directory {
     path  = "/srv/site"
@@ -66,64 +83,69 @@ export const directoryKind: StepKind<DirectoryFacts, PathSubject> = {
     mode  = "0755"
   }
 }`,
-  schema: directorySchema,
-  id: pathId,
-  imported: importPath,
-  exact: (facts, observed) => (facts.kind === "dangling" ? {} : exactPrincipals(facts, observed)),
-  facts: {
-    subject: pathSubject,
-    split: sharing(pathsQuery),
-    ask: (paths) => askPaths(paths, false),
-    parse: (stdout, paths) => parsePaths(stdout, paths, false),
+  settings: directorySettings,
+  validate: checkSettings,
+  occupies: {
+    id: pathId,
+    lock: pathLock,
+    displaces: ({ settings, facts }) =>
+      settings.purge === true && facts.kind !== "dangling" ? (facts.extra ?? []) : [],
   },
-  closer: {
-    ask: (facts, object) => (facts.kind === "directory" ? askContents(facts, object) : undefined),
-    parse: (answer, facts) => (facts.kind === "dangling" ? facts : parseContents(answer, facts)),
+  read: {
+    query: directoryFacts,
+    absent: null,
+    followUp: {
+      ask: ({ facts, settings }) => (facts.kind === "directory" ? askContents(facts, settings) : undefined),
+      parse: ({ response, facts }) => (facts.kind === "dangling" ? facts : parseContents(response, facts)),
+    },
+    // Conn3x never creates a link here, so a link that has replaced its directory is another object.
+    exists: ({ facts: { kind, link }, wasCreated }) => kind === "directory" && !(wasCreated && link),
+    values: readValues,
+    exactNames: ({ facts, settings }) => (facts.kind === "dangling" ? {} : exactPrincipals(facts, settings)),
+    onFailure: refuseUnreadablePath(
+      (problem) => refuse("make", problem),
+      (problem) => refuse("remove", problem),
+    ),
   },
-  plan: planContents,
-  shown: {
+  plan: {
+    modify: planContents,
+    check: ({ planned, facts, context }) => (facts === null ? [] : checkPlan(planned, facts, context)),
+    needs: ({ planned }) => namedOwners(planned),
+    sideEffects: ({ planned, facts }) => listDeletedContents(planned, facts),
+  },
+  apply: applyDirectory,
+  delete: removeDirectory,
+  removal: { asSettings: settingsForRemoval, dataLoss: { location: "the directory" } },
+  import: pathImport,
+  display: {
     hidden: ["managed"],
-    details: purgedNames,
+    details: ({ before, after }) => purgedNames(before, after),
     names: { recurse: "differing" },
-    removal: ({ on_remove }) => (on_remove === "delete" ? undefined : "is removed if it is empty"),
+    removal: ({ settings }) => (settings.on_remove === "delete" ? undefined : "is removed if it is empty"),
   },
-  check: checkDirectory,
-  // What Conn3x made was no link: one that is there now is somebody else's.
-  isOurs: ({ kind, link }, _, made) => kind === "directory" && !(made && link),
-  observe: observeDirectory,
-  planCheck: checkDirectoryPlan,
-  gone: going,
-  dataLoss: { location: "the directory" },
-  besides: (facts, object) =>
-    object.goes === true && facts.kind !== "dangling" && facts.extra !== undefined
-      ? { text: facts.extra.map((name) => `removes ${onOneLine(name)}`), removes: [] }
-      : undefined,
-  removes: ({ purge }, facts) => (purge === true && facts.kind !== "dangling" ? (facts.extra ?? []) : []),
-  needs: namedOwners,
-  exclusive: pathId.of,
-  series: pathInSeries(),
-  operate: operateDirectory,
-  remove: removeDirectory,
-};
+  execution: { batch: pathBatch },
+});
 
-function observeDirectory(facts: DirectoryFacts, object: PlainObject): PlainObject {
-  if (facts.kind === "dangling") return { ...object, differing: null, extra: null };
-  const { differing = object.differing ?? null, extra = object.extra ?? null } = facts;
+function readValues({
+  facts,
+  settings,
+}: ReadRequest<DirectorySettings, DirectoryFacts>): SomeValues<DirectorySettings> {
+  if (facts.kind === "dangling") return { differing: null, extra: null };
   return {
-    ...object,
-    ...observeMetadata(facts, object),
-    ...(facts.differing !== undefined && facts.differing.length > 0 ? { recurse: false } : {}),
-    differing: object.recurse === true ? (differing as readonly string[] | null) : null,
-    extra: object.purge === true ? (extra as readonly string[] | null) : null,
+    ...observeMetadata(facts, settings),
+    recurse: facts.differing?.length ? false : undefined,
+    differing: settings.recurse === true ? (facts.differing ?? settings.differing ?? null) : null,
+    extra: settings.purge === true ? (facts.extra ?? settings.extra ?? null) : null,
   };
 }
 
-function checkDirectory(object: PlainObject): readonly Diagnostic[] {
-  const { recurse, owner, group, mode, purge, keep } = object;
-  const isFalse = (value: unknown) => value === null || value === false;
-  const nothingSet = recurse === true && owner === null && group === null && mode === null;
-  // What is not known yet may turn out to be null.
-  const keepsNothing = Array.isArray(keep) && isFalse(purge) && isFalse(recurse);
+function checkSettings({
+  config: { recurse, purge, keep },
+  isSet,
+}: ValidateRequest<DirectorySettings>): Problems {
+  const nothingSet = recurse === true && !isSet("owner") && !isSet("group") && !isSet("mode");
+  // An unknown `keep` may turn out to be null.
+  const keepsNothing = Array.isArray(keep) && purge === false && recurse === false;
   return [
     ...(nothingSet
       ? [
@@ -148,75 +170,76 @@ function checkDirectory(object: PlainObject): readonly Diagnostic[] {
   ];
 }
 
-function checkDirectoryPlan(
-  object: PlainObject,
-  found: Found<DirectoryFacts>,
-  around?: PlanContext,
-): readonly Diagnostic[] {
-  if (found.state !== "present") return [];
-  const { facts } = found;
-  // Of a removal: what has replaced it stays.
-  if (object.goes !== undefined) return [];
-  if (facts.kind !== "directory") return [inTheWay(`${String(object.path)} is ${otherThan(facts)}`)];
+function checkPlan(
+  planned: PlannedDirectory,
+  facts: DirectoryFacts,
+  context: PlanContext | undefined,
+): Problems {
+  // A removal keeps any other object that has replaced the directory, so nothing is in its way.
+  if (planned.goes !== undefined) return [];
+  if (facts.kind !== "directory") return [inTheWay(`${planned.path} is ${describeNonDirectory(facts)}`)];
   return [
-    ...findKeyPathLockout(object, facts, around),
-    ...willBeRemoved(object, facts.extra ?? []),
-    ...(facts.differing === undefined ? [] : willBeSet(object, facts.differing)),
+    ...findKeyPathLockout(planned, facts, context),
+    ...willBeRemoved(planned, facts.extra ?? []),
+    ...willBeSet(planned, facts.differing ?? []),
   ];
 }
 
-/** What is there that is no directory: for messages. */
-function otherThan(facts: DirectoryFacts): string {
+function listDeletedContents({ goes }: PlannedDirectory, facts: DirectoryFacts): SideEffects | undefined {
+  if (goes !== true || facts.kind === "dangling" || facts.extra === undefined) return undefined;
+  return { text: facts.extra.map((name) => `removes ${onOneLine(name)}`), removes: [] };
+}
+
+function describeNonDirectory(facts: DirectoryFacts): string {
   if (facts.kind !== "dangling") return "not a directory";
   return facts.followed
     ? "a symbolic link that leads nowhere"
     : "a symbolic link, which is not followed without follow = true";
 }
 
-function operateDirectory(want: PlainObject, found: Found<DirectoryFacts>): readonly Operation[] {
-  const path = String(want.path);
-  if (found.state === "unreadable") return [refuse("make", `${path} ${found.why}`)];
-  if (found.state === "absent") return [makeDirectory(want)];
-  const { facts } = found;
-  if (facts.kind !== "directory") return [refuse("make", `${path} is ${otherThan(facts)}`)];
-  const squatted = refuseSquatted(path, facts, setting(want, "owner"));
+function applyDirectory({
+  desired,
+  facts,
+}: ApplyRequest<DirectorySettings, DirectoryFacts | null>): readonly Operation[] {
+  const { path } = desired;
+  if (facts === null) return [makeDirectory(desired)];
+  if (facts.kind !== "directory") return [refuse("make", `${path} is ${describeNonDirectory(facts)}`)];
+  const squatted = refuseSquatted(path, facts, desired.owner ?? undefined);
   if (squatted !== undefined) return [squatted];
   const { differing = [], extra = [] } = facts;
-  const change = metadataChange(want, facts);
+  const change = metadataChange(desired, facts);
   return [
-    ...(want.purge === true && extra.length > 0 ? [purgeContents(path, want)] : []),
-    // While nobody else has the directory, what is in it can only be what root or the acting user put there.
-    ...(want.recurse === true && differing.length > 0 ? [setContents(path, want)] : []),
-    ...(change === undefined ? [] : [setDirectory(want, change)]),
+    ...(desired.purge && extra.length > 0 ? [purgeContents(desired)] : []),
+    // The contents come first: until the directory has its new owner, that user cannot put anything into it.
+    ...(desired.recurse === true && differing.length > 0 ? [setContents(desired)] : []),
+    ...(change === undefined ? [] : [setDirectory(desired, change)]),
   ];
 }
 
-const purgeContents = (path: string, want: PlainObject): Operation => ({
+const purgeContents = (desired: Desired<DirectorySettings>): Operation => ({
   do: "script",
-  script: removeExtra(want),
-  purpose: `remove what no step put into ${path}`,
+  script: removeExtra(desired),
+  purpose: `remove what no step put into ${desired.path}`,
   own: true,
 });
 
-const setContents = (path: string, want: PlainObject): Operation => ({
+const setContents = (desired: Desired<DirectorySettings>): Operation => ({
   do: "script",
-  script: setAll(want),
-  purpose: `set owner and mode of what is in ${path}`,
+  script: setAll(desired),
+  purpose: `set owner and mode of what is in ${desired.path}`,
   own: true,
 });
 
-function removeDirectory(prior: PlainObject, found: Found<DirectoryFacts>): readonly Operation[] {
-  const path = String(prior.path);
-  if (found.state === "absent") return [];
-  if (found.state === "unreadable") return [refuse("remove", `${path} ${found.why}`)];
+/** Keeps any other object that has replaced the directory. */
+function removeDirectory({
+  prior: { path, on_remove },
+  facts,
+}: DeleteRequest<DirectorySettings, DirectoryFacts | null>): readonly Operation[] {
+  if (facts === null) return [];
   const purpose = `remove the directory ${path}`;
-  // What has replaced the directory since is not ours to remove.
-  if (found.facts.kind !== "directory" || found.facts.link) {
+  if (facts.kind !== "directory" || facts.link)
     return [{ do: "script", script: reportKept, purpose, own: false }];
-  }
-  if (prior.on_remove === "delete") {
-    return [{ do: "script", script: removeWithContents(path), purpose, own: true }];
-  }
+  if (on_remove === "delete") return [{ do: "script", script: removeWithContents(path), purpose, own: true }];
   return [{ do: "script", script: onlyWhenEmpty(path), purpose, own: false }];
 }
 
@@ -230,7 +253,7 @@ export const onlyWhenEmpty = (path: string): Script =>
     ),
   ]);
 
-const refuse = (what: "make" | "remove", problem: string): Operation => ({
+const refuse = (what: "make" | "remove", problem: string): Refusal => ({
   do: "refuse",
   code: "directory-change-blocked",
   summary: `Cannot ${what} the directory`,

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { removeWithContents } from "../../framework/directories/remove-tree.ts";
 import { removeExtra } from "./purge.ts";
 
-const purge = (path: string) => removeExtra({ path, purge: true, managed: null, keep: null });
+const purge = (path: string) => removeExtra({ path, managed: null, keep: null });
 
 /** Accepts GNU's options, but deletes by path after a user has replaced `tree/in` with a link to `victim`. */
 const standIn = (root: string, tool: string, recursion: string, version: string) => `#!/bin/sh

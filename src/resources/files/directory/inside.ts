@@ -7,20 +7,26 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { plainPath } from "../../../values/host-path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { allBelow } from "../../../values/schema/attribute-flags.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { mounts } from "../../framework/directories/mounts.ts";
 import { temporaryNamePattern } from "../../framework/directories/one-by-one.ts";
 import { slices } from "../../framework/paths/at-once.ts";
-import { follows } from "../../framework/paths/subject.ts";
+import { follows, type PathSettings } from "../../framework/paths/subject.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
+import type { DirectorySettings } from "./schema.ts";
 import { type Sparing, sparePaths } from "./spared-paths.ts";
 
+/** The settings that locate a directory and the entries that are spared in it. A tree has no `keep`. */
+export type SearchSettings = PathSettings &
+  Pick<Planned<DirectorySettings>, "managed"> &
+  Partial<Pick<Planned<DirectorySettings>, "keep">>;
+
 /** Runs `body` in the directory, with the tests as `$@`. */
-export function inside(want: PlainObject, sparing: Sparing, body: Script): Script {
-  const { path, managed, keep } = want;
-  const directory = String(path).replace(/\/+$/, "");
+export function inside(settings: SearchSettings, sparing: Sparing, body: Script): Script {
+  const { path, managed, keep } = settings;
+  const directory = path.replace(/\/+$/, "");
   const ours = stringsOf(managed).filter((one) => one !== "" && !one.endsWith(allBelow));
   const filled = stringsOf(managed).flatMap((one) =>
     one.endsWith(allBelow) ? [one.slice(0, -allBelow.length)] : [],
@@ -29,7 +35,7 @@ export function inside(want: PlainObject, sparing: Sparing, body: Script): Scrip
     .flatMap((one) => below(one, directory))
     .flatMap((name) => [name, `${name}/*`]);
   return script`(
-${enter(directory, follows(want))}
+${enter(directory, follows(settings))}
 c3x_check_ancestors "$PWD" || c3x_refuse "$c3x_reason"
 set -f
 IFS='

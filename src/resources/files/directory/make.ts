@@ -1,20 +1,26 @@
 /**
  * @module Makes a directory, and sets owner and mode of one: from inside, so that nothing else can replace it meanwhile.
  */
+
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { held } from "../../../host/shell/walk/held.ts";
 import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { enter, goToHolder, into } from "../../framework/directories/enter.ts";
 import type { ScriptOperation } from "../../framework/operation.ts";
-import { changeMode, changeOwner, type MetadataChange, setting } from "../../framework/paths/settings.ts";
-import { follows } from "../../framework/paths/subject.ts";
+import {
+  changeMode,
+  changeOwner,
+  type MetadataChange,
+  type MetadataSettings,
+} from "../../framework/paths/settings.ts";
+import { follows, type PathSettings } from "../../framework/paths/subject.ts";
+import { definite } from "../../framework/typed-settings.ts";
 
 /** One script, so that a directory is never there with the wrong owner and mode for longer than it takes to set them. */
-export const makeDirectory = (want: PlainObject): ScriptOperation => ({
+export const makeDirectory = (settings: PathSettings & MetadataSettings): ScriptOperation => ({
   do: "script",
-  script: makeOrNothing(want),
-  purpose: `make the directory ${String(want.path)}`,
+  script: makeOrNothing(settings),
+  purpose: `make the directory ${settings.path}`,
   own: false,
 });
 
@@ -27,10 +33,10 @@ const replacedStatus = 97;
  * somebody else does not decide about its group. The initial mode 0711 distinguishes the new directory from a private one (0700),
  * and lets no other user list it.
  */
-const makeOrNothing = (want: PlainObject): Script => {
-  const owner = setting(want, "owner");
-  const group = setting(want, "group");
-  const mode = changeMode(".", setting(want, "mode") ?? "0755");
+const makeOrNothing = (settings: PathSettings & MetadataSettings): Script => {
+  const owner = definite(settings.owner);
+  const group = definite(settings.group);
+  const mode = changeMode(".", definite(settings.mode) ?? "0755");
   const settle = lines([
     ...(group === undefined ? [raw('c3x_is_trusted "$c3x_owner" || chgrp -- "$(id -g)" . || exit')] : []),
     ...(owner === undefined && group === undefined
@@ -41,7 +47,7 @@ const makeOrNothing = (want: PlainObject): Script => {
   return script`set -e
 trap c3x_remove_created EXIT
 trap 'exit 1' HUP INT TERM PIPE
-${goToHolder(String(want.path), follows(want), true)}
+${goToHolder(settings.path, follows(settings), true)}
 ${requireNoSquattedParent(owner)}
 c3x_mkdir 066 "./$c3x_name"
 ${into}
@@ -53,14 +59,14 @@ trap - EXIT`;
 };
 
 /** What differs is set on the directory itself, if it cannot be another that somebody renamed to there. */
-export const setDirectory = (want: PlainObject, change: MetadataChange): ScriptOperation => ({
+export const setDirectory = (settings: PathSettings, change: MetadataChange): ScriptOperation => ({
   do: "script",
   script: script`(
-${enter(String(want.path), follows(want))}
+${enter(settings.path, follows(settings))}
 ${held}
 [ -z "$c3x_shared" ] || c3x_is_cwd_safe_to ${change.operation} || c3x_refuse "$c3x_reason. Set its owner and mode by hand, or remove it"
 ${change.at(".")}
 )`,
-  purpose: `set owner and mode of ${String(want.path)}`,
+  purpose: `set owner and mode of ${settings.path}`,
   own: false,
 });

@@ -15,10 +15,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { quote } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { AnswerError } from "../../framework/reading.ts";
-import { willBeRemoved } from "./contents.ts";
-import { parseNames } from "./listed-names.ts";
+import { parseNames, willBeRemoved } from "./contents.ts";
+import type { SearchSettings } from "./inside.ts";
 import { findExtra, removeExtra } from "./purge.ts";
 
 let root: string;
@@ -45,7 +44,7 @@ const left = (directory = ""): readonly string[] =>
       return [name, ...(entry.isDirectory() ? left(name) : [])];
     })
     .sort();
-const want = (settings: PlainObject = {}): PlainObject => ({
+const want = (settings: Partial<SearchSettings> = {}) => ({
   path: tree,
   purge: true,
   managed: null,
@@ -77,7 +76,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     return stdout;
   };
   /** What was found, and what is left after the removal. */
-  const purge = (settings: PlainObject = {}) => {
+  const purge = (settings: Partial<SearchSettings> = {}) => {
     const extra = parseNames(run(findExtra(want(settings)).text));
     run(removeExtra(want(settings)).text);
     expect(parseNames(run(findExtra(want(settings)).text))).toEqual([]);

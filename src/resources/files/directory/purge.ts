@@ -6,19 +6,18 @@
  * mounted there.
  */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { toEach } from "../../framework/directories/one-by-one.ts";
 import { noneMovedBelow, notMovedHere } from "../../framework/directories/remove-tree.ts";
-import { inside } from "./inside.ts";
+import { inside, type SearchSettings } from "./inside.ts";
 
 /** Prints what would go, each name after `./` and before a NUL: all but directories, and directories that are empty. */
-export const findExtra = (want: PlainObject): Script =>
-  inside(want, "purge", raw(String.raw`find . -mindepth 1 -xdev "$@" \( ! -type d -o -empty \) -print0`));
+export const findExtra = (settings: SearchSettings): Script =>
+  inside(settings, "purge", raw(String.raw`find . -mindepth 1 -xdev "$@" \( ! -type d -o -empty \) -print0`));
 
 /** Prints all that is in it, in the same form. */
-export const findAll = ({ path }: PlainObject): Script => script`(
-${enter(String(path), false)}
+export const findAll = (path: string): Script => script`(
+${enter(path, false)}
 find . -mindepth 1 -xdev -print0
 )`;
 
@@ -27,9 +26,9 @@ find . -mindepth 1 -xdev -print0
  * directory. BusyBox's, which Alpine enables, uses the whole path and so follows a link that replaces a directory meanwhile.
  * With any other `find`, rm and rmdir therefore run inside each directory.
  */
-export const removeExtra = (want: PlainObject): Script =>
+export const removeExtra = (settings: SearchSettings): Script =>
   inside(
-    want,
+    settings,
     "purge",
     script`${notMovedHere}
 c3x_not_moved || exit

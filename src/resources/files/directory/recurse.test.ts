@@ -15,11 +15,12 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
+import { parseNames } from "./contents.ts";
 import { directoryKind } from "./directory.ts";
-import { parseNames } from "./listed-names.ts";
-import { findOthers, setAll } from "./recurse.ts";
+import { findOthers, type RecursionSettings, setAll } from "./recurse.ts";
+import type { DirectorySettings } from "./schema.ts";
 
 let root: string;
 let tree: string;
@@ -44,14 +45,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-const want = (settings: PlainObject): PlainObject => ({
+const want = (settings: Partial<Planned<DirectorySettings>>) => ({
   path: tree,
   mode: null,
   owner: null,
   group: null,
   recurse: true,
   on_remove: null,
-  hands_on: ["owner", "group", "mode"].filter((name) => typeof settings[name] === "string"),
+  hands_on: (["owner", "group", "mode"] as const).filter((name) => typeof settings[name] === "string"),
   managed: null,
   keep: null,
   ...settings,
@@ -67,7 +68,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
     return stdout;
   };
-  const others = (object: PlainObject) => parseNames(Buffer.from(run(findOthers(object).text)));
+  const others = (object: RecursionSettings) => parseNames(Buffer.from(run(findOthers(object).text)));
 
   test("a mode holds for directories, and for files without what makes them run", () => {
     const object = want({ mode: "2750" });
@@ -170,13 +171,13 @@ describe("the kind", () => {
   test("needs something to set", () => {
     expect(directoryKind.check?.(want({}))).toHaveLength(1);
     expect(directoryKind.check?.(want({ owner: "root" }))).toEqual([]);
-    expect(directoryKind.check?.(want({ recurse: null }))).toEqual([]);
+    expect(directoryKind.check?.({ ...want({}), recurse: null })).toEqual([]);
   });
 });
 
 describe.runIf(process.getuid?.() === 0).each(shells)("what belongs to whom, with %s", (program, ...args) => {
   const [user, other] = [65533, 65532];
-  const set = (settings: PlainObject) =>
+  const set = (settings: Partial<Planned<DirectorySettings>>) =>
     spawnSync(program!, args, { input: setAll(want(settings)).text, encoding: "utf8" });
   const all = ["sub", "sub/deep", "sub/-run", "text", "link"];
   const owners = () => [...new Set(all.map((name) => lstatSync(join(tree, name)).uid))];

@@ -2,26 +2,32 @@
  * @module `recurse`: owner, group and mode of everything in a directory. Links are set themselves and not followed, and what
  * is mounted there is left alone, as is what other steps manage.
  */
+
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { sweepFunction, temporaryFamily } from "../../../host/shell/temporary-files.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { temporaryNamePattern, toEach, toEachHeld } from "../../framework/directories/one-by-one.ts";
-import { classifyOperation, formatMode, parseMode, setting } from "../../framework/paths/settings.ts";
-import { inside } from "./inside.ts";
+import { classifyOperation, formatMode, parseMode } from "../../framework/paths/settings.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
+import { inside, type SearchSettings } from "./inside.ts";
+import type { DirectorySettings } from "./schema.ts";
 
 /** The settings that a recursion is about. */
 export const recursive = ["owner", "group", "mode"] as const;
 
 /** What is set, as far as the configuration sets it: other values are those of the directory alone. */
-interface Wanted {
+interface RecursiveMetadata {
   readonly owner: string | undefined;
   readonly group: string | undefined;
   readonly mode: number | undefined;
 }
 
-function wantedOf(want: PlainObject): Wanted {
+/** The settings that a recursion depends on. */
+export type RecursionSettings = SearchSettings &
+  Pick<Planned<DirectorySettings>, (typeof recursive)[number] | "hands_on">;
+
+function selectMetadata(settings: RecursionSettings): RecursiveMetadata {
   const [owner, group, mode] = recursive.map((name) =>
-    Array.isArray(want.hands_on) && want.hands_on.includes(name) ? setting(want, name) : undefined,
+    definite(settings.hands_on)?.includes(name) ? definite(settings[name]) : undefined,
   );
   return { owner, group, mode: mode === undefined ? undefined : parseMode(mode) };
 }
@@ -36,7 +42,7 @@ const fileModes = (mode: number) => ({
 });
 
 /** What of the tree is not as wanted: tests of find(1). */
-function differences({ owner, group, mode }: Wanted): readonly Script[] {
+function differences({ owner, group, mode }: RecursiveMetadata): readonly Script[] {
   const owned = [
     ...(owner === undefined ? [] : [script`! -user ${owner}`]),
     ...(group === undefined ? [] : [script`! -group ${group}`]),
@@ -57,13 +63,13 @@ const anyOf = (tests: readonly Script[]): Script =>
  * Defines `c3x_act`, which makes an object all that is wanted at once: whoever gets it has it in the end, and no later change
  * is refused for that. The owner first: that takes set-id bits away, and capabilities, from what has another already.
  */
-function change(wanted: Wanted): Script {
-  const { owner, group, mode } = wanted;
+function change(metadata: RecursiveMetadata): Script {
+  const { owner, group, mode } = metadata;
   const own = script`${raw(owner === undefined ? "chgrp" : "chown")} -h -- ${[owner, group].filter((one) => one !== undefined).join(":")}`;
   const isOwned = owner !== undefined || group !== undefined;
   if (mode === undefined) return script`c3x_act() { ${own} "$@"; }`;
   const { executable } = fileModes(mode);
-  const owners = differences({ ...wanted, mode: undefined });
+  const owners = differences({ ...metadata, mode: undefined });
   return script`c3x_dirs() { ${onlyIf("-d", script`chmod -- ${formatMode(mode).padStart(5, "0")} "$@"`)}
 }
 c3x_files() { ${onlyIf("-f", script`chmod -- ${symbolic(executable)} "$@"`)}
@@ -91,11 +97,11 @@ const symbolic = (mode: number): string =>
     .join(",");
 
 /** Prints what in the tree is not as wanted, each name after `./` and before a NUL. */
-export const findOthers = (want: PlainObject): Script => {
-  const tests = differences(wantedOf(want));
+export const findOthers = (settings: RecursionSettings): Script => {
+  const tests = differences(selectMetadata(settings));
   return tests.length === 0
     ? raw(":")
-    : inside(want, "recurse", script`find . -mindepth 1 -xdev "$@" ${anyOf(tests)} -print0`);
+    : inside(settings, "recurse", script`find . -mindepth 1 -xdev "$@" ${anyOf(tests)} -print0`);
 };
 
 /** Takes away what a recursion left behind that was killed, anywhere in the tree. */
@@ -104,15 +110,15 @@ const sweepAll = (path: string): Script =>
 c3x_act() { c3x_check_ancestors "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}`;
 
 /** Sets what differs: what is in a directory before that itself, so that nobody has a directory whose content is not theirs yet. */
-export const setAll = (want: PlainObject): Script => {
-  const wanted = wantedOf(want);
-  const { owner, group, mode } = wanted;
+export const setAll = (settings: RecursionSettings): Script => {
+  const metadata = selectMetadata(settings);
+  const { owner, group, mode } = metadata;
   const operation = classifyOperation(owner, group, mode === undefined ? undefined : formatMode(mode));
-  const each = toEachHeld(String(want.path), change(wanted), operation);
+  const each = toEachHeld(settings.path, change(metadata), operation);
   return inside(
-    want,
+    settings,
     "recurse",
-    script`${sweepAll(String(want.path))}
-find . -mindepth 1 -xdev -depth "$@" ${anyOf(differences(wanted))} -print0 | ${each} || exit`,
+    script`${sweepAll(settings.path)}
+find . -mindepth 1 -xdev -depth "$@" ${anyOf(differences(metadata))} -print0 | ${each} || exit`,
   );
 };

@@ -1,38 +1,31 @@
 /**
- * @module The wanted content of a file, from its settings: bytes and their hash.
+ * @module Derives the content of a file, its hash and its size from the settings.
  */
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import { isUtf8 } from "node:buffer";
+import type { Contents } from "../../../revision/decision.ts";
+import { otherContent, standInFor } from "../../../revision/other-content.ts";
 import { Unknown } from "../../../values/value.ts";
-import type { LocalFiles } from "../../framework/kind.ts";
+import type { LocalFiles, Need } from "../../framework/kind.ts";
+import { largeContent } from "../../framework/needs/need.ts";
 import type { LocalContent } from "../../framework/operation.ts";
-import { hashOf } from "../../framework/paths/whole-file.ts";
-import { bodies } from "./bodies.ts";
+import { namedOwners } from "../../framework/paths/settings.ts";
+import { type FileFacts, hasDesiredHash, hashOf } from "../../framework/paths/whole-file.ts";
+import { isPrivate } from "../../framework/shown.ts";
+import type { ModifyRequest } from "../../framework/step-definition.ts";
+import { type Desired, definite, type Planned } from "../../framework/typed-settings.ts";
+import { hasOtherContent } from "./facts.ts";
+import { contentSettings, type FileSettings } from "./schema.ts";
 
-export function checkBody(config: PlainObject): readonly Diagnostic[] {
-  if (bodies.some((name) => config[name] !== null)) return [];
-  return [
-    errorDiagnostic(
-      "missing-argument",
-      "Missing content",
-      "A file needs one of content, content_base64, source and secret_content. To set only the mode or owner of a file, use permissions.",
-      {
-        attribute: at("content"),
-      },
-    ),
-  ];
-}
+const inlineSettings = ["content", "content_base64", "secret_content"] as const;
 
 /**
- * The hash follows from the content: known when that is. Content that is somebody else's has the hash that it has, and a
- * secret's is not shown: a short one could be guessed from it.
+ * Plans `sha256` as soon as the content is known. Externally managed content keeps its observed hash. Secret content gets none,
+ * because a short secret could be guessed from its hash.
  */
-export function planHash(diff: ResourceDiff, local: LocalFiles): void {
-  if (["content", "content_base64", "secret_content"].some((name) => diff.isTheirs(name))) return;
+export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): void {
+  if (inlineSettings.some((name) => diff.isTheirs(name))) return;
   const secret = diff.config("secret_content");
-  if (!bodies.every((name) => diff.isKnown(name)) || secret instanceof Unknown) {
+  if (!contentSettings.every((name) => diff.isKnown(name)) || secret instanceof Unknown) {
     diff.setNewComputed("sha256");
     return;
   }
@@ -40,17 +33,21 @@ export function planHash(diff: ResourceDiff, local: LocalFiles): void {
     diff.setNew("sha256", null);
     return;
   }
-  const source = diff.get("source");
-  if (typeof source !== "string") {
-    const bytes = bytesOf({ content: diff.get("content"), content_base64: diff.get("content_base64") });
+  const source = definite(diff.get("source"));
+  if (source === undefined) {
+    const bytes = inlineContent({
+      content: diff.get("content"),
+      content_base64: diff.get("content_base64"),
+      secret_content: null,
+    });
     if (bytes !== undefined) diff.setNew("sha256", hashOf(bytes));
     return;
   }
-  const file = local.get(source);
+  const file = localFiles.get(source);
   if (file?.state === "file") {
-    // What was edited is the local file: the setting that names it may be the same.
-    const edited = file.sha256 !== diff.lastApplied("sha256");
-    if (edited || !diff.isTheirs("source")) diff.setNew("sha256", file.sha256);
+    // The local file can be edited without any change to the setting that names it.
+    const isEdited = file.sha256 !== diff.lastApplied("sha256");
+    if (isEdited || !diff.isTheirs("source")) diff.setNew("sha256", file.sha256);
   } else {
     const why = file?.why ?? "it was not looked at";
     diff.veto(
@@ -62,22 +59,82 @@ export function planHash(diff: ResourceDiff, local: LocalFiles): void {
   }
 }
 
-/** The wanted content and its hash; undefined where it is left to the host. */
-export function contentOf(
-  want: PlainObject,
+/** Returns the desired content and its hash, or undefined if the content is externally managed. */
+export function desiredContent(
+  desired: Desired<FileSettings>,
 ): { readonly content: Buffer | LocalContent; readonly sha256: string } | undefined {
-  if (typeof want.source === "string") {
-    const sha256 = String(want.sha256);
-    return { content: { localPath: want.source, sha256 }, sha256 };
+  if (desired.source !== null) {
+    // The plan has hashed the local file. Without that hash, the write fails its comparison.
+    const sha256 = String(desired.sha256);
+    return { content: { localPath: desired.source, sha256 }, sha256 };
   }
-  const content = bytesOf(want);
+  const content = inlineContent(desired);
   return content === undefined ? undefined : { content, sha256: hashOf(content) };
 }
 
-/** Undefined when no form is set. */
-function bytesOf(object: PlainObject): Buffer | undefined {
-  if (typeof object.content === "string") return Buffer.from(object.content, "utf8");
-  if (typeof object.content_base64 === "string") return Buffer.from(object.content_base64, "base64");
-  if (typeof object.secret_content === "string") return Buffer.from(object.secret_content, "utf8");
-  return undefined;
+/** Returns the bytes of the setting that contains the content, or undefined if none is set and known. */
+function inlineContent(
+  settings: Pick<Planned<FileSettings>, (typeof inlineSettings)[number]>,
+): Buffer | undefined {
+  const base64 = definite(settings.content_base64);
+  if (base64 !== undefined) return Buffer.from(base64, "base64");
+  const text = definite(settings.content) ?? definite(settings.secret_content);
+  return text === undefined ? undefined : Buffer.from(text, "utf8");
+}
+
+interface ContentRequest {
+  readonly planned: Planned<FileSettings>;
+  readonly localFiles: LocalFiles;
+}
+
+/** Returns the owner and group, and for large content the disk space. The old file stays until the new one is complete. */
+export function fileNeeds({ planned, localFiles }: ContentRequest): readonly Need<FileFacts>[] {
+  const owners = namedOwners(planned);
+  const [attribute, bytes] = measureContent(planned, localFiles) ?? ["content", 0];
+  if (bytes <= largeContent) return owners;
+  const space: Need<FileFacts> = {
+    what: "space",
+    path: planned.path,
+    bytes,
+    attribute,
+    isMet: (found) =>
+      found.state === "present" && found.facts.kind === "file" && hasDesiredHash(found.facts.sha256, planned),
+  };
+  return [...owners, space];
+}
+
+/** Returns the setting that provides the content and its size in bytes, or undefined while they are unknown. */
+function measureContent(
+  { content, content_base64: base64, source, secret_content: secret }: Planned<FileSettings>,
+  localFiles: LocalFiles,
+): readonly [attribute: keyof FileSettings, bytes: number] | undefined {
+  if (typeof content === "string") return ["content", Buffer.byteLength(content)];
+  if (typeof base64 === "string") return ["content_base64", Buffer.byteLength(base64, "base64")];
+  if (typeof secret === "string") return ["secret_content", Buffer.byteLength(secret)];
+  const file = typeof source === "string" ? localFiles.get(source) : undefined;
+  return file?.state === "file" ? ["source", file.size] : undefined;
+}
+
+/**
+ * Returns the old and new content for a plan if the state does not contain them: for a copy of `source`, and for a private file.
+ * The result has both texts, or else both sizes.
+ */
+export function compareContents({
+  planned,
+  facts,
+  localFiles,
+}: ContentRequest & { readonly facts: FileFacts }): Contents | undefined {
+  if (facts.kind !== "file" || !hasOtherContent(facts, planned)) return undefined;
+  const { content, size, lineCount, mode } = facts;
+  const sourcePath = definite(planned.source);
+  if (sourcePath === undefined) {
+    const bytes = isPrivate(mode) ? inlineContent(planned) : undefined;
+    return bytes && { before: otherContent(size, lineCount), after: standInFor(bytes) };
+  }
+  const source = localFiles.get(sourcePath);
+  if (source?.state !== "file") return undefined;
+  if (content !== undefined && isUtf8(content) && source.text !== undefined)
+    return { before: content.toString("utf8"), after: source.text };
+  const lines = source.text === undefined ? undefined : source.text.split("\n").length - 1;
+  return { before: otherContent(size, lineCount), after: otherContent(source.size, lines) };
 }

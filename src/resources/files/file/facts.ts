@@ -6,35 +6,41 @@ import { isUtf8 } from "node:buffer";
 import { isBinary } from "../../../diagnostics/visible.ts";
 import { lines, raw } from "../../../host/shell/script.ts";
 import { otherContent } from "../../../revision/other-content.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { printHeld } from "../../framework/paths/held.ts";
 import { askNames, hasOtherNames, takeNames } from "../../framework/paths/owner-names.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
 import { observeMetadata } from "../../framework/paths/settings.ts";
 import { follows } from "../../framework/paths/subject.ts";
 import type { FetchedContent, FileFacts } from "../../framework/paths/whole-file.ts";
-import { hashOf, hashWanted } from "../../framework/paths/whole-file.ts";
-import { type FollowUpQuery, isOfPlan, type Look } from "../../framework/reading.ts";
+import { hasDesiredHash, hashOf } from "../../framework/paths/whole-file.ts";
+import { isOfPlan, type Look } from "../../framework/reading.ts";
 import { isPrivate, largestCompared } from "../../framework/shown.ts";
+import type { FollowUpHooks, ReadRequest } from "../../framework/step-definition.ts";
+import { definite, type Planned, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import type { FileSettings } from "./schema.ts";
 
 /** Bytes; what is larger is not fetched to be shown: only its hash shows that it differs. */
 const largestShown = 1024 * 1024;
 
 /**
- * Content that has drifted, for showing it, and names of owners
- * that may mean the same as those that were found: two lines, a word, and the content.
+ * Fetches drifted content for the plan to show, and resolves owner names that may be aliases of the reported ones. The response has
+ * two lines with the names, a line with a keyword, and the content.
  */
-export const differingContent: FollowUpQuery<FileFacts> = {
-  ask(facts, object, look) {
+export const differingContent: FollowUpHooks<FileSettings, FileFacts> = {
+  ask({ facts, settings, purpose }) {
     if (facts.kind !== "file") return undefined;
-    const fetched = (object.source === null ? fetchedOfContent : fetchedOfCopy)(facts, object, look);
-    if (fetched === undefined && !hasOtherNames(object, facts)) return undefined;
+    const fetched = (settings.source === null ? selectInlineFetch : selectCopyFetch)(
+      facts,
+      settings,
+      purpose,
+    );
+    if (fetched === undefined && !hasOtherNames(settings, facts)) return undefined;
     const [word, filter] = fetched === "content" ? [shownWord, raw("cat")] : [countedWord, raw("wc -l")];
     const content =
-      fetched === undefined ? raw("echo -") : printHeld(String(object.path), follows(object), word, filter);
-    return { ask: "script", script: lines([askNames(object, facts), content]), hidesAnswer: true };
+      fetched === undefined ? raw("echo -") : printHeld(settings.path, follows(settings), word, filter);
+    return { ask: "script", script: lines([askNames(settings, facts), content]), hidesAnswer: true };
   },
-  parse({ status, stdout }, found) {
+  parse({ response: { status, stdout }, facts: found }) {
     if (found.kind !== "file") return found;
     const { facts, rest } = takeNames(stdout, found);
     if (status === 0 && rest.toString("utf8", 0, countedWord.length) === countedWord)
@@ -46,19 +52,19 @@ export const differingContent: FollowUpQuery<FileFacts> = {
   },
 };
 
-/** Of what only its owner may read, the lines are counted. */
-function fetchedOfContent(
+/** Selects what to fetch for inline content. Of a file that only its owner may read, only the number of lines is fetched. */
+function selectInlineFetch(
   facts: PathFacts,
-  object: PlainObject,
+  settings: Planned<FileSettings>,
   look: Look,
 ): "content" | "lines" | undefined {
-  if (!isToBeShown(facts, object) || !(isOfPlan(look) || look === "refresh")) return undefined;
+  if (!isToBeShown(facts, settings) || !(isOfPlan(look) || look === "refresh")) return undefined;
   if (isPrivate(facts.mode)) return "lines";
   return look === "plan_check" ? undefined : "content";
 }
 
-/** Whether the content is known to be another than the wanted one, and may leave the host. */
-export const differs = (facts: PathFacts, { sha256 }: PlainObject): boolean =>
+/** Returns whether the content is known to differ from the planned one, and may leave the host. */
+export const hasOtherContent = (facts: PathFacts, { sha256 }: Planned<FileSettings>): boolean =>
   typeof sha256 === "string" &&
   facts.sha256 !== undefined &&
   facts.sha256 !== sha256 &&
@@ -67,68 +73,74 @@ export const differs = (facts: PathFacts, { sha256 }: PlainObject): boolean =>
 const isPublic = (mode: number): boolean => (mode & 0o004) !== 0;
 
 /** Keys are copied from a `source` to keep them out of the state: only what every user may read, before and after, is fetched. */
-function fetchedOfCopy(facts: PathFacts, object: PlainObject, look: Look): "content" | "lines" | undefined {
-  if (!isOfPlan(look) || !differs(facts, object) || facts.size > largestCompared) return undefined;
-  const wanted = typeof object.mode === "string" ? Number.parseInt(object.mode, 8) : facts.mode;
-  return isPublic(facts.mode) && isPublic(wanted) ? "content" : "lines";
+function selectCopyFetch(
+  facts: PathFacts,
+  settings: Planned<FileSettings>,
+  look: Look,
+): "content" | "lines" | undefined {
+  if (!isOfPlan(look) || !hasOtherContent(facts, settings) || facts.size > largestCompared) return undefined;
+  const mode = definite(settings.mode);
+  const plannedBits = mode === undefined ? facts.mode : Number.parseInt(mode, 8);
+  return isPublic(facts.mode) && isPublic(plannedBits) ? "content" : "lines";
 }
 
 const shownWord = "content\n";
 const countedWord = "lines\n";
 
-const isToBeShown = (facts: PathFacts, object: PlainObject): boolean =>
+const isToBeShown = (facts: PathFacts, settings: Planned<FileSettings>): boolean =>
   facts.sha256 !== undefined &&
   facts.hidden !== true &&
-  facts.sha256 !== object.sha256 &&
+  facts.sha256 !== settings.sha256 &&
   facts.size <= largestShown &&
-  !isSecret(facts, object);
+  !isSecret(facts, settings);
 
-/**
- * Whether what the file holds is not to be known: that of `secret_content`, and, where nothing is known of the object
- * yet (an import), that of a file which only its owner may read.
- */
-function isSecret({ mode }: PathFacts, object: PlainObject): boolean {
-  if (typeof object.secret_content === "string" || typeof object.secret_intact === "boolean") return true;
-  return isNew(object) && isPrivate(mode);
+/** Returns whether the content must stay on the host: it is `secret_content`, or an import finds a file that only its owner may read. */
+function isSecret({ mode }: PathFacts, settings: Planned<FileSettings>): boolean {
+  if (typeof settings.secret_content === "string" || typeof settings.secret_intact === "boolean") return true;
+  return isNew(settings) && isPrivate(mode);
 }
 
 /** Whether nothing is known of the object yet, as in an import. */
-const isNew = (object: PlainObject): boolean =>
-  ["content", "content_base64", "source", "sha256"].every((name) => object[name] === null);
+const isNew = (settings: Planned<FileSettings>): boolean =>
+  [settings.content, settings.content_base64, settings.source, settings.sha256].every(
+    (value) => value === null,
+  );
 
-/** Without a word about the content but whether it is as it was written; a refresh knows that better than this. */
-function observeSecret(facts: PathFacts, object: PlainObject): PlainObject {
-  const wanted = typeof object.secret_content === "string";
+/** Reports only whether secret content is intact. A refresh replaces that value after it has compared the fingerprints. */
+const readSecretValues = (facts: PathFacts, settings: Stored<FileSettings>): SomeValues<FileSettings> => ({
+  ...observeMetadata(facts, settings),
+  sha256: null,
+  secret_intact:
+    typeof settings.secret_content === "string"
+      ? hasDesiredHash(facts.sha256, settings)
+      : (settings.secret_intact ?? true),
+});
+
+/** The hook `read.values` of `conn3x_file`. */
+export function readValues({
+  facts,
+  settings,
+}: ReadRequest<FileSettings, FileFacts>): SomeValues<FileSettings> {
+  if (facts.kind === "dangling") return {};
+  if (isSecret(facts, settings)) return readSecretValues(facts, settings);
+  const isSame = facts.sha256 !== undefined && facts.sha256 === settings.sha256;
   return {
-    ...object,
-    ...observeMetadata(facts, object),
-    sha256: null,
-    secret_intact: wanted ? facts.sha256 === hashWanted(object) : (object.secret_intact ?? true),
+    ...observeMetadata(facts, settings),
+    ...(isSame || settings.source !== null ? {} : readContent(facts, settings)),
+    // The hash of a hidden file is only recorded if it is the stored one.
+    sha256: facts.hidden && !isSame ? null : (facts.sha256 ?? null),
   };
 }
 
-export function observeFile(facts: FileFacts, object: PlainObject): PlainObject {
-  if (facts.kind === "dangling") return object;
-  if (isSecret(facts, object)) return observeSecret(facts, object);
-  const same = facts.sha256 !== undefined && facts.sha256 === object.sha256;
-  return {
-    ...object,
-    ...observeMetadata(facts, object),
-    ...(same || object.source !== null ? {} : shownContent(facts, object)),
-    // What must not leave the host is known here only by being, or not being, what is known already.
-    sha256: facts.hidden && !same ? null : (facts.sha256 ?? null),
-  };
-}
-
-/** Content that was not fetched is other content than the stored one, not none. Empty for a new object without it. */
-function shownContent(
+/** Returns drifted content in the form that the step uses. A placeholder stands for content that was not fetched, except in an import. */
+function readContent(
   { content, size, lineCount }: PathFacts & FetchedContent,
-  object: PlainObject,
-): PlainObject {
-  if (isNew(object)) return content === undefined ? {} : exactContent(content);
-  const form = object.content_base64 === null ? "content" : "content_base64";
-  const shown = content && (form === "content" ? asText(content) : content.toString("base64"));
-  return { [form]: shown ?? otherContent(size, lineCount) };
+  settings: Stored<FileSettings>,
+): SomeValues<FileSettings> {
+  if (isNew(settings)) return content === undefined ? {} : exactContent(content);
+  return settings.content_base64 === null
+    ? { content: (content && asText(content)) ?? otherContent(size, lineCount) }
+    : { content_base64: content?.toString("base64") ?? otherContent(size, lineCount) };
 }
 
 /**
@@ -144,7 +156,7 @@ function asText(content: Buffer): string | undefined {
  * Content in a form from which exactly these bytes can be written again. Engines bring text into Unicode's normal form C, and
  * what is no UTF-8 is no text for them.
  */
-function exactContent(content: Buffer): PlainObject {
+function exactContent(content: Buffer): SomeValues<FileSettings> {
   const text = content.toString("utf8");
   return isUtf8(content) && text === text.normalize("NFC")
     ? { content: text }

@@ -6,29 +6,33 @@
  * (saltstack/salt#24169).
  */
 
-import type { StepKind } from "../../framework/kind.ts";
-import { pathInSeries } from "../../framework/paths/series.ts";
-import { exactPrincipals, importPath, pathId } from "../../framework/paths/settings.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { obstacle } from "../../framework/obstacles.ts";
+import type { Operation, Refusal } from "../../framework/operation.ts";
+import { refusedFor } from "../../framework/paths/in-the-way.ts";
+import { pathBatch } from "../../framework/paths/series.ts";
+import { adjustMetadata, pathId, pathImport, pathLock } from "../../framework/paths/settings.ts";
+import { refuseSquattedFile } from "../../framework/paths/squatted.ts";
 import {
-  checkFilePlan,
+  checkWholeFile,
+  deleteWholeFile,
+  describeNonFile,
   type FileFacts,
-  fileFacts,
   isFile,
-  removeFile,
+  wholeFileRead,
 } from "../../framework/paths/whole-file.ts";
+import type { ApplyRequest, Problems, ValidateRequest } from "../../framework/step-definition.ts";
 import { leftRunningBy } from "../../framework/systemd-units.ts";
-import { checkBody, planHash } from "./content.ts";
-import { copiedContents } from "./copied.ts";
-import { differingContent, observeFile } from "./facts.ts";
-import { needsOfFile } from "./needs.ts";
-import { operateFile } from "./operate.ts";
-import { fileSchema } from "./schema.ts";
+import { putContent, toWriteOptions } from "../../framework/text/write.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
+import { compareContents, desiredContent, fileNeeds, planHash } from "./content.ts";
+import { differingContent, readValues } from "./facts.ts";
+import { contentSettings, type FileSettings, fileSettings } from "./schema.ts";
 
-export const fileKind: StepKind<FileFacts, PathSubject> = {
-  role: "step",
+export const fileKind = defineStep({
   name: "file",
-  type: "conn3x_file",
+  description:
+    "A regular file with given content. Missing parent directories are created with mode `0755`; in a directory of a user they belong to that user.",
   example: `step "config" {
   file {
     path    = "/etc/nginx/nginx.conf"
@@ -37,29 +41,75 @@ export const fileKind: StepKind<FileFacts, PathSubject> = {
     mode    = "0644"
   }
 }`,
-  schema: fileSchema,
-  id: pathId,
-  imported: importPath,
-  check: checkBody,
-  localFiles: ["source"],
-  facts: fileFacts,
-  closer: differingContent,
-  isOurs: isFile,
-  observe: observeFile,
-  exact: (facts, observed) => (facts.kind === "dangling" ? {} : exactPrincipals(facts, observed)),
-  fingerprint: (facts) => (facts.kind === "file" ? facts.sha256 : undefined),
-  plan: planHash,
-  contents: copiedContents,
-  planCheck: checkFilePlan,
-  // A link to nothing that is followed is written through.
-  besides: (facts) =>
-    facts.kind === "dangling" && facts.followed !== true
-      ? { text: ["removes a symbolic link that is in its place"], removes: [] }
-      : undefined,
-  needs: needsOfFile,
-  exclusive: pathId.of,
-  series: pathInSeries(),
-  leftover: ({ path }) => leftRunningBy(String(path)),
-  operate: operateFile,
-  remove: removeFile,
-};
+  settings: fileSettings,
+  validate: checkContentIsSet,
+  occupies: { id: pathId, lock: pathLock },
+  read: {
+    ...wholeFileRead(refuseWrite),
+    followUp: differingContent,
+    values: readValues,
+    fingerprint: ({ facts }) => (facts.kind === "file" ? facts.sha256 : undefined),
+  },
+  plan: {
+    modify: planHash,
+    check: checkWholeFile,
+    needs: fileNeeds,
+    // With `follow`, the file is written through a dangling link instead.
+    sideEffects: ({ facts }) =>
+      facts.kind === "dangling" && facts.followed !== true
+        ? { text: ["removes a symbolic link that is in its place"] }
+        : undefined,
+    contents: compareContents,
+  },
+  apply: writeFile,
+  delete: deleteWholeFile,
+  removal: { checkLeftovers: ({ prior }) => leftRunningBy(prior.path) },
+  import: pathImport,
+  execution: { batch: pathBatch },
+});
+
+function checkContentIsSet({ isSet }: ValidateRequest<FileSettings>): Problems {
+  if (contentSettings.some(isSet)) return undefined;
+  const detail =
+    "A file needs one of content, content_base64, source and secret_content. To set only the mode or owner of a file, use permissions.";
+  return [obstacle("content", "missing-argument", "Missing content", detail)];
+}
+
+function writeFile({ desired, facts }: ApplyRequest<FileSettings, FileFacts | null>): readonly Operation[] {
+  const { path } = desired;
+  const body = desiredContent(desired);
+  if (body === undefined) return setMetadataOnly(desired, facts);
+  const put = putContent(body.content, toWriteOptions(desired));
+  if (facts === null) return [{ ...put, parents: true, isNew: true }];
+  const problem = describeNonFile(path, desired, facts);
+  if (problem !== undefined) return [refuseWrite(problem)];
+  if (!isFile(facts, desired) || facts.kind !== "file" || facts.sha256 !== body.sha256) return [put];
+  const squatted = refuseSquattedFile(path, facts, desired);
+  if (squatted) return [squatted];
+  const adjust = adjustMetadata(path, desired, facts);
+  // If other users can swap the file meanwhile, only a new file is safe to give an owner and a mode.
+  return adjust.length > 0 && facts.shared ? [put] : adjust;
+}
+
+/** Updates a file whose content is externally managed. Such a file cannot be created or replaced. */
+function setMetadataOnly(desired: Desired<FileSettings>, facts: FileFacts | null): readonly Operation[] {
+  const { path } = desired;
+  if (facts?.kind !== "file")
+    return [refuseWrite(`${path} is not a file any more, and somebody else owns its content`)];
+  const adjust = adjustMetadata(path, desired, facts);
+  if (adjust.length === 0 || !facts.shared) return adjust;
+  return [
+    refuseWrite(
+      `others can change the directory of ${path}, or one above it, so that its owner and mode are only set together with its content, which somebody else owns here`,
+    ),
+  ];
+}
+
+function refuseWrite(problem: string): Refusal {
+  return {
+    do: "refuse",
+    code: "file-change-blocked",
+    summary: "Cannot write the file",
+    detail: refusedFor(problem),
+  };
+}

@@ -1,18 +1,22 @@
 /**
  * @module Reads an assembled file and the names in its directory of parts; then, in a second question, those parts.
  */
+
 import { posix } from "node:path";
 import { lines, script } from "../../../host/shell/script.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
 import { plainPath } from "../../../values/host-path.ts";
 import { askContents, mostOfContents, parseContents } from "../../framework/paths/file-contents.ts";
 import { checkSourcesOfFile } from "../../framework/paths/owned-inputs.ts";
-import { setting, simplePath } from "../../framework/paths/settings.ts";
+import { simplePath } from "../../framework/paths/settings.ts";
 import { type PathSubject, pathSubject } from "../../framework/paths/subject.ts";
-import { AnswerError, type FollowUpQuery } from "../../framework/reading.ts";
+import { AnswerError } from "../../framework/reading.ts";
 import { compileGlob } from "../../framework/regexp.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import { asTextFile, type TextFile } from "../../framework/text/text-file.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
+import type { FragmentsSettings } from "./schema.ts";
 
 export interface FragmentFacts extends TextFile {
   /** Paths of the parts in the directory. */
@@ -38,11 +42,11 @@ const list = script`c3x_list() (
 
 const leftOver = /(~|\.(bak|orig|swp|rpm(new|save|orig)|pac(new|save)|apk-new|(dpkg|ucf)-\w+))$/;
 
-export const fragmentFacts = textFacts<FragmentFacts, FragmentSubject, string>({
-  subject: (object) => [
-    pathSubject(object),
-    setting(object, "directory") ?? null,
-    setting(object, "pattern") ?? "*",
+export const fragmentFacts = textFacts<FragmentFacts, FragmentSubject, string, Planned<FragmentsSettings>>({
+  subject: (settings) => [
+    pathSubject(settings),
+    definite(settings.directory) ?? null,
+    definite(settings.pattern) ?? "*",
   ],
   files: ([file]) => [file],
   also: {
@@ -82,14 +86,14 @@ const subjectsOf = ({ paths }: FragmentFacts) => paths.map((path): PathSubject =
 const untrustedStatus = 77;
 
 /** An empty directory is checked too: a user who can delete parts also decides the content. */
-export const otherParts: FollowUpQuery<FragmentFacts> = {
-  ask(facts, object) {
-    const directory = setting(object, "directory");
+export const otherParts: FollowUpHooks<FragmentsSettings, FragmentFacts> = {
+  ask({ facts, settings }) {
+    const directory = definite(settings.directory);
     if (directory === undefined || facts.problem !== undefined) return undefined;
     const check = checkSourcesOfFile(
       [directory, ...facts.paths],
-      posix.dirname(String(object.path)),
-      setting(object, "owner") ?? facts.file?.uid.toString(),
+      posix.dirname(settings.path),
+      definite(settings.owner) ?? facts.file?.uid.toString(),
     );
     const read = lines([
       script`${check} 2>&1 || exit ${untrustedStatus}`,
@@ -97,7 +101,7 @@ export const otherParts: FollowUpQuery<FragmentFacts> = {
     ]);
     return { ask: "script", script: read, hidesAnswer: true, most: mostOfContents(4) };
   },
-  parse({ status, stdout }, facts) {
+  parse({ response: { status, stdout }, facts }) {
     if (status === untrustedStatus) return { ...facts, problem: stdout.toString("utf8").trim() };
     if (facts.paths.length === 0) return facts;
     const others = new Map<string, Buffer>();

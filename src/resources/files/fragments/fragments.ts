@@ -7,33 +7,32 @@
  *
  * Reported in ansible/ansible#6353.
  */
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
+
+import { defineStep } from "../../framework/define-step.ts";
+import { obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import {
   exactPrincipals,
-  importPath,
   namedOwners,
   observeMetadata,
   pathId,
-  setting,
+  pathImport,
+  pathLock,
 } from "../../framework/paths/settings.ts";
 import { refuseSquattedFile } from "../../framework/paths/squatted.ts";
-import type { Found } from "../../framework/reading.ts";
+import type { ModifyRequest, ReadRequest } from "../../framework/step-definition.ts";
 import { checkWrite } from "../../framework/text/file-part.ts";
-import { planRendered } from "../../framework/text/rendered.ts";
+import { planRenderedText } from "../../framework/text/rendered.ts";
 import { textOf, withheldText } from "../../framework/text/text-file.ts";
-import { cannotEdit, removeText, writeOptionsOf, writeText } from "../../framework/text/write.ts";
-import { type FragmentFacts, type FragmentSubject, fragmentFacts, otherParts } from "./facts.ts";
-import { fragmentsSchema, renderedFrom } from "./schema.ts";
+import { refuseUnreadableFile, removeText, toWriteOptions, writeText } from "../../framework/text/write.ts";
+import { definite, type Planned, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import { type FragmentFacts, fragmentFacts, otherParts } from "./facts.ts";
+import { type FragmentsSettings, fragmentsSettings, renderedFrom } from "./schema.ts";
 
-export const fragmentsKind: StepKind<FragmentFacts, FragmentSubject> = {
-  role: "step",
+export const fragmentsKind = defineStep({
   name: "fragments",
-  type: "conn3x_fragments",
+  description:
+    "A file that is assembled from parts: those given here, and those that others put into a directory of the host. All are joined in the byte order of their names, and each ends with a line end.",
   example: String.raw`step "motd" {
   fragments {
     path      = "/etc/motd"
@@ -44,92 +43,101 @@ export const fragmentsKind: StepKind<FragmentFacts, FragmentSubject> = {
     }
   }
 }`,
-  schema: fragmentsSchema,
-  id: pathId,
-  imported: importPath,
-  check: checkSources,
-  facts: fragmentFacts,
-  closer: otherParts,
-  isOurs: ({ content }) => content !== undefined,
-  observe,
-  exact: ({ file }, observed) => (file === undefined ? {} : exactPrincipals(file, observed)),
-  plan,
-  planCheck: (object, found) =>
-    found.state === "present" ? checkWrite(object, found.facts, operate(object, found)) : [],
-  shown: {
-    details: (before) => (before.assembled === false ? [["~", "the file differs from its parts"]] : []),
+  settings: fragmentsSettings,
+  validate: ({ isSet }) =>
+    isSet("parts") || isSet("directory")
+      ? []
+      : [obstacle("parts", "missing-argument", "Missing parts", "Set parts, directory, or both.")],
+  occupies: { id: pathId, lock: pathLock },
+  read: {
+    query: fragmentFacts,
+    followUp: otherParts,
+    exists: ({ facts }) => facts.content !== undefined,
+    values: readValues,
+    exactNames: ({ facts: { file }, settings }) =>
+      file === undefined ? {} : exactPrincipals(file, settings),
+    onFailure: (request) => refuseUnreadableFile(request.settings.path, request),
   },
-  asFound: ["directory"],
-  needs: namedOwners,
-  exclusive: pathId.of,
-  operate,
-  remove: (prior, found) =>
-    found.state === "present"
-      ? removeText(found.facts, writeOptionsOf(prior))
-      : [cannotEdit(String(prior.path), found)],
-};
+  plan: {
+    modify: planAssembly,
+    check: ({ planned, facts }) => checkWrite(planned, facts, writeAssembled(planned, facts)),
+    needs: ({ planned }) => namedOwners(planned),
+  },
+  apply: ({ desired, facts, prior }) => writeAssembled(desired, facts, prior),
+  delete: ({ prior, facts }) => removeText(facts, toWriteOptions(prior)),
+  import: pathImport,
+  display: {
+    details: ({ before }) => (before.assembled === false ? [["~", "the file differs from its parts"]] : []),
+  },
+});
 
-function checkSources({ parts, directory }: PlainObject): readonly Diagnostic[] {
-  if (parts !== null || directory !== null) return [];
-  return [
-    errorDiagnostic("missing-argument", "Missing parts", "Set parts, directory, or both.", {
-      attribute: at("parts"),
-    }),
-  ];
-}
-
-function assemble(object: PlainObject, others: FragmentFacts["others"] = new Map()): Buffer {
-  const ours = Object.entries(object.parts ?? {}).map(
+/** Joins the configured parts and those from the host's directory in the byte order of their names. */
+function assemble(
+  settings: Pick<Planned<FragmentsSettings>, (typeof renderedFrom)[number]>,
+  others: FragmentFacts["others"] = new Map(),
+): Buffer {
+  // In a plan check, an unknown part becomes a placeholder, so that the file counts as changed.
+  const configured = Object.entries(settings.parts ?? {}).map(
     ([name, text]) => [name, Buffer.from(String(text))] as const,
   );
-  const parts = [...new Map([...others, ...ours])]
+  const parts = [...new Map([...others, ...configured])]
     .sort(([a], [b]) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
-    .flatMap(([, part]) => (part.length === 0 ? [] : [ended(part)]));
-  const [header, separator] = ["header", "separator"].map((name) =>
-    ended(Buffer.from(setting(object, name) ?? "")),
-  );
-  return Buffer.concat([header!, ...parts.flatMap((part, i) => (i === 0 ? [part] : [separator!, part]))]);
+    .flatMap(([, part]) => (part.length === 0 ? [] : [withFinalNewline(part)]));
+  const header = withFinalNewline(Buffer.from(definite(settings.header) ?? ""));
+  const separator = withFinalNewline(Buffer.from(definite(settings.separator) ?? ""));
+  return Buffer.concat([header, ...parts.flatMap((part, i) => (i === 0 ? [part] : [separator, part]))]);
 }
 
-const ended = (text: Buffer): Buffer =>
+const withFinalNewline = (text: Buffer): Buffer =>
   text.length === 0 || text.at(-1) === 0x0a ? text : Buffer.concat([text, Buffer.from("\n")]);
 
-function plan(diff: ResourceDiff): void {
+/** Plans `rendered` if all parts are configured, and `assembled` if some are on the host. */
+function planAssembly({ diff }: ModifyRequest<FragmentsSettings>): void {
   if (!diff.isKnown("directory")) {
     diff.setNewComputed("rendered");
     diff.setNewComputed("assembled");
   } else if (diff.get("directory") === null) {
-    planRendered(diff, { from: renderedFrom, render: (settings) => assemble(settings).toString() });
+    planRenderedText(diff, {
+      settings: fragmentsSettings,
+      from: renderedFrom,
+      render: (settings) => assemble(settings).toString(),
+    });
     diff.setNew("assembled", null);
   } else {
-    const isEdited = [...renderedFrom, "pattern", "triggers"].some((name) => diff.hasChange(name));
+    const isEdited = ([...renderedFrom, "pattern", "triggers"] as const).some((name) => diff.hasChange(name));
     diff.setNew("rendered", null);
     if (isEdited || !diff.isTheirs("directory")) diff.setNew("assembled", true);
   }
 }
 
-function observe(facts: FragmentFacts, object: PlainObject): PlainObject {
+function readValues({
+  settings,
+  facts,
+}: ReadRequest<FragmentsSettings, FragmentFacts>): SomeValues<FragmentsSettings> {
   const { file, content, others, problem } = facts;
-  const seen = { ...object, ...(file && observeMetadata(file, object)) };
-  if (object.directory !== null)
+  const metadata = file ? observeMetadata(file, settings) : {};
+  if (settings.directory !== null)
     return {
-      ...seen,
-      assembled: problem === undefined && content?.equals(assemble(object, others)) === true,
+      ...metadata,
+      assembled: problem === undefined && content?.equals(assemble(settings, others)) === true,
     };
-  if (object.parts === null) return seen;
-  return { ...seen, rendered: withheldText(facts, object.rendered ?? "") ?? textOf(facts) };
+  if (settings.parts === null) return metadata;
+  return { ...metadata, rendered: withheldText(facts, settings.rendered ?? "") ?? textOf(facts) };
 }
 
-function operate(want: PlainObject, found: Found<FragmentFacts>, prior?: PlainObject): readonly Operation[] {
-  const options = { ...writeOptionsOf(want), parents: true };
-  if (found.state !== "present") return [cannotEdit(options.path, found)];
-  const { content, others, problem } = found.facts;
+function writeAssembled(
+  settings: Planned<FragmentsSettings>,
+  facts: FragmentFacts,
+  prior?: Stored<FragmentsSettings>,
+): readonly Operation[] {
+  const { content, others, problem } = facts;
   if (problem !== undefined) {
-    const detail = `On the host, ${options.path} is left as it is: ${problem}.`;
+    const detail = `On the host, ${settings.path} is left as it is: ${problem}.`;
     return [{ do: "refuse", code: "file-assembly-blocked", summary: "Cannot assemble the file", detail }];
   }
-  const squatted = refuseSquattedFile(options.path, found.facts.file, want);
+  const squatted = refuseSquattedFile(settings.path, facts.file, settings);
   if (squatted) return [squatted];
-  const isLeftToHost = want.rendered === null && want.assembled === null && prior?.assembled !== true;
-  return writeText(found.facts, (isLeftToHost && content) || assemble(want, others), options);
+  const keepsContent = settings.rendered === null && settings.assembled === null && prior?.assembled !== true;
+  const options = { ...toWriteOptions(settings), parents: true };
+  return writeText(facts, (keepsContent && content) || assemble(settings, others), options);
 }

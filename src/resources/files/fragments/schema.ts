@@ -4,55 +4,55 @@
 import { bool, string, stringMap } from "../../../values/schema/schema.ts";
 import { absolutePath, fileMode, group, owner } from "../../framework/paths/settings.ts";
 import { badGlob } from "../../framework/regexp.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { writeSettings } from "../../framework/text/edit-settings.ts";
 import { renderedText } from "../../framework/text/rendered.ts";
 
-export const renderedFrom = ["parts", "header", "separator"];
+export const renderedFrom = ["parts", "header", "separator"] as const;
 
-export const fragmentsSchema = hostResource(
-  "A file that is assembled from parts: those given here, and those that others put into a directory of the host. All are joined in the byte order of their names, and each ends with a line end.",
-  {
-    path: absolutePath((known) => ({ what: "file", followsLinks: known("follow") === true, whole: {} })),
-    parts: stringMap({
-      optional: true,
-      describe:
-        'Texts by name: `{ "10-global" = "…" }`. One takes the place of a file of the same name in `directory`.',
-    }),
-    directory: string({
-      optional: true,
-      describe:
-        "Absolute path of a directory on the host with further parts, which are only read and are stored nowhere. Left out are directories, hidden files, and copies by editors and package managers (`*~`, `*.bak`, `*.dpkg-*`, `*.rpmnew`, …). The step fails if a user other than root, the effective user and the owner of the file or of the file's directory can modify this directory or a part.",
-      check: absolutePath(() => undefined).check!,
-    }),
-    pattern: string({
-      optional: true,
-      standard: "*",
-      check: badGlob,
-      describe: "Which files of `directory` are parts, as in `fileset`: `*.conf`. Default `*`.",
-    }),
-    header: string({ optional: true, describe: "Text before the first part." }),
-    separator: string({
-      optional: true,
-      standard: "",
-      describe: 'Text between two parts: `"\\n"` for an empty line.',
-    }),
-    triggers: stringMap({
-      optional: true,
-      describe:
-        "Revisions of the steps that write into `directory`: `{ site = step.site.revision }`. With them the file is assembled in the same run as they change; without, in the next.",
-    }),
-    mode: fileMode("0644"),
-    owner,
-    group,
-    ...writeSettings,
-    rendered: { ...renderedText(renderedFrom), describe: "The text of the file. Null with `directory`." },
-    assembled: bool({
-      computed: true,
-      observed: true,
-      follows: ["directory"],
-      describe: "With `directory`: whether the file is what its parts come to. True after an apply.",
-    }),
-    on_remove: onRemove,
-  },
-);
+export type FragmentsSettings = typeof fragmentsSettings;
+
+export const fragmentsSettings = {
+  path: absolutePath((known) => ({ what: "file", followsLinks: known("follow") === true, whole: {} })),
+  parts: stringMap({
+    optional: true,
+    describe:
+      'Texts by name: `{ "10-global" = "…" }`. One takes the place of a file of the same name in `directory`.',
+  }),
+  directory: string({
+    optional: true,
+    inheritsHostValue: true,
+    describe:
+      "Absolute path of a directory on the host with further parts, which are only read and are stored nowhere. Left out are directories, hidden files, and copies by editors and package managers (`*~`, `*.bak`, `*.dpkg-*`, `*.rpmnew`, …). The step fails if a user other than root, the effective user and the owner of the file or of the file's directory can modify this directory or a part.",
+    check: absolutePath(() => undefined).check!,
+  }),
+  pattern: string({
+    optional: true,
+    standard: "*",
+    check: badGlob,
+    describe: "Which files of `directory` are parts, as in `fileset`: `*.conf`. Default `*`.",
+  }),
+  header: string({ optional: true, describe: "Text before the first part." }),
+  separator: string({
+    optional: true,
+    standard: "",
+    describe: 'Text between two parts: `"\\n"` for an empty line.',
+  }),
+  triggers: stringMap({
+    optional: true,
+    describe:
+      "Revisions of the steps that write into `directory`: `{ site = step.site.revision }`. With them the file is assembled in the same run as they change; without, in the next.",
+  }),
+  mode: fileMode("0644"),
+  owner,
+  group,
+  ...writeSettings,
+  rendered: { ...renderedText(renderedFrom), describe: "The text of the file. Null with `directory`." },
+  assembled: bool({
+    computed: true,
+    observed: true,
+    follows: ["directory"],
+    describe: "With `directory`: whether the file is what its parts come to. True after an apply.",
+  }),
+  on_remove: onRemove,
+};

@@ -10,9 +10,10 @@ import { walk } from "../../../host/shell/walk/go.ts";
 import { squattedTest } from "../../../host/shell/walk/squatted-test.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { plainPath } from "../../../values/host-path.ts";
-import { isHard } from "../../framework/paths/make-link.ts";
 import { realPath } from "../../framework/paths/path-facts.ts";
 import { AnswerError, type FactQuery, type Found, foundAs } from "../../framework/reading.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
+import type { LinkSettings } from "./schema.ts";
 
 export type LinkFacts =
   | { readonly kind: "link"; readonly target: string }
@@ -40,7 +41,7 @@ export function describeEntry(facts: LinkFacts): string {
 }
 
 /** A path, and of a hard link its target. */
-type LinkSubject = readonly [path: string, target: string];
+export type LinkSubject = readonly [path: string, target: string];
 
 /**
  * `c3x_links DIRECTORY NAME TARGET …` prints a word for each name and target (empty: a symbolic link), then, with one
@@ -92,8 +93,12 @@ function split(path: string): readonly [directory: string, name: string] {
   return [plain.slice(0, slash), plain.slice(slash + 1)];
 }
 
-export const linkFacts: FactQuery<LinkFacts, LinkSubject> = {
-  subject: (object) => [String(object.path), isHard(object) ? String(object.target) : ""],
+export const linkFacts: FactQuery<
+  LinkFacts,
+  LinkSubject,
+  Pick<Planned<LinkSettings>, "path" | "kind" | "target">
+> = {
+  subject: ({ path, kind, target }) => [path, kind === "hard" ? (definite(target) ?? "") : ""],
   ask: (links, acts) =>
     tidy(
       lines([

@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { keptAnswer, type ScriptOperation } from "../../framework/operation.ts";
 import { AnswerError, type Found } from "../../framework/reading.ts";
-import type { LinkFacts } from "./facts.ts";
+import { type LinkFacts, type LinkSubject, linkFacts } from "./facts.ts";
 import { linkKind } from "./link.ts";
 
 const roots: string[] = [];
@@ -36,7 +36,7 @@ describe.each(shells)("with %s", (program, ...args) => {
   const lookAt = (links: readonly (readonly [string, string])[]): readonly Found<LinkFacts>[] => {
     const { stdout, stderr } = spawnSync(program!, args, { input: linkKind.facts.ask(links).text });
     expect(stderr.toString()).toBe("");
-    return linkKind.facts.parse(stdout, links);
+    return linkFacts.parse(stdout, links);
   };
   const look = (...names: readonly string[]): readonly Found<LinkFacts>[] => {
     const paths = names.map(path);
@@ -114,7 +114,8 @@ describe.each(shells)("with %s", (program, ...args) => {
       kind: "hard",
       force: null,
     });
-    const found = (object: ReturnType<typeof want>) => lookAt([linkKind.facts.subject(object)])[0]!;
+    const found = (object: ReturnType<typeof want>) =>
+      lookAt([linkKind.facts.subject(object) as LinkSubject])[0]!;
     const act = (object: ReturnType<typeof want>, prior?: ReturnType<typeof want>) => {
       const [operation, ...more] = linkKind.operate(object, found(object), prior);
       expect([operation?.do, more]).toEqual(["script", []]);

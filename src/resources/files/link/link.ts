@@ -6,124 +6,131 @@
  * that exists fails the second run (ansible/ansible#3830), or cannot become a symbolic link (#5282).
  */
 
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { SideEffects, StepKind } from "../../framework/kind.ts";
-import { type Operation, reportKept } from "../../framework/operation.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { obstacle } from "../../framework/obstacles.ts";
+import { type Operation, type Refusal, reportKept } from "../../framework/operation.ts";
 import { inTheWay, refusedFor } from "../../framework/paths/in-the-way.ts";
-import { isHard, makeLink, removeLinkAt } from "../../framework/paths/make-link.ts";
-import { pathInSeries } from "../../framework/paths/series.ts";
-import { importPath, pathId } from "../../framework/paths/settings.ts";
-import { areKnown } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
+import { makeLink, removeLinkAt } from "../../framework/paths/make-link.ts";
+import { pathBatch } from "../../framework/paths/series.ts";
+import { pathId, pathImport, pathLock } from "../../framework/paths/settings.ts";
+import { refuseUnreadablePath } from "../../framework/paths/whole-file.ts";
+import { hasUnknown } from "../../framework/plain-settings.ts";
+import type {
+  ApplyRequest,
+  CheckRequest,
+  DeleteRequest,
+  Problems,
+  ReadRequest,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
 import { leftRunningBy } from "../../framework/systemd-units.ts";
+import { definite, type Planned, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
 import { describeEntry, type LinkFacts, linkFacts } from "./facts.ts";
-import { linkSchema } from "./schema.ts";
+import { type LinkSettings, linkSettings } from "./schema.ts";
 
-export const linkKind: StepKind<LinkFacts, readonly [string, string]> = {
-  role: "step",
+export const linkKind = defineStep({
   name: "link",
-  type: "conn3x_link",
+  description:
+    "A symbolic link, or with `kind` a hard link. Missing parent directories are created with mode `0755`; in a directory of a user they belong to that user. The target of a symbolic link need not exist.",
   example: `step "current" {
   link {
     path   = "/srv/current"
     target = "releases/42"
   }
 }`,
-  schema: linkSchema,
-  id: pathId,
-  imported: importPath,
-  check: checkLink,
-  facts: linkFacts,
-  // A file that Conn3x made a hard link of, and that is another one than the target by now, is drift.
-  isOurs: ({ kind }, object, made) =>
-    kind === "link" || kind === "same" || (kind === "file" && isHard(object) && made === true),
-  observe: observeLink,
-  planCheck: checkLinkPlan,
-  besides: besidesLink,
-  asFound: ["target", "kind"],
-  exclusive: pathId.of,
-  series: pathInSeries(),
-  leftover: ({ path }) => leftRunningBy(String(path)),
-  operate: operateLink,
-  remove: removeLink,
-};
+  settings: linkSettings,
+  validate: checkHardLinkTarget,
+  occupies: { id: pathId, lock: pathLock },
+  read: {
+    query: linkFacts,
+    absent: null,
+    // A hard link that Conn3x created has drifted if it no longer shares the inode of its target.
+    exists: ({ facts: { kind }, settings, wasCreated }) =>
+      kind === "link" ||
+      kind === "same" ||
+      (kind === "file" && settings.kind === "hard" && wasCreated === true),
+    values: readValues,
+    onFailure: refuseUnreadablePath(
+      (problem) => refuse("make", problem),
+      (problem) => refuse("remove", problem),
+    ),
+  },
+  plan: {
+    check: warnOfOtherEntry,
+    sideEffects: ({ planned, facts }) =>
+      willChange(planned, facts) && findReplaced(planned, facts) !== "nothing"
+        ? { text: [`removes ${describeEntry(facts)} that is in its place`] }
+        : undefined,
+  },
+  apply: setLink,
+  delete: removeLink,
+  removal: { checkLeftovers: ({ prior }) => leftRunningBy(prior.path) },
+  import: pathImport,
+  execution: { batch: pathBatch },
+});
 
-function checkLink(object: PlainObject): readonly Diagnostic[] {
-  const { target } = object;
-  if (!isHard(object) || typeof target !== "string" || target.startsWith("/")) return [];
+function checkHardLinkTarget({ config }: ValidateRequest<LinkSettings>): Problems {
+  const target = definite(config.target);
+  if (config.kind !== "hard" || target === undefined || target.startsWith("/")) return undefined;
   const detail = "A hard link is to a file that is named by its absolute path.";
-  return [
-    errorDiagnostic("relative-link-target", "Target is not absolute", detail, { attribute: at("target") }),
-  ];
+  return [obstacle("target", "relative-link-target", "Target is not absolute", detail)];
 }
 
-/** What stands for a target that has no name. */
+/** The observed target of a hard link that has another inode than its configured target. */
 const anotherFile = "(another file)";
 
-function observeLink(facts: LinkFacts, object: PlainObject): PlainObject {
-  const found = facts.kind === "link" ? "symbolic" : "hard";
-  const kind = isHard(object) === (found === "hard") ? object.kind! : found;
-  if (facts.kind === "link") return { ...object, kind, target: facts.target };
-  return { ...object, kind, ...(facts.kind === "same" ? {} : { target: anotherFile }) };
+function readValues({ facts }: ReadRequest<LinkSettings, LinkFacts>): SomeValues<LinkSettings> {
+  if (facts.kind === "link") return { kind: "symbolic", target: facts.target };
+  return { kind: "hard", target: facts.kind === "same" ? undefined : anotherFile };
 }
 
-function operateLink(want: PlainObject, found: Found<LinkFacts>, prior?: PlainObject): readonly Operation[] {
-  const path = String(want.path);
-  if (found.state === "unreadable") return [refuse("make", `${path} ${found.why}`)];
-  if (found.state === "absent") return [makeLink(want, "new")];
-  const { facts } = found;
-  if (isAsWanted(facts, want)) return [];
-  const replaced = replaces(want, facts, prior);
-  if (replaced === "nothing") return [refuse("make", `${path} is ${describeEntry(facts)}`)];
-  return [makeLink(want, replaced)];
+function setLink({
+  desired,
+  facts,
+  prior,
+}: ApplyRequest<LinkSettings, LinkFacts | null>): readonly Operation[] {
+  if (facts === null) return [makeLink(desired, "new")];
+  if (isUpToDate(desired, facts)) return [];
+  const replaced = findReplaced(desired, facts, prior);
+  if (replaced === "nothing") return [refuse("make", `${desired.path} is ${describeEntry(facts)}`)];
+  return [makeLink(desired, replaced)];
 }
 
-/** What is taken away for the link: one that is ours, or what `force` is for. */
-function replaces(
-  want: PlainObject,
+/** Returns the type of the entry that the link may replace: another link, the step's own hard link, or one that `force` permits. */
+function findReplaced(
+  settings: Planned<LinkSettings>,
   { kind }: LinkFacts,
-  prior?: PlainObject,
+  prior?: Stored<LinkSettings>,
 ): "link" | "file" | "directory" | "nothing" {
   if (kind === "link" || kind === "same") return "link";
-  const isOurs = kind === "file" && prior !== undefined && (isHard(want) || isHard(prior));
-  if (isOurs || (kind === "file" && want.force === true)) return "file";
-  return kind === "empty" && want.force === true ? "directory" : "nothing";
+  const isOwnHardLink = prior !== undefined && (settings.kind === "hard" || prior.kind === "hard");
+  if (kind === "file" && (isOwnHardLink || settings.force === true)) return "file";
+  return kind === "empty" && settings.force === true ? "directory" : "nothing";
 }
 
-const isAsWanted = (facts: LinkFacts, want: PlainObject): boolean =>
-  isHard(want) ? facts.kind === "same" : facts.kind === "link" && facts.target === want.target;
+const isUpToDate = ({ kind, target }: Planned<LinkSettings>, facts: LinkFacts): boolean =>
+  kind === "hard" ? facts.kind === "same" : facts.kind === "link" && facts.target === target;
 
-const isKnown = (object: PlainObject): boolean => areKnown(object, ["path", "target", "kind", "force"]);
+/** Returns whether the settings are known and differ from the entry on the host. */
+const willChange = (planned: Planned<LinkSettings>, facts: LinkFacts): boolean =>
+  !hasUnknown([planned.target, planned.kind, planned.force]) && !isUpToDate(planned, facts);
 
-function checkLinkPlan(object: PlainObject, found: Found<LinkFacts>): readonly Diagnostic[] {
-  if (found.state !== "present" || !isKnown(object) || isAsWanted(found.facts, object)) return [];
-  return replaces(object, found.facts) === "nothing"
-    ? [inTheWay(`${String(object.path)} is ${describeEntry(found.facts)}`)]
-    : [];
-}
-
-/** What goes for the link: with `force` a file, and what is in it. */
-function besidesLink(facts: LinkFacts, object: PlainObject): SideEffects | undefined {
-  if (!isKnown(object) || isAsWanted(facts, object) || replaces(object, facts) === "nothing")
+function warnOfOtherEntry({ planned, facts }: CheckRequest<LinkSettings, LinkFacts | null>): Problems {
+  if (facts === null || !willChange(planned, facts) || findReplaced(planned, facts) !== "nothing")
     return undefined;
-  return { text: [`removes ${describeEntry(facts)} that is in its place`], removes: [] };
+  return [inTheWay(`${planned.path} is ${describeEntry(facts)}`)];
 }
 
-function removeLink(prior: PlainObject, found: Found<LinkFacts>): readonly Operation[] {
-  const path = String(prior.path);
-  if (found.state === "absent") return [];
-  if (found.state === "unreadable") return [refuse("remove", `${path} ${found.why}`)];
-  const purpose = `remove the link ${path}`;
-  const { kind } = found.facts;
-  // What has replaced the link since is not ours to remove.
-  if (kind === "file" && isHard(prior)) return [{ do: "script", script: reportKept, purpose, own: false }];
-  if (kind !== "link" && kind !== "same") return [];
-  return [{ do: "script", script: removeLinkAt(path, isHard(prior)), purpose, own: false }];
+/** Keeps any other entry that has replaced the link. */
+function removeLink({ prior, facts }: DeleteRequest<LinkSettings, LinkFacts | null>): readonly Operation[] {
+  const purpose = `remove the link ${prior.path}`;
+  const isHard = prior.kind === "hard";
+  if (facts?.kind === "file" && isHard) return [{ do: "script", script: reportKept, purpose, own: false }];
+  if (facts?.kind !== "link" && facts?.kind !== "same") return [];
+  return [{ do: "script", script: removeLinkAt(prior.path, isHard), purpose, own: false }];
 }
 
-const refuse = (verb: "make" | "remove", problem: string): Operation => ({
+const refuse = (verb: "make" | "remove", problem: string): Refusal => ({
   do: "refuse",
   code: "link-change-blocked",
   summary: `Cannot ${verb} the link`,

@@ -1,26 +1,35 @@
 /**
  * @module Sets mode, owner and group of something whose content may be a hostile user's.
  */
+
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { parseModeChange, setIdBits } from "../../../values/file-mode.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { changeHeld } from "../../framework/paths/change-held.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
-import { formatMode, metadataChange, setting } from "../../framework/paths/settings.ts";
+import { formatMode, metadataChange } from "../../framework/paths/settings.ts";
 import { requireTrustedContent } from "../../framework/paths/trusted.ts";
+import type { Desired, Planned } from "../../framework/typed-settings.ts";
+import { definite } from "../../framework/typed-settings.ts";
+import type { PermissionsSettings } from "./schema.ts";
 
 /** Computed here, so that a symbolic mode means the same whichever chmod a host has. */
-export const wantedBits = (want: PlainObject, { mode, kind }: PathFacts): number =>
-  parseModeChange(setting(want, "mode") ?? "")?.(mode, kind === "directory") ?? mode;
+export const desiredBits = (
+  settings: Pick<Planned<PermissionsSettings>, "mode">,
+  { mode, kind }: PathFacts,
+): number => parseModeChange(definite(settings.mode) ?? "")?.(mode, kind === "directory") ?? mode;
 
-export function setPermissions(want: PlainObject, target: PathFacts): readonly Operation[] {
-  const path = String(want.path);
-  const bits = wantedBits(want, target);
-  const change = metadataChange({ ...want, mode: formatMode(bits) }, target);
+/** Returns the operation that sets the owner, group and mode of an existing object, or none if they are up to date. */
+export function setPermissions(
+  desired: Pick<Desired<PermissionsSettings>, "path" | "mode" | "owner" | "group">,
+  target: PathFacts,
+): readonly Operation[] {
+  const { path } = desired;
+  const bits = desiredBits(desired, target);
+  const change = metadataChange({ ...desired, mode: formatMode(bits) }, target);
   if (change === undefined) return [];
-  const changesHands = metadataChange({ ...want, mode: null }, target) !== undefined;
-  const newSetId = bits & setIdBits & (changesHands ? setIdBits : ~target.mode);
+  const changesOwner = metadataChange({ ...desired, mode: null }, target) !== undefined;
+  const newSetId = bits & setIdBits & (changesOwner ? setIdBits : ~target.mode);
   const action = lines([
     raw("c3x_act() {"),
     stillAsRead(target),

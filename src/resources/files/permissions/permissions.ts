@@ -4,33 +4,43 @@
  * Faults of its peers that it avoids: several operators in one clause are an error (ansible/ansible#14634); `X` and `g=u` look at
  * the old mode and not at what the clauses before them left (#80128); `2755` is read as a decimal number (#18952).
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { findKeyPathLockout } from "../../framework/accounts/key-path-lockout.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { guarded, obstacle } from "../../framework/obstacles.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import { obstacle } from "../../framework/obstacles.ts";
 import { askPaths, type DanglingLink, type PathFacts, parsePaths } from "../../framework/paths/path-facts.ts";
 import {
   exactPrincipals,
-  importPath,
   namedOwners,
   observeMetadata,
   pathId,
+  pathImport,
+  pathLock,
 } from "../../framework/paths/settings.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
-import { type Found, foundAs } from "../../framework/reading.ts";
-import { setPermissions, wantedBits } from "./operate.ts";
-import { permissionsSchema } from "./schema.ts";
+import { type FactQuery, type Found, foundAs } from "../../framework/reading.ts";
+import type { ReadRequest } from "../../framework/step-definition.ts";
+import type { Planned, SomeValues } from "../../framework/typed-settings.ts";
+import { desiredBits, setPermissions } from "./operate.ts";
+import { type PermissionsSettings, permissionsSettings } from "./schema.ts";
 
 interface PermissionFacts {
   /** Undefined where the path leads to nothing. */
   readonly target?: PathFacts;
 }
 
-export const permissionsKind: StepKind<PermissionFacts, PathSubject> = {
-  role: "step",
+/** The query that other kinds share hashes each file, which may be a large log or a database here. */
+const permissionFacts: FactQuery<PermissionFacts, PathSubject, Planned<PermissionsSettings>> = {
+  subject: ({ path }) => [path, true],
+  ask: (paths) => askPaths(paths, false),
+  parse: (stdout, paths) => parsePaths(stdout, paths, false).map(asTarget),
+};
+
+export const permissionsKind = defineStep({
   name: "permissions",
-  type: "conn3x_permissions",
+  description:
+    "Mode, owner and group of an existing file or directory. Its content is neither read nor written, and removing the step changes nothing. Root's symbolic links are followed. Set-id bits stay when the owner changes; a file that others than root can change neither gets them nor takes them to a new owner or group. Imported by its path.",
   example: `step "private_crontab" {
   permissions {
     path           = "/etc/crontab"
@@ -39,35 +49,38 @@ export const permissionsKind: StepKind<PermissionFacts, PathSubject> = {
     ignore_missing = true
   }
 }`,
-  schema: permissionsSchema,
-  id: pathId,
-  title: ({ path }) => `of ${path}`,
-  imported: importPath,
-  check: ({ mode, owner, group }) =>
-    mode === null && owner === null && group === null
-      ? [obstacle("mode", "missing-argument", "Nothing to set", "Set at least one of mode, owner and group.")]
-      : [],
-  // Not the query that other kinds share: that hashes each file, which may be a log or a database here.
-  facts: {
-    subject: ({ path }) => [String(path), true],
-    ask: (paths) => askPaths(paths, false),
-    parse: (stdout, paths) => parsePaths(stdout, paths, false).map(asTarget),
+  settings: permissionsSettings,
+  validate: ({ isSet }) =>
+    isSet("mode") || isSet("owner") || isSet("group")
+      ? []
+      : [
+          obstacle(
+            "mode",
+            "missing-argument",
+            "Nothing to set",
+            "Set at least one of mode, owner and group.",
+          ),
+        ],
+  occupies: { id: pathId, lock: pathLock },
+  read: {
+    query: permissionFacts,
+    exists: ({ facts, settings }) => facts.target !== undefined || settings.ignore_missing === true,
+    values: readValues,
+    exactNames: ({ facts: { target }, settings }) => (target ? exactPrincipals(target, settings) : {}),
+    onFailure: reportReadFailure("path"),
   },
-  isOurs: ({ target }, object) => target !== undefined || object.ignore_missing === true,
-  observe: ({ target }, object) => (target ? observe(target, object) : object),
-  exact: ({ target }, observed) => (target ? exactPrincipals(target, observed) : {}),
-  // Where a program is not installed, its account is missing along with its files.
-  needs: (object) => (object.ignore_missing ? [] : namedOwners(object)),
-  exclusive: pathId.of,
-  ...guarded<PermissionFacts>({
-    noun: "path",
-    obstacles: (want, { target }) => (target || want.ignore_missing ? [] : [missing(want)]),
-    planCheck: (want, { target }, around) =>
-      target ? findKeyPathLockout(want, target, around, wantedBits(want, target)) : [],
-    operate: (want, { target }) => (target ? setPermissions(want, target) : []),
-    remove: () => [],
-  }),
-};
+  preconditions: ({ planned, facts }) =>
+    facts.target || planned.ignore_missing ? [] : [missingPath(planned.path)],
+  plan: {
+    check: ({ planned, facts: { target }, context }) =>
+      target && findKeyPathLockout(planned, target, context, desiredBits(planned, target)),
+    // If a program is not installed, its account is missing along with its files.
+    needs: ({ planned }) => (planned.ignore_missing ? [] : namedOwners(planned)),
+  },
+  apply: ({ desired, facts: { target } }) => (target ? setPermissions(desired, target) : []),
+  import: pathImport,
+  display: { title: ({ settings }) => `of ${settings.path}` },
+});
 
 function asTarget(found: Found<PathFacts | DanglingLink>): Found<PermissionFacts> {
   if (found.state === "unreadable") return found;
@@ -75,19 +88,23 @@ function asTarget(found: Found<PathFacts | DanglingLink>): Found<PermissionFacts
   return foundAs({ state: "present", facts }, found.realNames);
 }
 
-function observe(target: PathFacts, object: PlainObject): PlainObject {
-  const seen = observeMetadata(target, { ...object, mode: null });
-  // An import, which has no id yet, takes all that it finds.
-  if (object.id === null) return { ...object, ...seen };
+/** An import takes all three values. Otherwise only the configured ones are observed. */
+function readValues({
+  settings,
+  facts: { target },
+  isImport,
+}: ReadRequest<PermissionsSettings, PermissionFacts>): SomeValues<PermissionsSettings> {
+  if (target === undefined) return {};
+  const found = observeMetadata(target, { ...settings, mode: null });
+  if (isImport) return found;
   return {
-    ...object,
-    ...(wantedBits(object, target) !== target.mode && { mode: seen.mode }),
-    ...(object.owner !== null && { owner: seen.owner }),
-    ...(object.group !== null && { group: seen.group }),
+    ...(desiredBits(settings, target) !== target.mode && { mode: found.mode }),
+    ...(settings.owner !== null && { owner: found.owner }),
+    ...(settings.group !== null && { group: found.group }),
   };
 }
 
-const missing = ({ path }: PlainObject): Diagnostic =>
+const missingPath = (path: string): Diagnostic =>
   obstacle(
     "path",
     "file-not-found",

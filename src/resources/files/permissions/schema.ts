@@ -11,7 +11,6 @@ import {
   owner,
   parseMode,
 } from "../../framework/paths/settings.ts";
-import { hostResource } from "../../framework/settings.ts";
 
 function badMode(mode: string, show: Show): string | undefined {
   const change = parseModeChange(mode);
@@ -22,27 +21,25 @@ function badMode(mode: string, show: Show): string | undefined {
     : "must give the same result when it is applied twice";
 }
 
+export type PermissionsSettings = typeof permissionsSettings;
+
 /** Nothing is computed: a value that was only found would be put back after another step of the run has changed it. */
-export const permissionsSchema = hostResource(
-  "Mode, owner and group of an existing file or directory. Its content is neither read nor written, and removing the step changes nothing. Root's symbolic links are followed. Set-id bits stay when the owner changes; a file that others than root can change neither gets them nor takes them to a new owner or group. Imported by its path.",
-  {
-    path: absolutePath(() => ({ what: "nothing", followsLinks: true, adjusts: ["mode", "owner", "group"] })),
-    mode: string({
-      optional: true,
-      observed: true,
-      describe:
-        "All bits in octal, `0640`, or some of them as for chmod(1): `go-w`, `u-s`, `u=rwX,g=rX,o=`. Write `a+x` for `+x`, which depends on the umask. Unset: it stays as it is.",
-      check: badMode,
-      equivalent: (a, b) => isOctalMode(a) && isOctalMode(b) && parseMode(a) === parseMode(b),
-      fits: areCompatibleModes,
-    }),
-    owner: { ...owner, computed: false, describe: "User name or number. Unset: it stays as it is." },
-    group: { ...group, computed: false, describe: "Group name or number. Unset: it stays as it is." },
-    ignore_missing: bool({
-      optional: true,
-      hostEffect: false,
-      describe:
-        "Whether the step does nothing while the path does not exist. Default false: that is an error.",
-    }),
-  },
-);
+export const permissionsSettings = {
+  path: absolutePath(() => ({ what: "nothing", followsLinks: true, adjusts: ["mode", "owner", "group"] })),
+  mode: string({
+    optional: true,
+    observed: true,
+    describe:
+      "All bits in octal, `0640`, or some of them as for chmod(1): `go-w`, `u-s`, `u=rwX,g=rX,o=`. Write `a+x` for `+x`, which depends on the umask. Unset: it stays as it is.",
+    check: badMode,
+    equivalent: (a, b) => isOctalMode(a) && isOctalMode(b) && parseMode(a) === parseMode(b),
+    fits: areCompatibleModes,
+  }),
+  owner: { ...owner, computed: false, describe: "User name or number. Unset: it stays as it is." },
+  group: { ...group, computed: false, describe: "Group name or number. Unset: it stays as it is." },
+  ignore_missing: bool({
+    optional: true,
+    hostEffect: false,
+    describe: "Whether the step does nothing while the path does not exist. Default false: that is an error.",
+  }),
+};

@@ -1,22 +1,25 @@
 /**
  * @module How a tree on a host differs from the wanted one.
  */
-import type { PlainObject } from "../../../values/plain.ts";
+
 import { excludedBy } from "../../framework/local-tree.ts";
 import { formatMode, metadataChange } from "../../framework/paths/settings.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
 import type { Detail } from "../../framework/shown.ts";
-import { onOneLine } from "../directory/contents.ts";
-import { listNames } from "../directory/listed-names.ts";
+import type { ReadRequest } from "../../framework/step-definition.ts";
+import type { Displayed, Planned, SomeValues } from "../../framework/typed-settings.ts";
+import { listNames, onOneLine } from "../directory/contents.ts";
 import type { EntryFacts, TreeFacts } from "./facts.ts";
 import { type Entry, manifestOf, storedEntries } from "./manifest.ts";
+import type { TreeSettings } from "./schema.ts";
 
 export const typeOf = ({ link, kind }: EntryFacts): Entry["type"] => (link ? "link" : kind);
 
-export const exclusionsOf = ({ exclude }: PlainObject) =>
-  excludedBy(Array.isArray(exclude) ? exclude.map(String) : []);
+export const exclusionsOf = ({ exclude }: Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "exclude">) =>
+  excludedBy(stringsOf(exclude));
 
 /** What is there, in words; undefined where it is as wanted. */
-export function difference(entry: Entry, found: EntryFacts, tree: PlainObject): string | undefined {
+export function difference(entry: Entry, found: EntryFacts, tree: Planned<TreeSettings>): string | undefined {
   if (entry.type === "other" || typeOf(found) !== entry.type) return "another type of file";
   if (entry.type === "link") return found.leadsAsWanted ? undefined : "link with another target";
   const differing = [
@@ -30,27 +33,34 @@ export function difference(entry: Entry, found: EntryFacts, tree: PlainObject): 
 }
 
 /** What `purge` removes. */
-export function extraOf({ leaves = [] }: TreeFacts, tree: PlainObject): readonly Buffer[] {
+export function extraOf({ leaves = [] }: TreeFacts, tree: Planned<TreeSettings>): readonly Buffer[] {
   const [wanted, isExcluded] = [storedEntries(tree), exclusionsOf(tree)];
   return tree.purge === true
     ? leaves.filter((name) => !wanted.has(String(name)) && !isExcluded(String(name)))
     : [];
 }
 
-export function observeTree(facts: TreeFacts, tree: PlainObject): PlainObject {
+/** The hook `read.values` of `conn3x_tree`. */
+export function readValues({
+  facts,
+  settings: tree,
+}: ReadRequest<TreeSettings, TreeFacts>): SomeValues<TreeSettings> {
   // An import knows no source, and a state must have every required setting.
-  if (tree.files === null) return { ...tree, source: tree.source ?? "" };
+  if (tree.files === null) return { source: tree.source ?? "" };
   const stored = storedEntries(tree);
   const files = [...manifestOf(tree)].flatMap(([name, entry]) => {
     const found = facts.entries.get(name);
     return found === undefined ? [] : [[name, difference(entry, found, tree) ?? stored.get(name)]];
   });
   const extra = tree.purge === true ? listNames(extraOf(facts, tree).map(String)) : null;
-  return { ...tree, files: Object.fromEntries(files), extra };
+  return { files: Object.fromEntries(files), extra };
 }
 
 /** A line of a plan for each path that changes. */
-export function changedPaths(before: PlainObject, after: PlainObject): readonly Detail[] {
+export function changedPaths(
+  before: Displayed<TreeSettings>,
+  after: Displayed<TreeSettings>,
+): readonly Detail[] {
   // A stand-in for what is sensitive or not known yet.
   if ([before.files, after.files, after.exclude].some((value) => typeof value === "string")) return [];
   const [old, wanted, isExcluded] = [storedEntries(before), storedEntries(after), exclusionsOf(after)];

@@ -9,18 +9,20 @@ import { lines, type Script, script } from "../../../host/shell/script.ts";
 import { reportSlowRead } from "../../../host/shell/slowly.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
-import { isPlainObject, type Plain } from "../../../values/plain.ts";
 import { into } from "../../framework/directories/enter.ts";
 import { slices } from "../../framework/paths/at-once.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
 import { type ResolvedDirectory, simplePath } from "../../framework/paths/settings.ts";
 import { parseSquatter, reportSquatter, type Squatter } from "../../framework/paths/squatted.ts";
 import { follows } from "../../framework/paths/subject.ts";
-import { areKnown } from "../../framework/plain-settings.ts";
-import { AnswerError, type FactQuery, type FollowUpQuery, type Found } from "../../framework/reading.ts";
+import { hasUnknown } from "../../framework/plain-settings.ts";
+import { AnswerError, type FactQuery, type Found } from "../../framework/reading.ts";
 import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
+import { definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
 import { findExtra } from "../directory/purge.ts";
 import { manifestOf, parentsOf } from "./manifest.ts";
+import type { TreeSettings } from "./schema.ts";
 
 export interface EntryFacts extends Omit<PathFacts, "size" | "names"> {
   /** Of a link: whether its target is the wanted one. */
@@ -36,14 +38,10 @@ export interface TreeFacts extends ResolvedDirectory {
   readonly leaves?: readonly Buffer[];
 }
 
-export type TreeSubject = readonly [path: string, follow: boolean, files: Plain];
+export type TreeSubject = readonly [path: string, follow: boolean, files: Stored<TreeSettings>["files"]];
 
-export const treeFacts: FactQuery<TreeFacts, TreeSubject> = {
-  subject: (object) => [
-    simplePath(String(object.path)),
-    follows(object),
-    isPlainObject(object.files) ? object.files : null,
-  ],
+export const treeFacts: FactQuery<TreeFacts, TreeSubject, Planned<TreeSettings>> = {
+  subject: (settings) => [simplePath(settings.path), follows(settings), definite(settings.files) ?? null],
   hidesAnswer: true,
   most: (trees) => trees * 64 * 1024 * 1024,
   ask: (subjects) => askRecords(subjects.map(askTree), lines([walk, held, into, functions])),
@@ -129,12 +127,12 @@ function typeAndMode(hex: string): Pick<PathFacts, "kind" | "link" | "mode"> {
   return { kind, link: type === 0o120000, mode: bits & 0o7777 };
 }
 
-export const otherLeaves: FollowUpQuery<TreeFacts> = {
-  ask: (_, object) =>
-    object.purge === true && areKnown(object, ["managed", "files"])
-      ? { ask: "slow", script: findExtra(object) }
+export const otherLeaves: FollowUpHooks<TreeSettings, TreeFacts> = {
+  ask: ({ settings }) =>
+    settings.purge === true && !hasUnknown([settings.managed, settings.files])
+      ? { ask: "slow", script: findExtra(settings) }
       : undefined,
-  parse({ status, stdout, stderr }, facts) {
+  parse({ response: { status, stdout, stderr }, facts }) {
     if (status !== 0)
       throw new AnswerError(`could not be searched: ${stderr.toString().trim().split("\n", 1)[0]}`);
     const names = stdout.toString("latin1").split("\0").slice(0, -1);

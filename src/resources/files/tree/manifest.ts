@@ -1,12 +1,15 @@
 /**
  * @module The attribute `files` of a tree: what is to be at each relative path.
  */
+
 import { isDeepStrictEqual } from "node:util";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import { isPlainObject, type PlainObject } from "../../../values/plain.ts";
 import type { LocalEntry, LocalTree } from "../../framework/local-tree.ts";
 import { formatMode, parseMode } from "../../framework/paths/settings.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
+import type { SettingsDiff } from "../../framework/step-definition.ts";
+import { type Displayed, definite, type Planned } from "../../framework/typed-settings.ts";
 import { onOneLine } from "../directory/contents.ts";
+import type { TreeSettings } from "./schema.ts";
 
 export type Entry =
   | { readonly type: "file"; readonly mode: string | undefined; readonly sha256: string }
@@ -24,18 +27,14 @@ function parseEntry(text: string): Entry {
   return type === "link" ? { type, target: text.slice("link ".length) } : { type: "other" };
 }
 
-/** As they are stored, each directory before what is in it. Empty while they are not known. */
-export const storedEntries = ({ files }: PlainObject): ReadonlyMap<string, string> =>
-  new Map(
-    isPlainObject(files)
-      ? Object.keys(files)
-          .sort()
-          .map((name) => [name, String(files[name])])
-      : [],
-  );
+type WithFiles = Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "files">;
 
-export const manifestOf = (object: PlainObject): ReadonlyMap<string, Entry> =>
-  new Map([...storedEntries(object)].map(([name, text]) => [name, parseEntry(text)]));
+/** Returns the stored form of the entries, with each directory before its contents. The map is empty while they are unknown. */
+export const storedEntries = ({ files }: WithFiles): ReadonlyMap<string, string> => new Map(entriesOf(files));
+
+/** Like {@link storedEntries}, with parsed entries. */
+export const manifestOf = (tree: WithFiles): ReadonlyMap<string, Entry> =>
+  new Map([...storedEntries(tree)].map(([name, text]) => [name, parseEntry(text)]));
 
 /** The directories above a relative path, the innermost first. */
 export function parentsOf(name: string): readonly string[] {
@@ -44,10 +43,10 @@ export function parentsOf(name: string): readonly string[] {
 }
 
 /** Settings with an effect on the host that `files` does not show. */
-export const besideFiles = ["owner", "group", "purge"];
+export const besideFiles = ["owner", "group", "purge"] as const;
 
 /** @param tree undefined while `source` or `exclude` is not known */
-export function planFiles(diff: ResourceDiff, tree: LocalTree | undefined): void {
+export function planFiles(diff: SettingsDiff<TreeSettings>, tree: LocalTree | undefined): void {
   if (tree === undefined || !diff.isKnown("file_mode") || !diff.isKnown("directory_mode")) {
     diff.setNewComputed("files");
     return;
@@ -57,9 +56,10 @@ export function planFiles(diff: ResourceDiff, tree: LocalTree | undefined): void
     diff.veto("source", "local-directory-read-failed", "Local directory cannot be copied", `${problem}.`);
     return;
   }
-  const [file = 0o644, directory] = [diff.get("file_mode"), diff.get("directory_mode")].map((mode) =>
-    typeof mode === "string" ? parseMode(mode) : undefined,
-  );
+  const [file = 0o644, directory] = [
+    definite(diff.get("file_mode")),
+    definite(diff.get("directory_mode")),
+  ].map((mode) => (mode === undefined ? undefined : parseMode(mode)));
   const files = Object.fromEntries(
     [...tree.entries].map(([name, entry]) => [name, formatEntry(entry, file, directory)]),
   );

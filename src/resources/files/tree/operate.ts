@@ -5,28 +5,33 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { plainPath } from "../../../values/host-path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { toEach } from "../../framework/directories/one-by-one.ts";
 import { noneMovedBelow, notMovedHere } from "../../framework/directories/remove-tree.ts";
 import type { Operation, Refusal } from "../../framework/operation.ts";
 import { refusedFor } from "../../framework/paths/in-the-way.ts";
 import { makeLink } from "../../framework/paths/make-link.ts";
-import { metadataChange, setting, simplePath } from "../../framework/paths/settings.ts";
+import { metadataChange, simplePath } from "../../framework/paths/settings.ts";
 import { refuseSquatted, refuseSquattedFile } from "../../framework/paths/squatted.ts";
 import { follows } from "../../framework/paths/subject.ts";
-import type { Found } from "../../framework/reading.ts";
-import { putContent, writeOptionsOf } from "../../framework/text/write.ts";
+import { stringsOf } from "../../framework/plain-settings.ts";
+import type { DeleteRequest } from "../../framework/step-definition.ts";
+import { putContent, toWriteOptions } from "../../framework/text/write.ts";
+import { definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
 import { onlyWhenEmpty } from "../directory/directory.ts";
 import { inside } from "../directory/inside.ts";
 import { makeDirectory, setDirectory } from "../directory/make.ts";
 import { difference, exclusionsOf, extraOf, typeOf } from "./compare.ts";
 import type { EntryFacts, TreeFacts } from "./facts.ts";
 import { type Entry, manifestOf, parentsOf } from "./manifest.ts";
+import type { TreeSettings } from "./schema.ts";
 
 type Entries = readonly (readonly [name: string, entry: Entry])[];
 
-const rootOf = ({ path }: PlainObject): string => simplePath(String(path));
+/** A plan builds the operations too, to report their refusals, so some settings may be unknown. */
+type Tree = Planned<TreeSettings>;
+
+const rootOf = ({ path }: Tree): string => simplePath(path);
 
 const refuse = (problem: string): Refusal => ({
   do: "refuse",
@@ -35,70 +40,69 @@ const refuse = (problem: string): Refusal => ({
   detail: refusedFor(problem),
 });
 
-/** What is no longer wanted goes last, so that a site keeps its old files until the new ones are there. */
-export function operateTree(
-  want: PlainObject,
-  found: Found<TreeFacts>,
-  prior: PlainObject = {},
+/** Returns the error for a tree that could not be read. */
+export const refuseUnreadable = (tree: Tree, why: string): Refusal => refuse(`${rootOf(tree)} ${why}`);
+
+/** Returns the operations that update a tree. Obsolete entries are deleted last, so that a site keeps working meanwhile. */
+export function updateTree(
+  tree: Tree,
+  facts: TreeFacts | null,
+  prior: Stored<TreeSettings> | undefined,
 ): readonly Operation[] {
-  if (found.state === "unreadable") return [refuse(`${rootOf(want)} ${found.why}`)];
-  // Null where the `drift` block leaves them to the host.
-  if (want.files === null) return [];
-  const wanted = manifestOf(want);
-  if (found.state === "absent")
+  // The files are externally managed.
+  if (tree.files === null) return [];
+  const wanted = manifestOf(tree);
+  if (facts === null)
     return [
-      makeDirectory({ ...want, path: rootOf(want), mode: want.directory_mode ?? null }),
-      ...writeAll(want, new Map()),
+      makeDirectory({ ...tree, path: rootOf(tree), mode: tree.directory_mode }),
+      ...writeAll(tree, new Map()),
     ];
-  const squatted = refuseSquatted(rootOf(want), found.facts.root, setting(want, "owner"));
+  const squatted = refuseSquatted(rootOf(tree), facts.root, definite(tree.owner));
   if (squatted !== undefined) return [squatted];
-  const isExcluded = exclusionsOf(want);
-  const old = [...manifestOf(prior)].filter(([name, { type }]) => type !== "other" && !isExcluded(name));
+  const isExcluded = exclusionsOf(tree);
+  const old = [...manifestOf(prior ?? {})].filter(
+    ([name, { type }]) => type !== "other" && !isExcluded(name),
+  );
   const retyped = new Set(
     old.filter(([name, { type }]) => (wanted.get(name)?.type ?? type) !== type).map(([name]) => name),
   );
   const isInTheWay = (name: string) => [name, ...parentsOf(name)].some((one) => retyped.has(one));
-  const writes = writeAll(want, new Map([...found.facts.entries].filter(([name]) => !isInTheWay(name))));
+  const writes = writeAll(tree, new Map([...facts.entries].filter(([name]) => !isInTheWay(name))));
   const refusal = writes.find((operation) => operation.do === "refuse");
   if (refusal !== undefined) return [refusal];
   return [
     ...removeEntries(
-      want,
+      tree,
       old.filter(([name]) => isInTheWay(name)),
     ),
     ...writes,
     ...removeEntries(
-      want,
+      tree,
       old.filter(([name]) => !wanted.has(name) && !isInTheWay(name)),
     ),
     ...purge(
-      want,
-      extraOf(found.facts, want).filter((name) => !isInTheWay(String(name))),
+      tree,
+      extraOf(facts, tree).filter((name) => !isInTheWay(String(name))),
     ),
   ];
 }
 
 /** Files come after all directories, and are then independent of each other. */
-function writeAll(want: PlainObject, there: TreeFacts["entries"]): readonly Operation[] {
-  const all = [...manifestOf(want)].flatMap(([name, entry]) => write(want, name, entry, there.get(name)));
+function writeAll(tree: Tree, there: TreeFacts["entries"]): readonly Operation[] {
+  const all = [...manifestOf(tree)].flatMap(([name, entry]) => write(tree, name, entry, there.get(name)));
   const others = all
     .filter((one) => one.do !== "put")
     .map((one) => (one.do === "script" ? { ...one, chained: true } : one));
   return [...others, ...all.filter((one) => one.do === "put")];
 }
 
-function write(
-  tree: PlainObject,
-  name: string,
-  entry: Entry,
-  found: EntryFacts | undefined,
-): readonly Operation[] {
+function write(tree: Tree, name: string, entry: Entry, found: EntryFacts | undefined): readonly Operation[] {
   if (entry.type === "other") return [];
   const path = `${rootOf(tree)}/${name}`;
   const squatted =
     entry.type === "file"
       ? refuseSquattedFile(path, found, tree)
-      : refuseSquatted(path, found, setting(tree, "owner"));
+      : refuseSquatted(path, found, definite(tree.owner));
   if (squatted !== undefined) return [squatted];
   if (found !== undefined && difference(entry, found, tree) === undefined) return [];
   const type = found && typeOf(found);
@@ -107,11 +111,15 @@ function write(
       refuse(`${path} is a ${type === "other" ? "special file" : type}, and a ${entry.type} in the source`),
     ];
   if (entry.type === "link") return [makeLink({ path, target: entry.target }, type ?? "new")];
-  const want = { path, mode: entry.mode ?? null, owner: tree.owner ?? null, group: tree.group ?? null };
+  const settings = { path, mode: entry.mode, owner: tree.owner, group: tree.group };
   if (entry.type === "directory")
-    return [found === undefined ? makeDirectory(want) : setDirectory(want, metadataChange(want, found)!)];
-  const content = { localPath: `${String(tree.source)}/${name}`, sha256: entry.sha256 };
-  return [{ ...putContent(content, writeOptionsOf(want)), concurrent: true, isNew: found === undefined }];
+    return [
+      found === undefined
+        ? makeDirectory(settings)
+        : setDirectory(settings, metadataChange(settings, found)!),
+    ];
+  const content = { localPath: `${definite(tree.source)}/${name}`, sha256: entry.sha256 };
+  return [{ ...putContent(content, toWriteOptions(settings)), concurrent: true, isNew: found === undefined }];
 }
 
 /** From inside the tree, following no link. A directory that has anything else in it stays. */
@@ -134,7 +142,7 @@ const removeLeaves = raw(`c3x_act() {
   [ $# -eq 0 ] || rm -f -- "$@"
 }`);
 
-function removeEntries(tree: PlainObject, entries: Entries): readonly Operation[] {
+function removeEntries(tree: Tree, entries: Entries): readonly Operation[] {
   if (entries.length === 0) return [];
   const remove = lines([
     enter(rootOf(tree), follows(tree)),
@@ -144,34 +152,33 @@ function removeEntries(tree: PlainObject, entries: Entries): readonly Operation[
 }
 
 /** Removes the leaves, and the directories that held nothing else. */
-function purge(want: PlainObject, leaves: readonly Buffer[]): readonly Operation[] {
+function purge(tree: Tree, leaves: readonly Buffer[]): readonly Operation[] {
   if (leaves.length === 0) return [];
-  const wanted = manifestOf(want);
-  const managed = new Set(
-    Array.isArray(want.managed) ? want.managed.map((path) => plainPath(String(path))) : [],
-  );
+  const wanted = manifestOf(tree);
+  const managed = new Set(stringsOf(tree.managed).map(plainPath));
   const parents = [...new Set(leaves.flatMap((name) => parentsOf(name.toString("latin1"))))]
     .map((name) => Buffer.from(name, "latin1"))
-    .filter((name) => !wanted.has(String(name)) && !managed.has(`${rootOf(want)}/${name}`));
+    .filter((name) => !wanted.has(String(name)) && !managed.has(`${rootOf(tree)}/${name}`));
   const remove = lines([
     notMovedHere,
     raw("c3x_not_moved || exit"),
     noneMovedBelow,
     removeNames([...leaves, ...parents]),
   ]);
-  const purpose = `remove what no step put into ${rootOf(want)}`;
-  return [{ do: "script", script: inside(want, "purge", remove), purpose, own: true }];
+  const purpose = `remove what no step put into ${rootOf(tree)}`;
+  return [{ do: "script", script: inside(tree, "purge", remove), purpose, own: true }];
 }
 
-export function removeTree(
-  prior: PlainObject,
-  found: Found<TreeFacts>,
-  rootMade = false,
-): readonly Operation[] {
+/** Deletes the copied entries that still have their type, and the root if Conn3x created it and it is empty. */
+export function removeTree({
+  prior,
+  facts,
+  createdContainer,
+}: DeleteRequest<TreeSettings, TreeFacts | null>): readonly Operation[] {
+  if (facts === null) return [];
   const root = rootOf(prior);
-  if (found.state !== "present") return found.state === "absent" ? [] : [refuse(`${root} ${found.why}`)];
   const ours = [...manifestOf(prior)].filter(([name, { type }]) => {
-    const there = found.facts.entries.get(name);
+    const there = facts.entries.get(name);
     return there !== undefined && typeOf(there) === type;
   });
   const removeRoot: Operation = {
@@ -180,5 +187,5 @@ export function removeTree(
     purpose: `remove the directory ${root}`,
     own: false,
   };
-  return [...removeEntries(prior, ours), ...(rootMade ? [removeRoot] : [])];
+  return [...removeEntries(prior, ours), ...(createdContainer ? [removeRoot] : [])];
 }

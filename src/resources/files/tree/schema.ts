@@ -4,68 +4,67 @@
 import { bool, string, stringList, stringMap } from "../../../values/schema/schema.ts";
 import { absolutePath, fileMode, group, owner } from "../../framework/paths/settings.ts";
 import { badGlob } from "../../framework/regexp.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
-import { directorySchema } from "../directory/schema.ts";
+import { onRemove } from "../../framework/settings.ts";
+import { directorySettings } from "../directory/schema.ts";
 
-const { follow, managed, extra } = directorySchema.attributes;
+const { follow, managed, extra } = directorySettings;
 
 /** What these come to is in `files`, where it is compared and counts for the revision. */
 const inFiles = { optional: true, hostEffect: false } as const;
 
-export const treeSchema = hostResource(
-  "The files, links and directories of a directory on the controller, in a directory of the host. They are compared by their hashes, and only what differs is sent, each file atomically. What leaves the source is removed from the host. The directory at `path` itself is created if it is missing, and otherwise keeps its owner and mode.",
-  {
-    path: absolutePath((known) => ({
-      what: "directory",
-      followsLinks: known("follow") === true,
-      fills: true,
-    })),
-    source: string({
-      required: true,
-      hostEffect: false,
-      describe:
-        "The directory on the controller whose contents are copied, with or without a slash at its end. Relative paths start where Conn3x is run.",
-      check: (path) => (path === "" ? "must be the path of a directory" : undefined),
-    }),
-    exclude: stringList({
-      ...inFiles,
-      describe:
-        "What is neither sent nor removed, with all below it. Patterns as in `fileset`; one without a slash matches at any depth: `.git`, `*.log`, `/cache`.",
-      check: (patterns, show) => patterns.map((pattern) => badGlob(pattern, show)).find(Boolean),
-    }),
-    file_mode: string({
-      ...inFiles,
-      describe:
-        "Permission bits of files, in octal. Whoever may read a file that is executable in the source may execute it. Default `0644`.",
-      check: fileMode("0644").check!,
-    }),
-    directory_mode: string({
-      ...inFiles,
-      describe:
-        "Permission bits of directories. Unset: a new one gets `0755`, an existing one keeps its own.",
-      check: fileMode("0755").check!,
-    }),
-    owner: string({
-      optional: true,
-      describe: `Of files and directories. ${owner.describe}`,
-      check: owner.check!,
-    }),
-    group: string({ optional: true, describe: group.describe, check: group.check! }),
-    purge: bool({
-      optional: true,
-      standard: false,
-      describe:
-        "Whether everything else in the directory is removed, but for what `exclude` matches, what other steps put there, and mount points. The plan lists it. Default false.",
-    }),
-    follow: follow!,
-    managed: managed!,
-    files: stringMap({
-      computed: true,
-      observed: true,
-      follows: ["source"],
-      describe: "By relative path: `file MODE SHA256`, `directory`, `directory MODE` or `link TARGET`.",
-    }),
-    extra: extra!,
-    on_remove: onRemove,
-  },
-);
+export type TreeSettings = typeof treeSettings;
+
+export const treeSettings = {
+  path: absolutePath((known) => ({
+    what: "directory",
+    followsLinks: known("follow") === true,
+    fills: true,
+  })),
+  source: string({
+    required: true,
+    inheritsHostValue: true,
+    hostEffect: false,
+    describe:
+      "The directory on the controller whose contents are copied, with or without a slash at its end. Relative paths start where Conn3x is run.",
+    check: (path) => (path === "" ? "must be the path of a directory" : undefined),
+  }),
+  exclude: stringList({
+    ...inFiles,
+    describe:
+      "What is neither sent nor removed, with all below it. Patterns as in `fileset`; one without a slash matches at any depth: `.git`, `*.log`, `/cache`.",
+    check: (patterns, show) => patterns.map((pattern) => badGlob(pattern, show)).find(Boolean),
+  }),
+  file_mode: string({
+    ...inFiles,
+    describe:
+      "Permission bits of files, in octal. Whoever may read a file that is executable in the source may execute it. Default `0644`.",
+    check: fileMode("0644").check!,
+  }),
+  directory_mode: string({
+    ...inFiles,
+    describe: "Permission bits of directories. Unset: a new one gets `0755`, an existing one keeps its own.",
+    check: fileMode("0755").check!,
+  }),
+  owner: string({
+    optional: true,
+    describe: `Of files and directories. ${owner.describe}`,
+    check: owner.check!,
+  }),
+  group: string({ optional: true, describe: group.describe, check: group.check! }),
+  purge: bool({
+    optional: true,
+    standard: false,
+    describe:
+      "Whether everything else in the directory is removed, but for what `exclude` matches, what other steps put there, and mount points. The plan lists it. Default false.",
+  }),
+  follow,
+  managed,
+  files: stringMap({
+    computed: true,
+    observed: true,
+    follows: ["source"],
+    describe: "By relative path: `file MODE SHA256`, `directory`, `directory MODE` or `link TARGET`.",
+  }),
+  extra,
+  on_remove: onRemove,
+};

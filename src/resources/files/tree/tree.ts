@@ -11,25 +11,31 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { findKeyPathLockout } from "../../framework/accounts/key-path-lockout.ts";
-import type { PlanContext, StepKind } from "../../framework/kind.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import type { PlanContext } from "../../framework/kind.ts";
 import { lastingObstacle } from "../../framework/obstacles.ts";
-import { importPath, namedOwners, pathId, resolvedPathId } from "../../framework/paths/settings.ts";
-import { areKnown } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
-import { planNames, willBeRemoved } from "../directory/contents.ts";
-import { purgedNames } from "../directory/purged-names.ts";
-import { changedPaths, extraOf, observeTree } from "./compare.ts";
-import { otherLeaves, type TreeFacts, type TreeSubject, treeFacts } from "./facts.ts";
+import type { Refusal } from "../../framework/operation.ts";
+import { namedOwners, pathImport, pathLock, realPathId } from "../../framework/paths/settings.ts";
+import { hasUnknown } from "../../framework/plain-settings.ts";
+import type {
+  ApplyRequest,
+  CheckRequest,
+  Problems,
+  ReadFailureRequest,
+} from "../../framework/step-definition.ts";
+import { type Desired, definite, type Planned } from "../../framework/typed-settings.ts";
+import { plannedNames, purgedNames, willBeRemoved } from "../directory/contents.ts";
+import { changedPaths, extraOf, readValues } from "./compare.ts";
+import { otherLeaves, type TreeFacts, treeFacts } from "./facts.ts";
 import { besideFiles, manifestOf, planFiles, storedEntries } from "./manifest.ts";
-import { operateTree, removeTree } from "./operate.ts";
-import { treeSchema } from "./schema.ts";
+import { refuseUnreadable, removeTree, updateTree } from "./operate.ts";
+import { type TreeSettings, treeSettings } from "./schema.ts";
 
-export const treeKind: StepKind<TreeFacts, TreeSubject> = {
-  role: "step",
+export const treeKind = defineStep({
   name: "tree",
-  type: "conn3x_tree",
+  description:
+    "The files, links and directories of a directory on the controller, in a directory of the host. They are compared by their hashes, and only what differs is sent, each file atomically. What leaves the source is removed from the host. The directory at `path` itself is created if it is missing, and otherwise keeps its owner and mode.",
   example: `step "site" {
   tree {
     path    = "/srv/site"
@@ -38,79 +44,108 @@ export const treeKind: StepKind<TreeFacts, TreeSubject> = {
     purge   = true
   }
 }`,
-  schema: treeSchema,
-  id: resolvedPathId,
-  imported: importPath,
-  localTree: (config) =>
-    areKnown(config, ["source", "exclude"])
-      ? { path: String(config.source), exclude: (config.exclude ?? []) as readonly string[] }
-      : undefined,
-  facts: treeFacts,
-  closer: otherLeaves,
-  // A killed run may have left only the directories.
-  isOurs: (facts, object, made) => made === true || hasAnyFile(facts, object),
-  observe: observeTree,
-  plan(diff, _, tree) {
-    planFiles(diff, tree);
-    planNames(diff, "purge", "extra");
+  settings: treeSettings,
+  occupies: {
+    id: realPathId,
+    lock: pathLock,
+    displaces: ({ settings, facts }) => extraOf(facts, settings).map(String).sort(),
+    createsContainer: ({ isAbsent }) => isAbsent,
   },
-  planCheck: checkPlan,
-  shown: {
+  read: {
+    query: treeFacts,
+    absent: null,
+    followUp: otherLeaves,
+    // A killed run may have left only the directories.
+    exists: ({ facts, settings, wasCreated }) => wasCreated === true || hasAnyFile(facts, settings),
+    values: readValues,
+    onFailure: reportUnreadable,
+  },
+  plan: {
+    localTree({ config }) {
+      const path = definite(config.source);
+      if (path === undefined || hasUnknown(config.exclude)) return undefined;
+      return { path, exclude: definite(config.exclude) ?? [] };
+    },
+    modify({ diff, localTree }) {
+      planFiles(diff, localTree);
+      if (!diff.isTheirs("purge")) diff.setNew("extra", plannedNames(diff.get("purge")));
+    },
+    check: checkPlan,
+    needs: ({ planned }) => namedOwners(planned),
+  },
+  apply: (request) => updateTree(withEditedFiles(request), request.facts, request.prior),
+  delete: removeTree,
+  import: pathImport,
+  display: {
     hidden: ["managed"],
-    details: (before, after) => [...purgedNames(before, after), ...changedPaths(before, after)],
+    details: ({ before, after }) => [...purgedNames(before, after), ...changedPaths(before, after)],
   },
-  removes: (object, facts) => extraOf(facts, object).map(String).sort(),
-  needs: namedOwners,
-  exclusive: pathId.of,
-  asFound: ["source"],
-  operate: (want, found, prior) => operateTree(withEditedFiles(want, prior), found, prior),
-  makesHolder: ({ state }) => state === "absent",
-  remove: removeTree,
-};
+});
 
-/** `drift { mode = "warn" }` leaves unchanged `files` to the host, but an edit of these settings is about them all the same. */
-function withEditedFiles(want: PlainObject, prior: PlainObject = want): PlainObject {
-  const isEdited = besideFiles.some((name) => want[name] !== null && want[name] !== prior[name]);
-  return isEdited ? { ...want, files: want.files ?? prior.files ?? null } : want;
+/** `drift { mode = "warn" }` leaves unchanged `files` to the host, but an edit of `owner`, `group` or `purge` still applies to them. */
+function withEditedFiles({
+  desired,
+  prior,
+  isSet,
+  wasSet,
+}: ApplyRequest<TreeSettings, unknown>): Desired<TreeSettings> {
+  if (prior === undefined) return desired;
+  const isEdited = besideFiles.some(
+    (name) => isSet(name) && (!wasSet(name) || desired[name] !== prior[name]),
+  );
+  return isEdited ? { ...desired, files: desired.files ?? prior.files } : desired;
 }
 
-/** A directory without any of the files is only where they will go: they are then Conn3x's, and are removed with the step. */
-function hasAnyFile({ entries }: TreeFacts, object: PlainObject): boolean {
-  const files = [...manifestOf(object)].filter(([, { type }]) => type !== "directory");
+/** A directory without any of the files does not count as an existing tree. The files are then deleted with the step. */
+function hasAnyFile({ entries }: TreeFacts, settings: Planned<TreeSettings>): boolean {
+  const files = [...manifestOf(settings)].filter(([, { type }]) => type !== "directory");
   return files.length === 0 || files.some(([name]) => entries.has(name));
 }
 
-function checkPlan(
-  object: PlainObject,
-  found: Found<TreeFacts>,
-  around?: PlanContext,
-): readonly Diagnostic[] {
-  if (!areKnown(object, ["files", "follow"]) || found.state === "absent") return [];
-  const [first] = operateTree(object, found, around?.prior);
-  const copied = storedEntries(around?.prior ?? {});
-  const extra = found.state === "present" ? extraOf(found.facts, object).map(String) : [];
+const canCheck = ({ files, follow }: Planned<TreeSettings>): boolean => !hasUnknown([files, follow]);
+
+const asPlanError = ({ code, summary, detail }: Refusal): Diagnostic =>
+  lastingObstacle("path", code, summary, detail);
+
+function reportUnreadable({
+  settings,
+  failure,
+  phase,
+}: ReadFailureRequest<TreeSettings>): readonly (Diagnostic | Refusal)[] {
+  if (failure.state === "absent") return [];
+  const refusal = refuseUnreadable(settings, failure.why);
+  if (phase !== "plan") return [refusal];
+  return canCheck(settings) ? [asPlanError(refusal)] : [];
+}
+
+function checkPlan({
+  planned,
+  facts,
+  prior,
+  context,
+}: CheckRequest<TreeSettings, TreeFacts | null>): Problems {
+  if (facts === null || !canCheck(planned)) return [];
+  const [first] = updateTree(planned, facts, prior);
+  const copied = storedEntries(prior ?? {});
+  const extra = extraOf(facts, planned).map(String);
   return [
-    ...(first?.do === "refuse" ? [lastingObstacle("path", first.code, first.summary, first.detail)] : []),
-    ...(found.state === "present" ? findLockouts(object, found.facts, around) : []),
-    ...willBeRemoved(object, extra.filter((name) => !copied.has(name)).sort(), "exclude"),
+    ...(first?.do === "refuse" ? [asPlanError(first)] : []),
+    ...findLockouts(planned, facts, context),
+    ...willBeRemoved(planned, extra.filter((name) => !copied.has(name)).sort(), "exclude"),
   ];
 }
 
 /** `owner` and the modes also apply to existing entries, such as `.ssh` in a tree of dotfiles. */
 const findLockouts = (
-  object: PlainObject,
+  planned: Planned<TreeSettings>,
   { entries }: TreeFacts,
-  around?: PlanContext,
+  context: PlanContext | undefined,
 ): readonly Diagnostic[] =>
-  [...manifestOf(object)].flatMap(([name, entry]) => {
+  [...manifestOf(planned)].flatMap(([name, entry]) => {
     const existing = entries.get(name);
     if (existing === undefined || (entry.type !== "file" && entry.type !== "directory")) return [];
-    const want = {
-      path: `${String(object.path)}/${name}`,
-      owner: object.owner ?? null,
-      mode: entry.mode ?? null,
-    };
-    return findKeyPathLockout(want, existing, around).map((warning) => ({
+    const settings = { path: `${planned.path}/${name}`, owner: planned.owner, mode: entry.mode ?? null };
+    return findKeyPathLockout(settings, existing, context).map((warning) => ({
       ...warning,
       attribute: at("path"),
     }));

@@ -5,7 +5,6 @@
 import { nearest } from "../../../diagnostics/nearest.ts";
 import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { AnswerError, type FactQuery, type Found } from "../reading.ts";
 import needsLibrary from "./facts.sh";
 
@@ -15,20 +14,22 @@ export type NeedFacts =
   /** Bytes that are left for whoever may use all of them. */
   | { readonly what: "space"; readonly bytes: number };
 
-const what = (subject: PlainObject): string => String(subject.what);
-const name = (subject: PlainObject): string => String(subject.name);
+/** The name of a user or group, or the path of a file that needs space. */
+export type NeedSubject = { readonly what: NeedFacts["what"]; readonly name: string };
+
 const kinds = ["user", "group", "space"] as const;
 
-/** A subject is `{ what, name }`: the name of a user or group, or a path. */
-export const needFacts: FactQuery<NeedFacts, PlainObject> = {
-  subject: (object) => object,
+/** The query for needs. It is read with a {@link NeedSubject} in the place of a step's settings. */
+export const needFacts: FactQuery<NeedFacts, NeedSubject> = {
+  // The fact reader passes its argument on without a type.
+  subject: (need) => need as NeedSubject,
   ask: askNeeds,
   parse: parseNeeds,
 };
 
-function askNeeds(subjects: readonly PlainObject[]): Script {
+function askNeeds(subjects: readonly NeedSubject[]): Script {
   const [users, groups, paths] = kinds.map((kind) =>
-    subjects.filter((subject) => what(subject) === kind).map(name),
+    subjects.filter((subject) => subject.what === kind).map(({ name }) => name),
   ) as [string[], string[], string[]];
   return lines([
     raw(needsLibrary),
@@ -38,20 +39,20 @@ function askNeeds(subjects: readonly PlainObject[]): Script {
   ]);
 }
 
-function parseNeeds(stdout: Buffer, subjects: readonly PlainObject[]): readonly Found<NeedFacts>[] {
+function parseNeeds(stdout: Buffer, subjects: readonly NeedSubject[]): readonly Found<NeedFacts>[] {
   const answers = stdout.toString("utf8").split("\n").slice(0, -1);
-  const of = (kind: string) => subjects.filter((subject) => what(subject) === kind);
+  const of = (kind: string) => subjects.filter((subject) => subject.what === kind);
   const [users, groups, paths] = [of("user"), of("group"), of("space")];
   const named = [...users, ...groups];
   if (answers.length < named.length)
     throw new AnswerError("the answer about users and groups ends too early");
   // After the heading.
   const spaces = answers.slice(named.length + 1);
-  const found = new Map<PlainObject, Found<NeedFacts>>();
+  const found = new Map<NeedSubject, Found<NeedFacts>>();
   for (const [i, subject] of named.entries()) {
-    const kind = what(subject) === "user" ? "user" : "group";
+    const kind = subject.what === "user" ? "user" : "group";
     const [answer, ...names] = answers[i]!.split(" ");
-    const near = answer === "number" ? names[0] : nearest(name(subject), names);
+    const near = answer === "number" ? names[0] : nearest(subject.name, names);
     const facts = { what: kind, exists: answer === "y", ...(near && { nearest: near }) } as const;
     found.set(subject, { state: "present", facts });
   }

@@ -7,10 +7,9 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { NamedNeed, Need } from "../kind.ts";
 import type { Found } from "../reading.ts";
-import { needFacts } from "./facts.ts";
+import { type NeedSubject, needFacts } from "./facts.ts";
 import { asOptional, unmet } from "./need.ts";
 
 let folder: string;
@@ -19,16 +18,16 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function answer(subjects: readonly PlainObject[], path = process.env.PATH) {
+function answer(subjects: readonly NeedSubject[], path = process.env.PATH) {
   const { stdout } = spawnSync("/bin/sh", ["-c", needFacts.ask(subjects).text], {
     env: { PATH: path },
   });
   return needFacts.parse(stdout, subjects);
 }
 
-const user = (name: string) => ({ what: "user", name });
-const group = (name: string) => ({ what: "group", name });
-const space = (name: string) => ({ what: "space", name });
+const user = (name: string): NeedSubject => ({ what: "user", name });
+const group = (name: string): NeedSubject => ({ what: "group", name });
+const space = (name: string): NeedSubject => ({ what: "space", name });
 const exists = (what: string, is: boolean) => ({ state: "present", facts: { what, exists: is } });
 
 describe("the answer", () => {

@@ -6,11 +6,15 @@ import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { temporaryName } from "../../../host/shell/temporary-files.ts";
 import { goTo, walk } from "../../../host/shell/walk/go.ts";
 import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { ScriptOperation } from "../operation.ts";
 
-/** Returns whether the settings describe a hard link. */
-export const isHard = ({ kind }: PlainObject): boolean => kind === "hard";
+/** A link to create. */
+export interface Link {
+  readonly path: string;
+  readonly target: string;
+  /** Default: `symbolic`. */
+  readonly kind?: "symbolic" | "hard";
+}
 
 /**
  * Under another name first, so that there is no moment without it. (A link to a directory would swallow what is moved to
@@ -18,19 +22,21 @@ export const isHard = ({ kind }: PlainObject): boolean => kind === "hard";
  *
  * @param over what the link replaces
  */
-export function makeLink(want: PlainObject, over: "new" | "link" | "file" | "directory"): ScriptOperation {
-  const path = String(want.path);
+export function makeLink(
+  { path, target, kind }: Link,
+  over: "new" | "link" | "file" | "directory",
+): ScriptOperation {
   return {
     do: "script",
     script: script`set -e
 ${begin(path)}
-${isHard(want) ? findTarget(path, String(want.target)) : raw("")}
+${kind === "hard" ? findTarget(path, target) : raw("")}
 trap c3x_remove_created EXIT
 trap 'exit 1' HUP INT TERM PIPE
 ${goTo(path, false, over === "new")}
 t=${temporaryName(path)}
 trap 'rm -f -- "./$t"; c3x_remove_created' EXIT
-${isHard(want) ? linkTarget : script`ln -s -- ${String(want.target)} "./$t"`}
+${kind === "hard" ? linkTarget : script`ln -s -- ${target} "./$t"`}
 ${over === "directory" ? raw('rmdir -- "./$c3x_name"') : raw("")}
 ${over === "new" ? raw('if [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ]; then c3x_refuse "is there by now"; fi') : raw("")}
 ${renameOver}

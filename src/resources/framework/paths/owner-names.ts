@@ -2,15 +2,16 @@
  * @module Names that share a number with the one that a host reports: a user or group is the number, and `stat` prints one
  * of its names.
  */
+
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { AnswerError } from "../reading.ts";
+import { definite } from "../typed-settings.ts";
 import type { PathFacts } from "./path-facts.ts";
-import { setting } from "./settings.ts";
+import type { MetadataSettings } from "./settings.ts";
 
 /** Prints a line for the owner and one for the group: the wanted name where it is that of the number, else nothing. */
-export const askNames = (object: PlainObject, { uid, gid, owner, group }: PathFacts): Script => {
-  const names = otherNames(object, { owner, group });
+export const askNames = (settings: MetadataSettings, { uid, gid, owner, group }: PathFacts): Script => {
+  const names = otherNames(settings, { owner, group });
   const user =
     names.owner === undefined
       ? raw("")
@@ -26,14 +27,17 @@ echo`;
 };
 
 /** Whether other names are wanted than those that the host reports. */
-export function hasOtherNames(object: PlainObject, facts: Pick<PathFacts, "owner" | "group">): boolean {
-  const names = otherNames(object, facts);
+export function hasOtherNames(
+  settings: MetadataSettings,
+  facts: Pick<PathFacts, "owner" | "group">,
+): boolean {
+  const names = otherNames(settings, facts);
   return names.owner !== undefined || names.group !== undefined;
 }
 
-function otherNames(object: PlainObject, facts: Pick<PathFacts, "owner" | "group">) {
+function otherNames(settings: MetadataSettings, facts: Pick<PathFacts, "owner" | "group">) {
   const other = (name: "owner" | "group"): string | undefined => {
-    const wanted = setting(object, name);
+    const wanted = definite(settings[name]);
     return wanted === undefined || wanted === facts[name] || /^\d+$/.test(wanted) ? undefined : wanted;
   };
   return { owner: other("owner"), group: other("group") };

@@ -74,7 +74,7 @@ function checkZoneExists(name: string | undefined, { zone, choices }: TimezoneFa
 }
 
 function setZone(name: string, { zone, recorded }: TimezoneFacts): readonly Operation[] {
-  const link = { path: "/etc/localtime", target: `${zoneDirectory}/${name}`, kind: "symbolic" };
+  const link = { path: "/etc/localtime", target: `${zoneDirectory}/${name}` };
   return [
     ...(zone === name ? [] : [makeLink(link, "file")]),
     ...((recorded ?? name) === name
