@@ -72,9 +72,9 @@ async function buildLibraries() {
     build({ ...common, entryPoints: libraries, external: [...common.external, "constructs"] }),
     build({ ...common, ...testing, external: [...common.external, "vitest"] }),
   ]);
-  await writeFile("dist/types/sdk/constructs/kinds.generated.d.ts", constructKinds("declarations"));
+  await writeFile("dist/types/src/sdk/constructs/kinds.generated.d.ts", constructKinds("declarations"));
   await writeFile(
-    "dist/types/sdk/constructs/circuits.generated.d.ts",
+    "dist/types/src/sdk/constructs/circuits.generated.d.ts",
     await constructCircuits("declarations"),
   );
   await writeFile("dist/conn3x.1", manPage(version));

@@ -20,7 +20,7 @@ export interface Context {
 }
 
 /** The implementation of one method of the service `tfplugin6.Provider`. */
-interface Handler<Request extends DescMessage, Response extends DescMessage> {
+export interface Handler<Request extends DescMessage, Response extends DescMessage> {
   handle(
     request: MessageShape<Request>,
     context: Context,

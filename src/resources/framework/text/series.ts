@@ -18,7 +18,7 @@ export const editBatch = {
   },
 };
 
-interface EditPredictRequest {
+export interface EditPredictRequest {
   readonly step: ReadStep<TextFile>;
   readonly earlier: readonly DecidedStep[];
 }
