@@ -4,7 +4,7 @@
  */
 
 import { warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type Script, script } from "../../../host/shell/script.ts";
+import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import type { Plain } from "../../../values/plain.ts";
 import { oneOf, string } from "../../../values/schema/schema.ts";
@@ -16,6 +16,7 @@ import { askRecords, parseRecords } from "../../framework/sections.ts";
 import type { ReadFailureRequest } from "../../framework/step-definition.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 import { definite, type Planned } from "../../framework/typed-settings.ts";
+import engineLibrary from "./engine.sh";
 
 /** The type is not narrower because the engine in an import id is not validated. */
 const engines: readonly string[] = ["podman", "docker"];
@@ -92,6 +93,7 @@ export interface Inspection {
   readonly further: readonly object[];
 }
 
+/** The message of `c3x_choose_engine` in engine.sh. */
 const bothEngines = "the host has both podman and docker: set engine";
 
 /** Returns a `read.onFailure` hook. A plan cannot tell an unset `engine` from an unknown one, so it only warns about two engines. */
@@ -103,30 +105,8 @@ export const reportEngineFailure =
         : refusal,
     );
 
-/** Ends an engine's JSON, in which control characters are escaped. */
+/** `c3x_inspect` prints this after an engine's JSON, in which control characters are escaped. */
 const errorsFollow = "\x1e";
-
-/** A `docker` without its daemon beside Podman is Podman's stand-in for it. */
-const functions = script`c3x_choose() {
-  c3x_engine=$1
-  if [ "$1" ]; then c3x_need "$1"
-  elif c3x_has podman && c3x_has dockerd; then c3x_fail ${bothEngines}
-  elif c3x_has podman; then c3x_engine=podman
-  elif c3x_has docker; then c3x_engine=docker
-  else c3x_fail 'the host has neither podman nor docker: install one in an earlier step'
-  fi
-  # shellcheck disable=SC2086 # The variable holds the name of a program, or is empty.
-  c3x_section engine $c3x_engine
-}
-c3x_inspect() {
-  c3x_type=$1; shift
-  c3x_inspected=$(
-    # shellcheck disable=SC2015,SC2086 # The assignment cannot fail. The variables hold single words, or are empty.
-    { c3x_errors=$(exec $c3x_engine $c3x_type inspect "$@" 2>&1 >&3 3>&-) && c3x_errors= || : "\${c3x_errors:=it failed}"; } 3>&1
-    printf %s ${errorsFollow} "$c3x_errors"
-  )
-  c3x_section inspected "$c3x_inspected"
-}`;
 
 /**
  * A question for all subjects, asked once for each engine.
@@ -138,8 +118,8 @@ export function inspections<S extends EngineSubject>(inspect: (subjects: readonl
   return {
     ask: (subjects: readonly S[]): Script =>
       askRecords(
-        byEngine(subjects).map(([engine, group]) => script`c3x_choose ${engine}; ${inspect(group)}`),
-        functions,
+        byEngine(subjects).map(([engine, group]) => script`c3x_choose_engine ${engine}; ${inspect(group)}`),
+        raw(engineLibrary),
       ),
     /** @returns for each subject what its engine reported @throws AnswerError */
     parse(stdout: Buffer, subjects: readonly S[]): readonly Inspection[] {

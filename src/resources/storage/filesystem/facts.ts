@@ -33,7 +33,7 @@ export const filesystemFacts: FactQuery<FilesystemFacts, FilesystemSubject, Plan
   subject: ({ device, type, grow }) => [device, grow === true && typeof type === "string" ? type : ""],
   ask: (subjects) =>
     askSections(script`${probeFunction}
-c3x_probe ${subjects.map(([device]) => device)}
+c3x_probe_devices ${subjects.map(([device]) => device)}
 c3x_show ${fstabPath}
 c3x_programs ${Object.keys(formats).map((type) => `mkfs.${type}`)}
 ${lines(subjects.flatMap(measure))}`),

@@ -63,7 +63,7 @@ for device in ${subjects.flat()}; do
   done
   set -- "$@" "$device"
 done
-c3x_probe "$@"`),
+c3x_probe_devices "$@"`),
   parse(stdout, subjects) {
     const sections = parseSections(stdout);
     const shared = { installed: sections.has("pvs"), groups: parseGroups(sections) };

@@ -2,7 +2,7 @@
  * @module What is mounted on a path, and what fstab says about it.
  */
 
-import { lines, script } from "../../../host/shell/script.ts";
+import { lines, raw, script } from "../../../host/shell/script.ts";
 import { type ResolvedDirectory, simplePath } from "../../framework/paths/settings.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
 import { AnswerError } from "../../framework/reading.ts";
@@ -14,6 +14,7 @@ import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
 import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
+import mountLibrary from "./facts.sh";
 import { escapeField, fstabEntries } from "./fstab.ts";
 import { type LiveMount, parseMountinfo } from "./mountinfo.ts";
 import { isBind } from "./options.ts";
@@ -52,58 +53,6 @@ export type MountSubject = readonly [
   hasOffset: boolean,
 ];
 
-/**
- * A path that is a mount point is not touched, except for a bind mount: a dead network share would block the read. Devices are
- * compared by identity, since one has many names; `findfs` runs only where udev has made no link for a tag. The mount points in
- * fstab are only resolved if a path has no entry under its own spelling.
- */
-const functions = script`points=' ' devices=' '
-c3x_section mountinfo
-while IFS= read -r row; do
-  printf '%s\n' "$row"
-  point=\${row#* * * * } device=\${row#* - * }
-  points="$points\${point%% *} " device=\${device%% *}
-  case $devices in *" $device "*) continue ;; esac
-  case $device in /dev/*[!A-Za-z0-9/_.+:-]*) ;; /dev/*) devices="$devices$device " ;; esac
-done </proc/self/mountinfo
-listed=' ' resolved=
-[ ! -r ${fstabPath} ] || while read -r name point rest || [ -n "$name" ]; do
-  case $name in '#'*) continue ;; esac
-  case $point in /*) listed="$listed$point " ;; esac
-done <${fstabPath}
-c3x_resolve_listed() {
-  resolved=yes rest=\${listed# }
-  while [ -n "$rest" ]; do
-    point=\${rest%% *} rest=\${rest#* }
-    case $points in *" \${point%/} "*) continue ;; esac
-    if cd -P -- "$point" 2>/dev/null; then c3x_section "real \${point%/}" "$PWD"; cd /; fi
-  done
-}
-c3x_point() {
-  case $listed in *" $2 "* | *" $2/ "*) ;; *) [ -n "$resolved" ] || c3x_resolve_listed ;; esac
-  case $points in *" $2 "*) return ;; esac
-  [ -e "$1" ] || c3x_section "absent $1"
-  cd -P -- "$1" 2>/dev/null || return 0
-  c3x_section "real $1" "$PWD"
-  for name in * .[!.]*; do
-    if [ -e "$name" ]; then c3x_section "content $1"; break; fi
-  done
-  cd /
-}
-c3x_source() {
-  node=$2
-  if [ "$1" != "$2" ] && ! [ -e "$2" ]; then node=$(findfs "$1" 2>/dev/null); fi
-  [ -e "$node" ] || { c3x_section "missing $1"; return; }
-  c3x_section "resolved $1" "$node"
-  c3x_section "names $1"
-  for device in $devices; do
-    image=/sys/block/\${device#/dev/}/loop/backing_file
-    if [ -f "$image" ]; then IFS= read -r image <"$image"; fi
-    # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
-    if [ "$device" -ef "$node" ] || [ "$image" -ef "$node" ]; then printf '%s\n' "$device"; fi
-  done
-}`;
-
 /** The path of a source that is on the host; undefined for shares and for names such as `tmpfs`. */
 function nodeOf(source: string): string | undefined {
   const [, tag, value] = /^(UUID|LABEL|PARTUUID|PARTLABEL|ID)=(.*)/.exec(source) ?? [];
@@ -117,8 +66,8 @@ const collectSource = script`if [ -b "$node" ] || [ -f "$node" ]; then set -- "$
 function askAbout([path, source, type, bind, hasOffset]: MountSubject) {
   const node = type.startsWith("fuse.") ? undefined : nodeOf(source);
   return lines([
-    script`c3x_point ${[path, escapeField(path)]}`,
-    ...(node === undefined ? [] : [script`c3x_source ${[source, node]}`]),
+    script`c3x_read_mount_point ${[path, escapeField(path)]}`,
+    ...(node === undefined ? [] : [script`c3x_resolve_source ${[source, node]}`]),
     ...(node === undefined || bind || hasOffset ? [] : [collectSource]),
     script`c3x_programs ${`mount.${type}`}`,
     ...(node === source
@@ -143,11 +92,11 @@ export const mountFacts = systemFacts<MountFacts, MountSubject, Planned<MountSet
   files: () => [fstabPath],
   ask: (subjects) =>
     lines([
-      functions,
+      raw(mountLibrary),
       probeFunction,
       script`c3x_show /proc/filesystems; set --`,
       ...subjects.map(askAbout),
-      script`c3x_probe "$@"`,
+      script`c3x_probe_devices "$@"`,
     ]),
   isTidy: true,
   facts([fstab], sections, subject) {

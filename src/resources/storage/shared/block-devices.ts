@@ -5,10 +5,11 @@
  * opened and conflicting signatures all count as unknown, and nothing is formatted then.
  */
 
-import { type Script, script } from "../../../host/shell/script.ts";
+import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { goTo, walk } from "../../../host/shell/walk/go.ts";
 import type { Sections } from "../../framework/sections.ts";
 import { propertiesOf } from "../../framework/systemd-units.ts";
+import probeLibrary from "./block-devices.sh";
 
 export type Device =
   | { readonly state: "missing" }
@@ -29,28 +30,8 @@ export type Device =
       readonly uuid: string;
     };
 
-/**
- * Defines `c3x_probe PATH…`, which prints the sections for {@link parseDevice}. One process when all devices are formatted:
- * `blkid -p` stops at the first blank one, and then each is probed by itself.
- */
-export const probeFunction: Script = script`c3x_probe() {
-  for c3x_device do
-    shift
-    c3x_section "node $c3x_device"
-    if ! [ -e "$c3x_device" ]; then printf missing
-    elif ! [ -r "$c3x_device" ]; then printf denied
-    elif [ -b "$c3x_device" ]; then printf block; set -- "$@" "$c3x_device"
-    elif [ -f "$c3x_device" ]; then printf file; set -- "$@" "$c3x_device"
-    fi
-  done
-  [ $# -gt 0 ] || return 0
-  c3x_section probed
-  blkid -p -o export "$@" 2>/dev/null && return
-  for c3x_device do
-    c3x_section "probed $c3x_device"
-    blkid -p -o export "$c3x_device" 2>&1 || echo "STATUS=$?"
-  done
-}`;
+/** Defines `c3x_probe_devices PATH…`, which prints the sections for {@link parseDevice}. */
+export const probeFunction: Script = raw(probeLibrary);
 
 export function parseDevice(sections: Sections, path: string): Device {
   const node = sections.get(`node ${path}`);

@@ -29,7 +29,7 @@ export const swapFacts = systemFacts<SwapFacts, string, Planned<SwapSettings>>({
   subject: ({ path }) => simplePath(path),
   files: () => [fstabPath],
   ask: (paths) => script`${probeFunction}
-c3x_probe ${paths}
+c3x_probe_devices ${paths}
 c3x_show /proc/swaps
 set --
 for path in ${paths}; do

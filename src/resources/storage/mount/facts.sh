@@ -1,0 +1,64 @@
+# Prints the section "mountinfo", and defines the functions that read mount points and sources. Needs c3x_section.
+
+# Collect the mount points and the mounted devices, in lists that are separated by spaces.
+points=' ' devices=' '
+c3x_section mountinfo
+while IFS= read -r row; do
+  printf '%s\n' "$row"
+  point=${row#* * * * } device=${row#* - * }
+  points="$points${point%% *} " device=${device%% *}
+  case $devices in *" $device "*) continue ;; esac
+  case $device in /dev/*[!A-Za-z0-9/_.+:-]*) ;; /dev/*) devices="$devices$device " ;; esac
+done </proc/self/mountinfo
+
+# Collect the mount points in fstab.
+listed=' ' resolved=
+[ ! -r /etc/fstab ] || while read -r name point rest || [ -n "$name" ]; do
+  case $name in '#'*) continue ;; esac
+  case $point in /*) listed="$listed$point " ;; esac
+done </etc/fstab
+
+# c3x_resolve_listed
+# Prints a section "real PATH" with the physical path of each mount point in fstab on which nothing is mounted. Sets resolved.
+c3x_resolve_listed() {
+  resolved=yes rest=${listed# }
+  while [ -n "$rest" ]; do
+    point=${rest%% *} rest=${rest#* }
+    case $points in *" ${point%/} "*) continue ;; esac
+    if cd -P -- "$point" 2>/dev/null; then c3x_section "real ${point%/}" "$PWD"; cd /; fi
+  done
+}
+
+# c3x_read_mount_point PATH ESCAPED_PATH
+# Prints the sections "absent PATH", "real PATH" and "content PATH" where they apply. A path on which something is mounted
+# is not accessed, because a dead network share would block the read. The mount points in fstab are only resolved if the path
+# has no entry under its own spelling.
+c3x_read_mount_point() {
+  case $listed in *" $2 "* | *" $2/ "*) ;; *) [ -n "$resolved" ] || c3x_resolve_listed ;; esac
+  case $points in *" $2 "*) return ;; esac
+  [ -e "$1" ] || c3x_section "absent $1"
+  cd -P -- "$1" 2>/dev/null || return 0
+  c3x_section "real $1" "$PWD"
+  for name in * .[!.]*; do
+    if [ -e "$name" ]; then c3x_section "content $1"; break; fi
+  done
+  cd /
+}
+
+# c3x_resolve_source SOURCE NODE
+# Sets node to the device or file of SOURCE, which is expected at NODE. findfs runs only if udev has created no link for a tag.
+# Prints the section "missing SOURCE", or "resolved SOURCE" and "names SOURCE" with the mounted devices that are the same
+# file. Devices are compared by identity because one device has many names.
+c3x_resolve_source() {
+  node=$2
+  if [ "$1" != "$2" ] && ! [ -e "$2" ]; then node=$(findfs "$1" 2>/dev/null); fi
+  [ -e "$node" ] || { c3x_section "missing $1"; return; }
+  c3x_section "resolved $1" "$node"
+  c3x_section "names $1"
+  for device in $devices; do
+    image=/sys/block/${device#/dev/}/loop/backing_file
+    if [ -f "$image" ]; then IFS= read -r image <"$image"; fi
+    # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+    if [ "$device" -ef "$node" ] || [ "$image" -ef "$node" ]; then printf '%s\n' "$device"; fi
+  done
+}
