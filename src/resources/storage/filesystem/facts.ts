@@ -7,9 +7,8 @@ import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
 import { type FstabEntry, fstabPath, parseFstab } from "../../framework/system/fstab.ts";
 import type { Planned } from "../../framework/typed-settings.ts";
-import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
+import { type Device, mebibyte, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
-import { mebibyte } from "../shared/sizes.ts";
 import { formats } from "./formats.ts";
 import type { FilesystemSettings } from "./schema.ts";
 

@@ -20,8 +20,8 @@ import type { ApplyRequest, DeleteRequest, ReadRequest } from "../../framework/s
 import { quickScript } from "../../framework/system/converge.ts";
 import type { Planned, Settings, SomeValues } from "../../framework/typed-settings.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
+import { formatSize } from "../shared/block-devices.ts";
 import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
-import { formatSize } from "../shared/sizes.ts";
 import { type LvmFacts, lvmFacts, type VolumeGroup } from "./facts.ts";
 import { describeLvmMismatch, recordUuids, requireLvmUuid } from "./identity.ts";
 import { type LvmSettings, lvmSettings } from "./schema.ts";

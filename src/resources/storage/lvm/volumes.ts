@@ -7,7 +7,7 @@ import type { Operation } from "../../framework/operation.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
 import { slowScript } from "../../framework/system/converge.ts";
 import type { Desired } from "../../framework/typed-settings.ts";
-import { parseSize } from "../shared/sizes.ts";
+import { parseSize } from "../shared/block-devices.ts";
 import type { VolumeGroup } from "./facts.ts";
 import { requireLvmUuid } from "./identity.ts";
 import type { LvmSettings } from "./schema.ts";

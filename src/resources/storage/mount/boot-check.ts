@@ -13,7 +13,7 @@ import type { FstabEntry } from "../../framework/system/fstab.ts";
 import { isRequiredAtBoot, overlayLayers } from "../../framework/system/fstab.ts";
 import { wordsOf } from "../../framework/tool-output.ts";
 import type { MountFacts } from "./facts.ts";
-import type { LiveMount } from "./mountinfo.ts";
+import type { LiveMount } from "./fstab.ts";
 import { isBind } from "./options.ts";
 import { mountScript } from "./scripts.ts";
 

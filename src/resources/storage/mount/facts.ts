@@ -15,8 +15,7 @@ import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
 import mountLibrary from "./facts.sh";
-import { escapeField, fstabEntries } from "./fstab.ts";
-import { type LiveMount, parseMountinfo } from "./mountinfo.ts";
+import { escapeField, fstabEntries, type LiveMount, parseMountinfo } from "./fstab.ts";
 import { isBind } from "./options.ts";
 import type { MountSettings } from "./schema.ts";
 

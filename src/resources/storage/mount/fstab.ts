@@ -1,14 +1,23 @@
 /**
- * @module Entries of `/etc/fstab`: fstab(5).
+ * @module The entries of `/etc/fstab` and of the kernel's mount table. See fstab(5) and proc_pid_mountinfo(5).
  */
+
 import { script } from "../../../host/shell/script.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { systemFile, withEntry } from "../../framework/system/config-files.ts";
 import { quickScript, slowScript } from "../../framework/system/converge.ts";
 import { parsedOnce } from "../../framework/system/facts.ts";
-import { type FstabEntry, fstabPath, parseFstab, parseFstabEntry } from "../../framework/system/fstab.ts";
+import {
+  type FstabEntry,
+  fstabPath,
+  parseFstab,
+  parseFstabEntry,
+  splitOptions,
+  unescapeField,
+} from "../../framework/system/fstab.ts";
 import { type TextFile, textOf } from "../../framework/text/text-file.ts";
 import { writeText } from "../../framework/text/write.ts";
+import { rowsOf } from "../../framework/tool-output.ts";
 
 /** A field of fstab or of the kernel's tables: a space is `\040`. */
 export const escapeField = (text: string): string =>
@@ -53,3 +62,20 @@ const regenerateUnits = slowScript(
   "make systemd read /etc/fstab",
   script`if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi`,
 );
+
+export interface LiveMount {
+  readonly path: string;
+  readonly source: string;
+  readonly type: string;
+  /** Those of the mount point, then those of its file system. */
+  readonly options: readonly string[];
+}
+
+/** In the kernel's order: of two mounts on one path, the later one hides the earlier. */
+export const parseMountinfo = (text: string): readonly LiveMount[] =>
+  rowsOf(text).map((row) => {
+    const fields = row.split(" ").map(unescapeField);
+    const [path = "", flags = ""] = fields.slice(4);
+    const [type = "", source = "", options = ""] = fields.slice(fields.indexOf("-", 6) + 1);
+    return { path, source, type, options: splitOptions(`${flags},${options}`) };
+  });

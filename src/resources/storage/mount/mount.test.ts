@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { textFile } from "../../framework/text/testing/files.ts";
-import { fstabEntries, writeFstab } from "./fstab.ts";
-import { parseMountinfo } from "./mountinfo.ts";
+import { fstabEntries, parseMountinfo, writeFstab } from "./fstab.ts";
 import { misspelledOptions, optionsOfLive, remountOptions, sameOptions } from "./options.ts";
 
 const list = (text: string) => (text === "" ? [] : text.split(","));

@@ -28,7 +28,7 @@ import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../shared/dev
 import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
 import { commonTypes, findBootError, findEntryError } from "./boot-check.ts";
 import { type MountFacts, mountFacts } from "./facts.ts";
-import type { LiveMount } from "./mountinfo.ts";
+import type { LiveMount } from "./fstab.ts";
 import {
   applyMount,
   entryValues,

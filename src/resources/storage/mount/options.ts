@@ -3,8 +3,8 @@
  */
 import { nearest } from "../../../diagnostics/nearest.ts";
 import { wordsOf } from "../../framework/tool-output.ts";
-import { parseSize } from "../shared/sizes.ts";
-import type { LiveMount } from "./mountinfo.ts";
+import { parseSize } from "../shared/block-devices.ts";
+import type { LiveMount } from "./fstab.ts";
 
 type Options = readonly string[];
 

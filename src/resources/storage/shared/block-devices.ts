@@ -1,5 +1,5 @@
 /**
- * @module What a block device or an image file holds, by the signatures that blkid(8) finds on the device itself.
+ * @module The sizes and contents of block devices and image files. blkid(8) identifies the contents by their signatures.
  *
  * A device counts as blank only on positive evidence. A missing blkid, BusyBox's (which cannot probe), a device that cannot be
  * opened and conflicting signatures all count as unknown, and nothing is formatted then.
@@ -84,3 +84,24 @@ if printf '%s\n' "$c3x_tags" | grep -E '^(PT)?TYPE=' >&2; then
   printf '%s\n' ${`${path} is no longer blank, and was left as it is`} >&2
   exit 1
 fi`;
+
+const units = ["", "K", "M", "G", "T", "P"];
+
+export const mebibyte = 1024 ** 2;
+
+/**
+ * Parses a size as mount(8), fallocate(1) and lvm(8) write it: `512M`, `1.5G`, `2GiB`. Units are powers of 1024.
+ *
+ * @returns bytes, or undefined if the string is not a size
+ */
+export function parseSize(text: string): number | undefined {
+  const [, amount, unit = ""] = /^(\d+(?:\.\d+)?)(?:([KMGTP])(?:iB)?)?$/i.exec(text) ?? [];
+  if (amount === undefined) return undefined;
+  return Math.round(Number(amount) * 1024 ** units.indexOf(unit.toUpperCase()));
+}
+
+/** Returns the exact size in the largest unit that divides it. */
+export function formatSize(bytes: number): string {
+  const power = bytes === 0 ? 0 : units.findLastIndex((_, i) => bytes % 1024 ** i === 0);
+  return `${bytes / 1024 ** power}${units[power]}`;
+}

@@ -12,9 +12,8 @@ import { quickScript, slowScript } from "../../framework/system/converge.ts";
 import type { FstabEntry } from "../../framework/system/fstab.ts";
 import { definite, type Settings } from "../../framework/typed-settings.ts";
 import { writeFstab } from "../mount/fstab.ts";
-import { requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
+import { mebibyte, parseSize, requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
 import { requireSameUuid } from "../shared/device-uuid.ts";
-import { mebibyte, parseSize } from "../shared/sizes.ts";
 import type { SwapFacts } from "./facts.ts";
 import type { SwapSettings } from "./schema.ts";
 

@@ -6,8 +6,8 @@ import { bool, number, string } from "../../../values/schema/schema.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
 import { onRemove } from "../../framework/settings.ts";
 import { deviceUuid } from "../../framework/system/settings.ts";
+import { mebibyte, parseSize } from "../shared/block-devices.ts";
 import { deviceMissing, identityError } from "../shared/identity-check.ts";
-import { mebibyte, parseSize } from "../shared/sizes.ts";
 
 export type SwapSettings = typeof swapSettings;
 

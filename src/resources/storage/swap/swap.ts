@@ -18,9 +18,9 @@ import type { Problems, ReadRequest, ValidateRequest } from "../../framework/ste
 import { sharedFile } from "../../framework/system/config-files.ts";
 import { fstabPath } from "../../framework/system/fstab.ts";
 import type { SomeValues } from "../../framework/typed-settings.ts";
+import { formatSize } from "../shared/block-devices.ts";
 import { describeUuidMismatch, searchForUuid, uuidAlias, uuidToRecord } from "../shared/device-uuid.ts";
 import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
-import { formatSize } from "../shared/sizes.ts";
 import { type SwapFacts, swapFacts } from "./facts.ts";
 import { applySwap, isSwap, parseSwapOptions, removeSwap } from "./operate.ts";
 import { type SwapSettings, swapSettings } from "./schema.ts";
