@@ -1,0 +1,70 @@
+import { expect, test } from "vitest";
+import type { Operation } from "../../framework/operation.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { present, testObject } from "../../framework/testing/test-object.ts";
+import { containerVolumeKind as kind } from "./container-volume.ts";
+
+const volume = (values = {}) => testObject(kind, { name: "uploads", ...values });
+
+// The members are those in the example of docker-volume-inspect(1).
+const existing =
+  '[{"Name":"uploads","Driver":"local","Options":null,"Labels":{"backup":"daily","other":"x"}}]\x1e';
+
+function parse(inspected: string) {
+  const found = kind.facts.parse(answerOf({ engine: "docker", inspected }), [
+    { name: "uploads", engine: "" },
+  ])[0]!;
+  if (found.state !== "present") throw new Error("The output was not parsed.");
+  return found;
+}
+
+const summarize = (operations: readonly Operation[]) =>
+  operations.map((one) => (one.do === "script" ? one.purpose : one.do === "refuse" ? one.code : one.do));
+
+test("reads only the labels that the step names", () => {
+  const { labels } = kind.observe(parse(existing).facts, volume({ labels: { backup: "weekly" } }));
+  expect(labels).toEqual({ backup: "daily" });
+});
+
+test("tells a missing volume from a daemon that is down", () => {
+  const { facts } = parse("[]\x1eError response from daemon: get uploads: no such volume");
+  expect(kind.isOurs!(facts, volume(), undefined)).toBe(false);
+  expect(() => parse("[]\x1eCannot connect to the Docker daemon at unix:///var/run/docker.sock.")).toThrow(
+    "could not be inspected",
+  );
+});
+
+test.each([
+  ["creates a missing volume", "[]\x1e", {}, ["create the volume"]],
+  ["leaves a volume that is up to date", existing, { labels: { backup: "daily" } }, []],
+  ["leaves externally managed labels", existing, { drift: { ignore: ["labels"] } }, []],
+  [
+    "creates an empty volume again",
+    existing,
+    { labels: { backup: "weekly" } },
+    ["remove the volume", "create the volume"],
+  ],
+  [
+    "checks the path of a bind mount first",
+    "[]\x1e",
+    { options: { device: "/srv/a" } },
+    ["accept the host paths", "create the volume"],
+  ],
+])("%s", (_, inspected, values, expected) => {
+  expect(summarize(kind.operate(volume(values), parse(inspected), volume()))).toEqual(expected);
+});
+
+test("does not remove a volume with data to change it", () => {
+  const [{ facts }, desired] = [parse(existing), volume({ labels: { backup: "weekly" } })];
+  expect(kind.closer!.ask(facts, desired, "act")).toBeDefined();
+  const response = { status: 0, stdout: Buffer.from("it may hold data\n"), stderr: Buffer.alloc(0) };
+  const found = present(kind.closer!.parse(response, facts));
+  expect(summarize(kind.operate(desired, found, volume()))).toEqual(["in-place-update-unsupported"]);
+});
+
+test("is only removed on request", () => {
+  expect(kind.keepsUnlessAsked).toBe(true);
+  expect(summarize(kind.remove(volume({ on_remove: "delete" }), parse(existing)))).toEqual([
+    "remove the volume",
+  ]);
+});

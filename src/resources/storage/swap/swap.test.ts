@@ -1,0 +1,95 @@
+import { expect, test } from "vitest";
+import type { Operation } from "../../framework/operation.ts";
+import type { Found, Lookup } from "../../framework/reading.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { present, testObject } from "../../framework/testing/test-object.ts";
+import { textFile } from "../../framework/text/testing/files.ts";
+import { swapKind } from "./swap.ts";
+
+const path = "/dev/sdb";
+const entry = "UUID=aa none swap sw,pri=5 0 0\n";
+const swap = (values = {}) => testObject(swapKind, { path, ...values });
+
+/** The formats are those of `blkid -o export` and of /proc/swaps in proc(5). */
+function host({ tags = "UUID=aa\nTYPE=swap", fstab = entry, priority = "5" } = {}) {
+  const inUse = priority === "" ? [] : [`${path}   partition\t1048572\t\t0\t\t${priority}`];
+  const output = answerOf({
+    [`node ${path}`]: "block",
+    [`probed ${path}`]: tags === "" ? "STATUS=2\n" : `DEVNAME=${path}\n${tags}\n`,
+    "/proc/swaps": ["Filename\tType\tSize\tUsed\tPriority", ...inUse],
+  });
+  const { lookups, join } = swapKind.facts.split!(path);
+  // The first lookup reads fstab, and the second one runs the kind's script.
+  const found = join(<A>(lookup: Lookup<A>) =>
+    lookup === lookups[0] ? (present(textFile(fstab)) as Found<A>) : lookup.query.parse(output, [path])[0]!,
+  );
+  if (found.state !== "present") throw new Error("The output was not parsed.");
+  return found;
+}
+
+const summarize = (operations: readonly Operation[]) =>
+  operations
+    .map((one) => {
+      if (one.do === "script") return one.purpose.split(" ")[0];
+      return one.do === "put" ? String(one.content) : one.do === "refuse" ? one.code : one.do;
+    })
+    .filter((word) => word !== "make");
+
+test.each([
+  ["an area in use", {}, { priority: 5, active: null, uuid: "aa" }],
+  ["an area that is not in use", { priority: "" }, { priority: 5, active: false }],
+  ["another live priority", { priority: "9" }, { priority: 9 }],
+  ["an entry with noauto", { fstab: "/dev/sdb none swap noauto,pri=5\n" }, { active: false }],
+])("reads %s", (_, state, expected) => {
+  expect(swapKind.observe(host(state).facts, swap({ priority: 5 }))).toMatchObject(expected);
+});
+
+test.each([
+  ["leaves an area that is up to date", {}, { priority: 5 }, []],
+  [
+    "formats a blank device",
+    { tags: "", fstab: "", priority: "" },
+    {},
+    ["format", "activate", "/dev/sdb none swap sw 0 0\n"],
+  ],
+  [
+    "reactivates for a new priority",
+    {},
+    { priority: 7 },
+    ["deactivate", "activate", "UUID=aa none swap sw,pri=7 0 0\n"],
+  ],
+  [
+    "deactivates",
+    {},
+    { priority: 5, active: false },
+    ["deactivate", "UUID=aa none swap sw,pri=5,noauto 0 0\n"],
+  ],
+  ["keeps an externally managed priority", { priority: "9" }, { drift: { ignore: ["priority"] } }, []],
+  [
+    "does not activate an externally managed area",
+    { priority: "" },
+    { priority: 5, drift: { ignore: ["active"] } },
+    [],
+  ],
+  ["does not format a file system", { tags: "UUID=bb\nTYPE=ext4" }, {}, ["unusable-swap-space"]],
+])("%s", (_, state, values, expected) => {
+  expect(summarize(swapKind.operate(swap(values), host(state), swap()))).toEqual(expected);
+});
+
+test("reports another disk under the name, instead of advising to erase it", () => {
+  const [found, prior] = [host({ tags: "UUID=bb\nTYPE=ext4" }), swap({ uuid: "aa" })];
+  expect(swapKind.observe(found.facts, prior)).toMatchObject({
+    uuid: "aa",
+    identity_error: expect.stringContaining("UUID bb"),
+  });
+  expect(summarize(swapKind.operate(swap(), found, prior))).toEqual(["device-identity-mismatch"]);
+  expect(summarize(swapKind.remove(prior, found))).toEqual(["device-identity-mismatch"]);
+});
+
+test("a removal deactivates the area and removes its entry", () => {
+  const found = host({ fstab: `/dev/sda / ext4 defaults 0 1\n${entry}` });
+  expect(summarize(swapKind.remove(swap({ uuid: "aa" }), found))).toEqual([
+    "deactivate",
+    "/dev/sda / ext4 defaults 0 1\n",
+  ]);
+});
