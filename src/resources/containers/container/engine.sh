@@ -11,7 +11,6 @@ c3x_choose_engine() {
   elif c3x_has docker; then c3x_engine=docker
   else c3x_fail 'the host has neither podman nor docker: install one in an earlier step'
   fi
-  # shellcheck disable=SC2086 # The variable holds the name of a program, or is empty.
   c3x_section engine "$c3x_engine"
 }
 
@@ -21,7 +20,7 @@ c3x_choose_engine() {
 c3x_inspect() {
   c3x_type=$1; shift
   c3x_inspected=$(
-    # shellcheck disable=SC2015,SC2086 # The assignment cannot fail. The variables hold single words, or are empty.
+    # shellcheck disable=SC2015 # The assignment cannot fail.
     { c3x_errors=$(exec "$c3x_engine" "$c3x_type" inspect "$@" 2>&1 >&3 3>&-) && c3x_errors="" || : "${c3x_errors:=it failed}"; } 3>&1
     printf '\036%s' "$c3x_errors"
   )
