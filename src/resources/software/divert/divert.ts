@@ -9,14 +9,17 @@
  */
 
 import { lines, type Script, script } from "../../../host/shell/script.ts";
+import { bool, string } from "../../../values/schema/schema.ts";
 import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { lastingObstacle, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { pathId, pathImport, simplePath } from "../../framework/paths/settings.ts";
+import { hostPath } from "../../framework/paths/checks.ts";
+import { absolutePath, pathId, pathImport, simplePath } from "../../framework/paths/settings.ts";
 import { requireTrustedParents } from "../../framework/paths/trusted-tree.ts";
 import { failures } from "../../framework/programs.ts";
 import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
+import { onRemove } from "../../framework/settings.ts";
 import type {
   ApplyRequest,
   DeleteRequest,
@@ -24,7 +27,27 @@ import type {
   Problems,
 } from "../../framework/step-definition.ts";
 import type { Planned, Stored } from "../../framework/typed-settings.ts";
-import { type DivertSettings, divertSettings } from "./schema.ts";
+
+type DivertSettings = typeof divertSettings;
+
+const divertSettings = {
+  path: absolutePath(() => undefined),
+  to: string({
+    optional: true,
+    observed: true,
+    occupies: () => ({ what: "nothing", followsLinks: false }),
+    inheritsHostValue: true,
+    describe: "Where the package's file goes instead. Default: `PATH.distrib`.",
+    check: hostPath,
+  }),
+  rename: bool({
+    optional: true,
+    hostEffect: false,
+    describe:
+      "Whether the file is moved when the diversion is added or removed. Nothing is ever overwritten. Default true.",
+  }),
+  on_remove: onRemove,
+};
 
 interface DivertFacts {
   readonly hasDpkg: boolean;

@@ -3,8 +3,9 @@
  * missing and at what a change would do besides.
  */
 
-import { lines, type Script, script, tidy } from "../../../host/shell/script.ts";
+import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
 import { Unknown } from "../../../values/value.ts";
+import { dispatch } from "../../framework/dispatch.ts";
 import {
   AnswerError,
   type FactQuery,
@@ -15,19 +16,31 @@ import {
   type RealNames,
 } from "../../framework/reading.ts";
 import type { FollowUpHooks } from "../../framework/step-definition.ts";
+import { detectPackageManager } from "../../framework/system/detection.ts";
 import type { Planned } from "../../framework/typed-settings.ts";
+import { apk } from "./apk/apk.ts";
+import { apt } from "./apt/apt.ts";
+import { dnfLike } from "./dnf/dnf.ts";
 import type { Change, Inventory, PackageManager } from "./manager.ts";
-import { managers, withManager } from "./managers.ts";
 import { isRemoval, namesOf } from "./names.ts";
 import { neededChange } from "./needed-change.ts";
+import { pacman } from "./pacman/pacman.ts";
 import type { PackageSettings } from "./schema.ts";
 import { askSimulation, parseSimulation, type Simulation } from "./transaction.ts";
+import { zypper } from "./zypper/zypper.ts";
 
 export interface PackageFacts extends Inventory {
   readonly manager: PackageManager;
   /** What the needed change would install or remove besides; absent where that was not asked. */
   readonly simulation?: Simulation;
 }
+
+export const managers: readonly PackageManager[] = [apt, dnfLike("dnf"), dnfLike("yum"), zypper, apk, pacman];
+
+/** Runs what belongs to the host's manager, after a line with its name. */
+const withManager = (scripts: ReadonlyMap<string, Script>): Script => script`${detectPackageManager}
+c3x_manager
+${dispatch(raw("$c3x_manager"), scripts)}`;
 
 export const packageFacts: FactQuery<PackageFacts, readonly string[], Planned<PackageSettings>> = {
   subject: namesOf,

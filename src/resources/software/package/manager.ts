@@ -1,7 +1,7 @@
 /**
- * @module The interface of package managers. Each has a folder next to this file.
+ * @module The interface of package managers, and helpers that several of them share. Each has a folder next to this file.
  */
-import type { Script } from "../../../host/shell/script.ts";
+import { quote, raw, type Script, script } from "../../../host/shell/script.ts";
 
 /** What is known of one package by the name that was asked for. */
 export interface PackageState {
@@ -85,7 +85,7 @@ export interface Guarded {
 }
 
 export interface PackageManager {
-  /** The word that `detect` (managers.ts) prints for it on a host. */
+  /** The word that `detect` (facts.ts) prints for it on a host. */
   readonly name: string;
   readonly ask: (names: readonly string[]) => Script;
   /** Whether only `askMore` finds which packages count as automatic. Default: `ask` does. */
@@ -136,3 +136,18 @@ export interface Lists {
   /** Patterns of `case` for complaints of a change that newer lists may cure, besides that of an unknown name. */
   readonly curable: Script;
 }
+
+/**
+ * One shell word: `NAME` or `NAME=VERSION`. A pattern is replaced on the host by the first version that fits; where none does
+ * it stays, for the manager to report.
+ *
+ * @param versions prints those that can be installed, the newest first
+ */
+export function withVersion(name: string, version: string | undefined, versions: Script): Script {
+  if (version === undefined) return script`${name}`;
+  if (!version.includes("*")) return script`${`${name}=${version}`}`;
+  const pattern = raw(version.split("*").map(quote).join("*"));
+  return script`${name}="$(for v in $(${versions}); do case $v in (${pattern}) echo "$v"; exit ;; esac; done; echo ${version})"`;
+}
+
+export const joinWords = (words: readonly Script[]): Script => raw(words.map(({ text }) => text).join(" "));

@@ -10,8 +10,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { allowedRemovals, listSideEffects, matches } from "./besides.ts";
+import { managers } from "./facts.ts";
 import type { Change } from "./manager.ts";
-import { managers } from "./managers.ts";
 import { askSimulation, carryOut, parseSimulation } from "./transaction.ts";
 
 let root: string;

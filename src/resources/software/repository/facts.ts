@@ -7,8 +7,8 @@ import { hashOf } from "../../framework/paths/whole-file.ts";
 import { detectPackageManager } from "../../framework/system/detection.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import { definite, type Planned } from "../../framework/typed-settings.ts";
+import { managers } from "../package/facts.ts";
 import type { PackageManager } from "../package/manager.ts";
-import { managers } from "../package/managers.ts";
 import { formats, type RepositoryFormat } from "./formats.ts";
 import type { RepositorySettings } from "./schema.ts";
 

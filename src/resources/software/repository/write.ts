@@ -3,16 +3,19 @@
  * `package` step fetches them.
  */
 
+import { posix } from "node:path";
 import { produceFile } from "../../../host/shell/put-script.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
 import { failures } from "../../framework/programs.ts";
 import type { Desired, Stored } from "../../framework/typed-settings.ts";
 import { fetchTo } from "../download/fetch.ts";
 import { withTool } from "../package/transaction.ts";
+import { localPath } from "../shared/local-path.ts";
 import type { RepositoryFacts } from "./facts.ts";
+import type { Definition } from "./formats.ts";
 import { hasKey } from "./formats.ts";
-import { localSources } from "./local-sources.ts";
 import type { RepositorySettings } from "./schema.ts";
 
 export interface RepositoryChange {
@@ -20,6 +23,23 @@ export interface RepositoryChange {
   readonly writesKey: boolean;
   /** The file of a key that is no longer configured. */
   readonly obsoleteKey: string | undefined;
+}
+
+/**
+ * Returns the key files that `options` name and, if signatures are not verified, the repository's directory on the host. A signed
+ * repository may belong to any user. Of a path with a variable such as `$releasever`, the directory before the variable is returned.
+ */
+function localSources(desired: Definition): readonly string[] {
+  const options = new Map(entriesOf(desired.options).map(([name, value]) => [name.toLowerCase(), value]));
+  const words = (...names: string[]) => names.flatMap((name) => options.get(name)?.split(/[\s,]+/) ?? []);
+  const isOn = (value: string) => /^(yes|true|on|1)$/i.test(value);
+  // apt has more spellings of true, such as "enable" and "01", so an unknown value counts as unsigned.
+  const isOff = (value: string) => /^(no|false|off|0|disable|without|)$/i.test(value);
+  const isUnsigned =
+    desired.trusted || !words("trusted", "allow-insecure").every(isOff) || !words("gpgcheck").every(isOn);
+  return [...words("signed-by", "gpgkey"), ...(isUnsigned ? [desired.url, ...words("uris", "baseurl")] : [])]
+    .flatMap((location) => localPath(location.replace(/^(copy|dir):/, "file:")) ?? [])
+    .map((path) => (path.includes("$") ? posix.dirname(path.slice(0, path.indexOf("$") + 1)) : path));
 }
 
 const patience = { lockTimeout: 300 };

@@ -7,11 +7,12 @@ import {
   absent,
   type Change,
   type Inventory,
+  joinWords,
   type PackageManager,
   type PackageState,
   type Transaction,
+  withVersion,
 } from "../manager.ts";
-import { joinWords, withVersion } from "../version-pattern.ts";
 
 export const pacman: PackageManager = {
   name: "pacman",

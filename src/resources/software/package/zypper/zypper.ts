@@ -2,9 +2,15 @@
  * @module Packages of SUSE: zypper(8), and its exit codes.
  */
 import { lines, raw, script } from "../../../../host/shell/script.ts";
-import { type Change, type PackageManager, plainName, type Transaction } from "../manager.ts";
+import {
+  type Change,
+  joinWords,
+  type PackageManager,
+  plainName,
+  type Transaction,
+  withVersion,
+} from "../manager.ts";
 import { askProviders, askRpm, type Offer, parseOffers, parseRpm, rpmName } from "../rpm.ts";
-import { joinWords, withVersion } from "../version-pattern.ts";
 
 /** Writes nothing, and takes no lock. */
 const search = script`ZYPP_LOGFILE=/dev/null ZYPP_READONLY_HACK=1 zypper --non-interactive --quiet --no-refresh search -t package`;
