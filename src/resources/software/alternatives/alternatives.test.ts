@@ -1,0 +1,45 @@
+/** The group has the form of a file in /var/lib/dpkg/alternatives. */
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { alternativesKind as kind } from "./alternatives.ts";
+
+const name = "editor";
+const answer = answerOf(
+  { group: ["manual", "/usr/bin/editor", "", "/bin/nano", "40", "/usr/bin/vim", "30", ""], linked: "" },
+  { "program update-alternatives": "", targets: "/bin/nano" },
+);
+const { read, observe } = withHostOutput(kind, answer);
+
+test.each<[PlainObject, PlainObject]>([
+  [{ path: "/bin/nano" }, { path: "/bin/nano", priority: null, followers: null }],
+  [
+    { path: "/usr/bin/vim", priority: 5 },
+    { path: "/bin/nano", priority: 30 },
+  ],
+])("reads %j as %j", (settings, observed) => {
+  expect(observe({ name, ...settings })).toMatchObject(observed);
+});
+
+test.each<[PlainObject, readonly unknown[]]>([
+  [{ path: "/bin/nano" }, []],
+  [{ path: "/usr/bin/vim" }, [running(": && update-alternatives --set editor /usr/bin/vim")]],
+  [{ path: "/bin/ed", link: "/usr/bin/editor" }, [running("--install /usr/bin/editor editor /bin/ed 50")]],
+  [{ path: "/bin/ed" }, [{ do: "refuse", code: "unknown-alternative" }]],
+])("applies %j", (settings, operations) => {
+  expect(kind.operate(...read({ name, ...settings }))).toMatchObject(operations);
+});
+
+test("sets the priority of the selected program if the path is externally managed", () => {
+  const [desired, found] = read({ name, priority: 60, drift: { ignore: ["path"] } });
+  expect(kind.operate(desired, found, desired)).toMatchObject([running("editor /bin/nano 60")]);
+});
+
+test("unregisters the program on deletion only if the step registered it", () => {
+  const [prior, found] = read({ name, path: "/bin/nano", link: "/usr/bin/editor" });
+  expect(kind.remove(prior, found, true)).toMatchObject([running("--remove editor /bin/nano")]);
+  expect(kind.remove(prior, found, false)).toMatchObject([
+    { script: { text: expect.stringMatching(/--auto editor$/) } },
+  ]);
+});

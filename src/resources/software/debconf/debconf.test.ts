@@ -1,0 +1,43 @@
+/** The paragraphs have the format 822 of debconf.conf(5), and the commands are those of debconf-devel(7). */
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { debconfKind as kind } from "./debconf.ts";
+
+const answer = answerOf({
+  questions: [
+    "Name: shop/name\nValue: corner\nFlags: seen\n",
+    "Name: shop/parts\nValue: a, b\nFlags: seen\n",
+    "Name: shop/unseen\nValue: x\n",
+    "Name: shop/secret\nPassword: yes\nValue: \n",
+  ],
+});
+const { read, observe } = withHostOutput(kind, answer);
+
+test.each<[PlainObject, string | null]>([
+  [{ question: "shop/name", value: "other" }, "corner"],
+  [{ question: "shop/parts", type: "multiselect", value: "b,a" }, "b,a"],
+  [{ question: "shop/parts", value: "b,a" }, "a, b"],
+  [{ question: "shop/secret" }, null],
+])("reads %j as %j", (settings, value) => {
+  expect(observe(settings)).toMatchObject({ value });
+});
+
+test.each<[PlainObject, readonly unknown[]]>([
+  [{ question: "shop/name", value: "corner" }, []],
+  [{ question: "shop/name", drift: { ignore: ["value"] } }, []],
+  [{ question: "shop/name", value: "other" }, [running('"SET $question "other')]],
+  [{ question: "shop/name", value: "other", reconfigure: true }, [running("dpkg-reconfigure")]],
+  [{ question: "shop/unseen", value: "x" }, [running("FSET $question seen true")]],
+  [{ question: "shop/new", value: "x" }, [running("debconf-set-selections")]],
+  [{ question: "shop/secret", value: "x" }, [{ do: "refuse", code: "debconf-password-required" }]],
+  [{ question: "shop/name", password: "x" }, [{ do: "refuse", code: "debconf-password-unexpected" }]],
+])("applies %j", (settings, operations) => {
+  expect(kind.operate(...read(settings))).toMatchObject(operations);
+});
+
+test("resets a question on deletion if debconf knows it", () => {
+  expect(kind.remove(...read({ question: "shop/name" }))).toMatchObject([running("RESET $question")]);
+  expect(kind.remove(...read({ question: "shop/new" }))).toEqual([]);
+});

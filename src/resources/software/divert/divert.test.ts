@@ -1,0 +1,48 @@
+/** The records follow /var/lib/dpkg/diversions, in which ":" is the holder of a local diversion. */
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { divertKind as kind } from "./divert.ts";
+
+const answer = answerOf({
+  "program dpkg-divert": "",
+  "to /etc/issue": "/etc/issue.distrib",
+  "holder /etc/issue": ":",
+  "to /bin/sh": "/bin/sh.distrib",
+  "holder /bin/sh": "dash",
+});
+const { read, observe } = withHostOutput(kind, answer);
+
+test.each<[string | null, string | null]>([
+  [null, null],
+  ["/etc//issue.distrib", "/etc//issue.distrib"],
+  ["/etc/issue.orig", "/etc/issue.distrib"],
+])("reads the target %j as %j", (to, observed) => {
+  expect(observe({ path: "/etc/issue", to })).toMatchObject({ to: observed });
+});
+
+test.each<[PlainObject, readonly unknown[]]>([
+  [{ path: "/etc/issue" }, []],
+  [{ path: "/etc/motd" }, [running("--divert /etc/motd.distrib --add")]],
+  [{ path: "/etc/motd", rename: false }, [running("else how=--no-rename")]],
+  [{ path: "/etc/issue", to: "/etc/issue.orig" }, [running("mv -- /etc/issue.distrib /etc/issue.orig")]],
+  [{ path: "/bin/sh" }, [{ do: "refuse", code: "file-diverted-by-package" }]],
+])("applies %j", (settings, operations) => {
+  expect(kind.operate(...read(settings))).toMatchObject(operations);
+});
+
+test("keeps an externally managed target", () => {
+  const settings = observe({ path: "/etc/issue", to: "/etc/issue.orig", drift: { ignore: ["to"] } });
+  expect(kind.asFound).toContain("to");
+  expect(kind.operate(...read(settings), settings)).toEqual([]);
+});
+
+test.each<[PlainObject, readonly unknown[]]>([
+  [{ path: "/etc/issue" }, [running("c3x_divert --rename --remove")]],
+  [{ path: "/etc/issue", rename: false }, [running("c3x_divert --no-rename --remove")]],
+  [{ path: "/bin/sh" }, []],
+  [{ path: "/etc/motd" }, []],
+])("deletes only a local diversion: %j", (settings, operations) => {
+  expect(kind.remove(...read(settings))).toMatchObject(operations);
+});
