@@ -3,13 +3,14 @@
  * two print differs, and would take a process for each name.
  */
 
-import { script } from "../../../host/shell/script.ts";
+import { raw, script } from "../../../host/shell/script.ts";
 import type { FactQuery } from "../../framework/reading.ts";
 import { askRecords, parseRecords } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { type Group, parseGroup } from "./group.ts";
 import type { AlternativesSettings } from "./schema.ts";
+import showGroupLibrary from "./show-group.sh";
 
 export interface AlternativesFacts {
   readonly hasTool: boolean;
@@ -23,19 +24,6 @@ export interface AlternativesFacts {
 }
 
 export type AlternativesSubject = readonly [name: string, path: string];
-
-const functions = script`if [ -d /var/lib/dpkg/alternatives ]; then admin=/var/lib/dpkg/alternatives; else admin=/var/lib/alternatives; fi
-c3x_group() {
-  if ! [ -f "$admin/$1" ]; then
-    for f in "$admin"/*; do c3x_section name "\${f##*/}"; done
-    return 1
-  fi
-  c3x_show_as group "$admin/$1"
-  { read -r line; IFS= read -r link; } <"$admin/$1"
-  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
-  [ -L "/etc/alternatives/$1" ] && [ "$link" -ef "/etc/alternatives/$1" ] && c3x_section linked
-}
-set --`;
 
 export const alternativesFacts: FactQuery<
   AlternativesFacts,
@@ -52,7 +40,8 @@ export const alternativesFacts: FactQuery<
         script`c3x_programs update-alternatives
 [ $# -eq 0 ] || c3x_section targets "$(readlink -- "$@" 2>/dev/null || for f do readlink "$f"; done)"`,
       ],
-      functions,
+      script`${raw(showGroupLibrary)}
+set --`,
     ),
   parse(stdout, subjects) {
     const records = parseRecords(stdout, subjects.length + 1);

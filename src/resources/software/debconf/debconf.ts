@@ -24,6 +24,7 @@ import type {
 import { sameSet } from "../../framework/string-sets.ts";
 import type { Planned, Stored } from "../../framework/typed-settings.ts";
 import { onlyRoot, tryWithLock } from "../package/with-lock.ts";
+import debconfLibrary from "./debconf.sh";
 import { type DebconfFacts, debconfFacts, owningPackage, packageTemplates } from "./facts.ts";
 import { type DebconfSettings, debconfSettings } from "./schema.ts";
 
@@ -146,7 +147,7 @@ function warnOfMisspellings(
   ];
 }
 
-/** `c3x_debconf COMMAND…` talks to debconf through a pipe, waits for its lock, and leaves the replies in `$c3x_out`. */
+/** Returns an operation whose body can call the functions of `debconf.sh`. */
 const run = (purpose: string, settings: Stored<DebconfSettings>, body: Script): Operation => ({
   do: "script",
   script: script`${onlyRoot}
@@ -154,9 +155,7 @@ ${failures}
 ${tryWithLock({ lockTimeout: 300 }, { locked: raw("*'locked by another process'*") })}
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 package=${owningPackage(settings)} question=${settings.question}
-c3x_communicate() { printf '%s\n' "$@" | debconf-communicate "$package"; }
-c3x_debconf() { c3x_try c3x_communicate "$@"; }
-c3x_is_installed() { [ "$(dpkg-query -W -f '\${db:Status-Status}' "$package" 2>/dev/null)" = installed ]; }
+${raw(debconfLibrary)}
 ${body}`,
   purpose,
   own: true,

@@ -8,7 +8,7 @@
  * Reported in home-assistant/supervised-installer#158.
  */
 
-import { lines, type Script, script } from "../../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { bool, string } from "../../../values/schema/schema.ts";
 import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { lastingObstacle, obstacle } from "../../framework/obstacles.ts";
@@ -27,6 +27,7 @@ import type {
   Problems,
 } from "../../framework/step-definition.ts";
 import type { Planned, Stored } from "../../framework/typed-settings.ts";
+import divertLibrary from "./divert.sh";
 
 type DivertSettings = typeof divertSettings;
 
@@ -153,8 +154,8 @@ function checkDivertible({
 const run = (purpose: string, path: string, body: Script): Operation => ({
   do: "script",
   script: script`${failures}
-c3x_exists() { [ -e "$1" ] || [ -L "$1" ]; }
-c3x_divert() { dpkg-divert --quiet --local "$@" ${path}; }
+c3x_diverted=${path}
+${raw(divertLibrary)}
 ${body}`,
   purpose,
   own: true,

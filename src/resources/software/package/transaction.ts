@@ -4,9 +4,11 @@
  *
  * The same simulation answers a plan. An apply leaves it out where the manager itself refuses to remove anything.
  */
+
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { AnswerError } from "../../framework/reading.ts";
 import type { Change, Guarded, PackageManager, Patience } from "./manager.ts";
+import sideEffectsLibrary from "./side-effects.sh";
 import { onlyRoot, tryWithLock } from "./with-lock.ts";
 
 /** What happens to a package that a change does not name. */
@@ -23,7 +25,7 @@ export type Simulation = {
   readonly similar?: readonly string[];
 } & ({ readonly effects: readonly Effect[] } | { readonly impossible: string });
 
-/** Exit status of a change that is refused, so that newer lists are not tried. */
+/** The exit status with which `side-effects.sh` refuses a change. Newer package lists are not tried after it. */
 const refused = 86;
 
 /** Text of a `case` pattern that matches exactly this name; with `*` and `?` it is a pattern itself. */
@@ -134,29 +136,13 @@ export function carryOut(
     tryWithLock(patience, manager.lock),
     simulating(manager, change),
     script`c3x_may_go() { case "$1" in ${may}) ;; *) return 1 ;; esac; }
-c3x_listed() {
-  printf '%s\n' "$c3x_list" | while IFS='	' read -r c3x_does c3x_name c3x_rest; do
-    [ "$c3x_does" = "$1" ] || continue
-    [ "$2" = all ] || ! c3x_may_go "$c3x_name" || continue
-    printf ', %s' "$c3x_name"
-  done
-}
+${raw(sideEffectsLibrary)}
 c3x_attempt() {
   ${guarded === undefined ? raw("") : tryGuarded(guarded)}
   ${known === undefined ? raw(":") : script`{ ${known}; } || return`}
   c3x_list=$(c3x_simulate) || return
   c3x_list=$(printf '%s\n' "$c3x_list" | c3x_others)
-  c3x_removes=$(c3x_listed remove all)
-  c3x_more=$(c3x_listed remove other)
-  c3x_held=$(c3x_listed held all)
-  if [ -n "$c3x_more" ]; then
-    echo "nothing was done: it would also remove \${c3x_more#, }, which the plan did not show or no step names" >&2
-    return ${refused}
-  fi
-  if [ -n "$c3x_held" ]; then
-    echo "nothing was done: it would also change \${c3x_held#, }, which is held on the host" >&2
-    return ${refused}
-  fi
+  c3x_check_side_effects || return
   ${act}
 }`,
     fetches ? withLists(manager, listsAge) : raw("c3x_attempt"),

@@ -13,9 +13,11 @@ import type { Desired, Stored } from "../../framework/typed-settings.ts";
 import { fetchTo } from "../download/fetch.ts";
 import { withTool } from "../package/transaction.ts";
 import { localPath } from "../shared/local-path.ts";
+import armorKeyScript from "./armor-key.sh";
 import type { RepositoryFacts } from "./facts.ts";
 import type { Definition } from "./formats.ts";
 import { hasKey } from "./formats.ts";
+import rollbackScript from "./rollback.sh";
 import type { RepositorySettings } from "./schema.ts";
 
 export interface RepositoryChange {
@@ -49,24 +51,9 @@ const put = (path: string, produce: Script): Script =>
 
 const text = (content: string): Script => script`printf %s ${content} >"$held"`;
 
-/**
- * apt takes a key's form from its file name, and rpm wants armor: a binary key, which starts with a public-key packet, gets one
- * (RFC 9580, sections 4.2 and 6.1). Older versions of rpm insist on the CRC-24.
- */
 const downloadKey = (url: string, checksum: string | null): Script => script`key=$c3x_scratch/download
 ${fetchTo({ url, checksum }, raw('"$key"'))}
-if grep -Eq '^-----BEGIN (PGP )?PUBLIC KEY' "$key"; then cat "$key" >"$held"; exit; fi
-# shellcheck disable=SC2046 # Each byte is an argument.
-set -- $(od -An -v -tu1 "$key")
-case $1 in 152 | 153 | 154 | 198) ;; *) c3x_fail 'what is at key_url is not a public key' ;; esac
-crc=$((0xb704ce))
-for byte do
-  crc=$((crc ^ byte << 16))
-  for bit in 1 2 3 4 5 6 7 8; do crc=$((crc << 1 ^ (crc >> 23) * 0x1864cfb)); done
-done
-# shellcheck disable=SC2059 # The format consists of octal escapes for three bytes.
-crc=$(printf "$(printf '\\%03o' $((crc >> 16)) $((crc >> 8 & 255)) $((crc & 255)))" | base64) && body=$(base64 <"$key") || exit
-printf '%s\n' '-----BEGIN PGP PUBLIC KEY BLOCK-----' '' "$body" "=$crc" '-----END PGP PUBLIC KEY BLOCK-----' >"$held"`;
+${raw(armorKeyScript)}`;
 
 function produceKey({
   key,
@@ -92,16 +79,8 @@ export function writeRepository(
     lines([
       failures,
       requireTrustedTrees(localSources(desired)),
-      script`c3x_scratch=$(mktemp -d) || exit
-c3x_save() { [ ! -e "$1" ] || cp -p -- "$1" "$c3x_scratch/$2" || exit; }
-c3x_restore() { if [ -e "$c3x_scratch/$2" ]; then cp -p -- "$c3x_scratch/$2" "$1"; else rm -f -- "$1"; fi; }
-c3x_finish() { rm -rf -- "$c3x_scratch" ${manager.lists.stamp}; }
-c3x_undo() { c3x_restore ${path} definition; c3x_restore ${keyPath} key; c3x_finish; }
-trap c3x_finish EXIT
-c3x_save ${path} definition
-c3x_save ${keyPath} key
-trap c3x_undo EXIT
-trap 'exit 1' HUP INT TERM PIPE`,
+      script`c3x_repository_file=${path} c3x_repository_key=${keyPath} c3x_stamp=${manager.lists.stamp}`,
+      raw(rollbackScript),
       ...(change.writesKey && key !== undefined ? [put(keyPath, key)] : []),
       put(path, text(change.definition)),
       ...(format.activate ? [script`${format.activate(desired)} || exit`] : []),

@@ -1,6 +1,7 @@
 /**
  * @module Packages of Alpine: apk(8), apk-world(5), and its database, whose lines start with a letter each.
  */
+
 import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
 import { AnswerError } from "../../../framework/reading.ts";
 import {
@@ -12,6 +13,7 @@ import {
   type Transaction,
   type Wanted,
 } from "../manager.ts";
+import apkLibrary from "./apk.sh";
 
 export const apk: PackageManager = {
   name: "apk",
@@ -27,17 +29,7 @@ echo end`,
     lines([...(available ? [script`apk policy ${names} 2>/dev/null; echo listed`] : []), script`echo end`]),
   parseMore,
   lock: { locked: raw("*'Unable to lock database'*") },
-  functions: script`c3x_apk() { c3x_try apk --no-progress "$@"; }
-c3x_dry() {
-  c3x_try apk --no-progress --simulate \${c3x_plans:+--no-network} "$@" || return
-  printf '%s\n' "$c3x_out"
-}
-c3x_simulated() {
-  sed -n -E -e 's/^\([0-9 ]*\/[0-9]*\) //' \
-    -e 's/^Installing ([^ ]*) \(([^ ]*)\).*/install	\1	\2/p' \
-    -e "s/^Purging ([^ ]*) \(([^ ]*)\).*/$1	\1	\2/p" \
-    -e 's/^(Upgrading|Downgrading) ([^ ]*) \(([^ ]*) -> ([^ ]*)\).*/change	\2	\3	\4/p'
-}`,
+  functions: raw(apkLibrary),
   repair: script`c3x_apk fix`,
   lists: {
     stamp: "/var/cache/apk/.conn3x-refreshed",
@@ -72,20 +64,20 @@ function transaction({ verb, packages }: Change): Transaction {
   const names = packages.map(({ name }) => name);
   if (verb === "install") {
     return {
-      simulate: script`c3x_dry add ${packages.map(constraint)} >/dev/null || return
-printf '%s\n' "$c3x_out" | c3x_simulated remove`,
+      simulate: script`c3x_dry_run add ${packages.map(constraint)} >/dev/null || return
+printf '%s\n' "$c3x_out" | c3x_parse_simulation remove`,
       act: script`c3x_apk add ${packages.map(constraint)} || return
 ${letGo(packages)}`,
     };
   }
   const purge = raw(verb === "purge" ? " --purge" : "");
   return {
-    simulate: script`c3x_dry del ${names} >/dev/null || return
+    simulate: script`c3x_dry_run del ${names} >/dev/null || return
 case "$c3x_out" in
   *'not removed due to'*)
-    c3x_dry del --rdepends ${names} >/dev/null || return
-    printf '%s\n' "$c3x_out" | c3x_simulated remove ;;
-  *) printf '%s\n' "$c3x_out" | c3x_simulated clean ;;
+    c3x_dry_run del --rdepends ${names} >/dev/null || return
+    printf '%s\n' "$c3x_out" | c3x_parse_simulation remove ;;
+  *) printf '%s\n' "$c3x_out" | c3x_parse_simulation clean ;;
 esac`,
     act: script`if [ -n "$c3x_removes" ]; then set -- --rdepends; else set --; fi
 c3x_apk del${purge} "$@" ${names}`,

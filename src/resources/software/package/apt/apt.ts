@@ -4,9 +4,12 @@
  * Commands never prompt, and they keep configuration files that have been edited.
  */
 
-import { raw, type Script, script } from "../../../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
 import type { Change, Lists, Lock, PackageManager, Transaction, Wanted } from "../manager.ts";
-import { askInstalled, askMore, parseInstalled, parseMore, viewing } from "./query.ts";
+import aptLibrary from "./apt.sh";
+import { askInstalled, askMore, parseInstalled, parseMore, readOnlyFunctions } from "./query.ts";
+import refreshScript from "./refresh.sh";
+import repairScript from "./repair.sh";
 
 /** apt's own `DPkg::Lock::Timeout` covers not all of the locks, and exists from apt 1.9.11 only. */
 const lock: Lock = {
@@ -19,43 +22,9 @@ const lock: Lock = {
   ),
 };
 
-const functions = script`export DEBIAN_FRONTEND=noninteractive LC_ALL=C
-unset LANGUAGE
-c3x_apt() {
-  c3x_try apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"
-}
-${viewing}
-c3x_simulated() {
-  while read -r c3x_verb c3x_name c3x_a c3x_b c3x_rest; do
-    case "$c3x_verb $c3x_a" in
-      'Inst ['*) c3x_a=\${c3x_a#?}; printf 'change\t%s\t%s\t%s\n' "$c3x_name" "\${c3x_a%]}" "\${c3x_b#?}" ;;
-      'Inst '*) printf 'install\t%s\t%s\n' "$c3x_name" "\${c3x_a#?}" ;;
-      'Remv '* | 'Purg '*) c3x_a=\${c3x_a#?}; printf 'remove\t%s\t%s\n' "$c3x_name" "\${c3x_a%]}" ;;
-      *) continue ;;
-    esac
-    # shellcheck disable=SC2154 # The script that calls this function sets the variable.
-    case "$c3x_holds" in *"
-$c3x_name
-"*) printf 'held\t%s\n' "$c3x_name" ;; esac
-  done
-}`;
+const functions = lines([raw(aptLibrary), readOnlyFunctions]);
 
-/**
- * A package whose unpacking was cut off is "half-installed" (dpkg(1), "Package states"). It cannot be configured, and apt does
- * not unpack it again by itself: it is reinstalled, in its own version where that can still be had. One that was unpacked
- * before its dependencies makes apt refuse every other change until those are installed.
- *
- * What still fails is the affair of the package that fails: it may be the very one that is to go.
- */
-const repair = script`{
-  c3x_try dpkg --force-confdef --force-confold --configure -a
-  for c3x_half in $(dpkg-query -W -f '\${db:Status-Abbrev}\${binary:Package}=\${Version}\n' | sed -n 's/^iH.//p'); do
-    c3x_apt --no-remove --reinstall install -- "$c3x_half" && continue
-    c3x_apt --no-remove --fix-broken install
-    c3x_apt --no-remove --reinstall install -- "\${c3x_half%%=*}"
-  done
-  c3x_apt check || c3x_apt --no-remove --fix-broken install
-} 2>/dev/null || :`;
+const repair = raw(repairScript);
 
 /**
  * An update that got only some of the lists ends with status 0 as well, and renews the directory, unless
@@ -65,15 +34,7 @@ const repair = script`{
 const lists: Lists = {
   stamp: "/var/lib/apt/periodic/update-success-stamp",
   sources: raw("/etc/apt/sources.list /etc/apt/sources.list.d /etc/apt/sources.list.d/*"),
-  refresh: raw(`c3x_apt -o APT::Update::Error-Mode=any update || return
-case "
-$c3x_out" in *"
-W: "* | *"
-Err:"* | *"
-E: "*) c3x_print_output "$c3x_out" ;; esac
-case "
-$c3x_out" in *"
-Err:"* | *'Failed to fetch'* | *'index files failed to download'*) return 1 ;; esac`),
+  refresh: raw(refreshScript),
   curable: raw(
     "*'404 '* | *'Failed to fetch'* | *'Unable to locate'* | *'was not found'* | *'no installation candidate'*",
   ),
@@ -96,8 +57,8 @@ function transaction({ verb, packages, overHold }: Change): Transaction {
       }),
     // What is held is asked only where apt is allowed to change it.
     simulate: script`c3x_holds=${overHold ? raw('"\n$(apt-mark showhold)\n"') : raw("")}
-c3x_try c3x_view apt-get -s -q -y${flags} ${verb} -- ${words} || return
-printf '%s\n' "$c3x_out" | c3x_simulated`,
+c3x_try c3x_read_only apt-get -s -q -y${flags} ${verb} -- ${words} || return
+printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
     act: script`if [ -n "$c3x_removes" ]; then set --; else set -- ${verb === "install" ? raw("--no-remove") : raw("")}; fi
 c3x_apt "$@"${flags} ${verb} -- ${words}`,
   };
@@ -134,7 +95,7 @@ const keep = (names: readonly string[]): Script => script`c3x_try apt-mark manua
 
 export const apt: PackageManager = {
   name: "apt",
-  allNames: raw("c3x_view apt-cache pkgnames"),
+  allNames: raw("c3x_read_only apt-cache pkgnames"),
   ask: askInstalled,
   parse: parseInstalled,
   askMore,

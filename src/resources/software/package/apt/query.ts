@@ -1,32 +1,14 @@
 /**
  * @module What is asked of dpkg and apt, and the reading of it: dpkg-query(1), apt-cache(8).
  */
+
 import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
 import { AnswerError } from "../../../framework/reading.ts";
 import { absent, type Inventory, type PackageState, plainName } from "../manager.ts";
+import readOnlyLibrary from "./read-only.sh";
 
-/**
- * `c3x_view` runs a command that only looks: apt keeps what it knows in files beside its lists, and as root writes them anew
- * where they are older than those. Then an option makes it do without them. `srcpkgcache.bin` has the lists alone, which take
- * seconds to read, and outlasts installations.
- */
-export const viewing = raw(`c3x_view() {
-  c3x_verb=$1
-  shift
-  if ! c3x_is_current pkgcache /var/lib/dpkg/status /var/lib/apt/extended_states; then
-    set -- -o Dir::Cache::pkgcache= "$@"
-    c3x_is_current srcpkgcache || set -- -o Dir::Cache::srcpkgcache= "$@"
-  fi
-  LC_ALL=C "$c3x_verb" "$@"
-}
-c3x_is_current() {
-  c3x_kept=/var/cache/apt/$1.bin
-  shift
-  for f in "$@" /var/lib/apt/lists /var/lib/dpkg/arch /etc/apt/*.conf /etc/apt/*.list /etc/apt/*.d /etc/apt/*.d/*; do
-    # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
-    [ -e "$c3x_kept" ] && ! [ "$f" -nt "$c3x_kept" ] || return 1
-  done
-}`);
+/** Defines `c3x_read_only`. */
+export const readOnlyFunctions = raw(readOnlyLibrary);
 
 /**
  * With an architecture a name does not find a package that is for all of them, so it is asked for without as well. One process for all names; its status says only whether some of them are unknown (1) or it failed (2). */
@@ -125,9 +107,9 @@ export const askMore = (names: readonly string[], available: boolean): Script =>
 
 /** Where apt has no lists yet it knows nothing, and that says nothing. */
 const askLists = (names: readonly string[]): Script =>
-  script`${viewing}
+  script`${readOnlyFunctions}
 for f in /var/lib/apt/lists/*_Packages*; do
-  if [ -e "$f" ]; then echo lists; c3x_view apt-cache policy -- ${names}; break; fi
+  if [ -e "$f" ]; then echo lists; c3x_read_only apt-cache policy -- ${names}; break; fi
 done`;
 
 export function parseMore(answer: string, inventory: Inventory): Inventory {

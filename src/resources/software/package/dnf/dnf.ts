@@ -1,6 +1,7 @@
 /**
  * @module Packages of Fedora, RHEL and what descends from them: dnf(8), yum(8), dnf-versionlock(8).
  */
+
 import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
 import {
   type Change,
@@ -12,6 +13,7 @@ import {
   type Wanted,
 } from "../manager.ts";
 import { askProviders, askRpm, type Offer, parseOffers, parseRpm, rpmName } from "../rpm.ts";
+import parseSimulationLibrary from "./parse-simulation.sh";
 
 /** Where the versionlock plugin of yum, dnf 4 and dnf 5 keeps what is held. */
 const lockFiles = raw(
@@ -64,8 +66,8 @@ c3x_dnf versionlock ${verb} ${names.map(rpmName)}`;
     functions: script`export LC_ALL=C
 unset LANGUAGE
 c3x_dnf() { c3x_try ${program} -y -q --setopt=exit_on_lock=1 "$@"; }
-c3x_dry() { c3x_try ${program} --assumeno --setopt=exit_on_lock=1 \${c3x_plans:+-C} "$@"; }
-${simulated}`,
+c3x_dry_run() { c3x_try ${program} --assumeno --setopt=exit_on_lock=1 \${c3x_plans:+-C} "$@"; }
+${raw(parseSimulationLibrary)}`,
     lists: {
       // dnf itself knows which of its lists are whole.
       stamp: "/var/cache/dnf/.conn3x-refreshed",
@@ -117,26 +119,6 @@ function withReasons(answer: string, inventory: Inventory): Inventory {
   };
 }
 
-/**
- * The table of a transaction: titles such as `Installing dependencies:` over lines with name, architecture and version, of which
- * a long name stands alone on its line; the packages that one replaces are below it.
- */
-const simulated = script`c3x_simulated() {
-  awk -v m="$(uname -m)" '
-function named(n, a) { return a == "noarch" || a == m ? n : n ":" a }
-/^ ?(Installing|Upgrading|Updating|Downgrading|Reinstalling|Removing|Erasing)[a-z ]*:$/ { s = $1; next }
-/^ *$/ || /^Transaction Summary/ { s = ""; next }
-s == "" { next }
-$1 == "replacing" { n = $2; v = $3; if (v ~ /^(noarch|i.86|x86_64|aarch64)$/) v = $4; sub(/\.(noarch|i.86|x86_64|aarch64)$/, "", n); print "remove\t" n "\t" v; next }
-NF == 1 { long = $1; next }
-{
-  if (long != "") { $0 = long " " $0; long = "" }
-  if (s ~ /^(Removing|Erasing)/) print "remove\t" named($1, $2) "\t" $3
-  else if (s ~ /^Installing/) print "install\t" named($1, $2) "\t" $3
-  else if (s !~ /^Reinst/) print "change\t" named($1, $2) "\t-\t" $3
-}'
-}`;
-
 /** Whether anything stands for `$p`: a process or two for one name, a second each. */
 const slowly: Readonly<Record<"dnf" | "yum", Script>> = {
   dnf: raw(
@@ -155,8 +137,8 @@ function transaction(tool: "dnf" | "yum", { verb, packages, overHold }: Change):
   if (verb !== "install") {
     const words = script`--setopt=clean_requirements_on_remove=0${raw(over)} remove ${packages.map(({ name }) => rpmName(name))}`;
     return {
-      simulate: script`c3x_dry ${words} || return
-printf '%s\n' "$c3x_out" | c3x_simulated`,
+      simulate: script`c3x_dry_run ${words} || return
+printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
       act: script`c3x_dnf ${words}`,
     };
   }
@@ -164,8 +146,8 @@ printf '%s\n' "$c3x_out" | c3x_simulated`,
   const erasing = tool === "dnf" ? raw(" --allowerasing") : raw("");
   return {
     known: known(tool, specs),
-    simulate: script`c3x_dry${raw(over)}${erasing} install ${specs} || return
-printf '%s\n' "$c3x_out" | c3x_simulated`,
+    simulate: script`c3x_dry_run${raw(over)}${erasing} install ${specs} || return
+printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
     act: lines([
       script`if [ -n "$c3x_removes" ]; then set --${erasing}; else set --; fi`,
       isExact

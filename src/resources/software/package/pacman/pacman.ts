@@ -1,6 +1,7 @@
 /**
  * @module Packages of Arch Linux: pacman(8), pacman.conf(5).
  */
+
 import { lines, raw, script } from "../../../../host/shell/script.ts";
 import { AnswerError } from "../../../framework/reading.ts";
 import {
@@ -13,6 +14,8 @@ import {
   type Transaction,
   withVersion,
 } from "../manager.ts";
+import installEffectsScript from "./install-effects.sh";
+import pacmanLibrary from "./pacman.sh";
 
 export const pacman: PackageManager = {
   name: "pacman",
@@ -36,10 +39,7 @@ echo end`,
   parseMore,
   allNames: raw("pacman -Slq"),
   lock: { locked: raw("*'unable to lock database'*") },
-  functions: raw(`export LC_ALL=C
-unset LANGUAGE
-c3x_pacman() { c3x_try pacman --noconfirm --noprogressbar "$@"; }
-c3x_dry() { c3x_try pacman --noconfirm --print --print-format '%n %v' "$@"; }`),
+  functions: raw(pacmanLibrary),
   lists: {
     stamp: "/var/lib/pacman/sync/.conn3x-refreshed",
     sources: raw("/etc/pacman.conf /etc/pacman.d /etc/pacman.d/*"),
@@ -66,44 +66,15 @@ function transaction({ verb, packages }: Change): Transaction {
   if (verb !== "install") {
     const flag = raw(verb === "purge" ? "n" : "");
     return {
-      simulate: script`c3x_dry -Rc -- ${words} || return
+      simulate: script`c3x_dry_run -Rc -- ${words} || return
 printf '%s\n' "$c3x_out" | while read -r c3x_n c3x_v c3x_rest; do [ -z "$c3x_n" ] || printf 'remove\t%s\t%s\n' "$c3x_n" "$c3x_v"; done`,
       act: script`if [ -n "$c3x_removes" ]; then set -- -R${flag}c; else set -- -R${flag}; fi
 c3x_pacman "$@" -- ${words}`,
     };
   }
   return {
-    simulate: script`c3x_dry -S --needed -- ${words} || return
-c3x_new=$c3x_out
-c3x_old=$(pacman -Q)
-set --
-for c3x_n in $(printf '%s\n' "$c3x_new" | sed -n 's/^\([^ ]*\) [^ ]*$/\1/p'); do set -- "$@" "$c3x_n"; done
-{
-  printf '%s\n' "$c3x_old" | sed 's/^/old /'
-  printf '%s\n' "$c3x_new" | sed 's/^/new /'
-  [ $# = 0 ] || pacman -Si -- "$@" 2>/dev/null
-  pacman -Qi
-} | awk '
-function bare(n) { sub(/[<>=].*/, "", n); return n }
-$1 == "old" && NF == 3 { old[$2] = $3; next }
-$1 == "new" && NF == 3 { fresh[$2] = $3; next }
-$1 == "Name" { n = $3 }
-$1 == "Repository" { n = "" }
-/^(Conflicts With|Replaces) *:/ {
-  sub(/^[^:]*: */, "")
-  for (i = 1; i <= NF; i++) {
-    c = bare($i)
-    if (n in fresh && c in old && !(c in fresh) && c != n) gone[c] = 1
-    if (n in old && !(n in fresh) && c in fresh && c != n) gone[n] = 1
-  }
-}
-END {
-  for (n in fresh) {
-    if (!(n in old)) print "install\t" n "\t" fresh[n]
-    else if (old[n] != fresh[n]) print "change\t" n "\t" old[n] "\t" fresh[n]
-  }
-  for (n in gone) print "remove\t" n "\t" old[n]
-}'`,
+    simulate: script`c3x_dry_run -S --needed -- ${words} || return
+${raw(installEffectsScript)}`,
     act: script`if [ -n "$c3x_removes" ]; then set -- --ask 4; else set --; fi
 c3x_pacman "$@" -S --needed -- ${words}`,
   };

@@ -1,6 +1,7 @@
 /**
  * @module Packages of SUSE: zypper(8), and its exit codes.
  */
+
 import { lines, raw, script } from "../../../../host/shell/script.ts";
 import {
   type Change,
@@ -11,6 +12,7 @@ import {
   withVersion,
 } from "../manager.ts";
 import { askProviders, askRpm, type Offer, parseOffers, parseRpm, rpmName } from "../rpm.ts";
+import zypperLibrary from "./zypper.sh";
 
 /** Writes nothing, and takes no lock. */
 const search = script`ZYPP_LOGFILE=/dev/null ZYPP_READONLY_HACK=1 zypper --non-interactive --quiet --no-refresh search -t package`;
@@ -51,29 +53,7 @@ export const zypper: PackageManager = {
     fine: raw("'0 '* | '102 '* | '103 '* | '106 '*"),
     reporting: script`sed -n -e "s/&apos;/'/g" -e 's/.*<message type="error">\(.*\)<.message>.*/\1/p' -e '/<description>/,/<.description>/{s/<.*description>//;p;}' | grep .`,
   },
-  functions: script`export LC_ALL=C
-unset LANGUAGE
-c3x_zypper() { c3x_try zypper --non-interactive --quiet "$@"; }
-c3x_dry() {
-  [ -z "$c3x_plans" ] || export ZYPP_LOGFILE=/dev/null ZYPP_READONLY_HACK=1
-  c3x_try zypper --xmlout --non-interactive --no-refresh "$@" || return
-  unset ZYPP_READONLY_HACK
-  case "$c3x_out" in *'<description>Problem'*)
-    printf '%s\n' "$c3x_out" | sed -n -e 's/<description>//' -e '/Problem:/,/<.description>/{/<.description>/d;p;}' >&2
-    return 1 ;;
-  esac
-  printf '%s\n' "$c3x_out" | awk -v m="$(uname -m)" '
-function value(key) { return match($0, " " key "=\"[^\"]*") ? substr($0, RSTART + length(key) + 3, RLENGTH - length(key) - 3) : "" }
-/^<to-/ { s = $0; next }
-/^<.to-/ { s = ""; next }
-s != "" && /^<solvable type="package"/ {
-  n = value("name"); a = value("arch"); v = value("edition"); o = value("edition-old")
-  if (a != "noarch" && a != m) n = n ":" a
-  if (s ~ /remove/) print "remove\t" n "\t" v
-  else if (o != "" && o != v) print "change\t" n "\t" o "\t" v
-  else if (s ~ /install/ && s !~ /reinstall/) print "install\t" n "\t" v
-}'
-}`,
+  functions: raw(zypperLibrary),
   lists: {
     stamp: "/var/cache/zypp/.conn3x-refreshed",
     sources: raw("/etc/zypp/repos.d /etc/zypp/repos.d/*"),
@@ -110,11 +90,11 @@ function transaction({ verb, packages, overHold }: Change): Transaction {
   const resolving = verb === "install" ? raw(" --force-resolution") : raw("");
   const act = script`if [ -n "$c3x_removes" ]; then set --${resolving}; else set --; fi
 c3x_zypper ${word} "$@" ${words}`;
-  if (!overHold) return { simulate: script`c3x_dry ${word} --dry-run${resolving} ${words}`, act };
+  if (!overHold) return { simulate: script`c3x_dry_run ${word} --dry-run${resolving} ${words}`, act };
   return {
     simulate: script`[ -z "$c3x_plans" ] || return 0
 c3x_zypper removelock -- ${names} || return
-c3x_dry ${word} --dry-run${resolving} ${words}
+c3x_dry_run ${word} --dry-run${resolving} ${words}
 c3x_done=$?
 c3x_zypper addlock -- ${names}
 return "$c3x_done"`,

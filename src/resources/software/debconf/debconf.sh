@@ -1,0 +1,13 @@
+# Sends commands to debconf on behalf of $package. Needs c3x_try (package/with-lock.ts).
+
+# c3x_communicate COMMAND...
+# Sends the commands through a pipe, which keeps passwords out of process lists, and prints the replies.
+c3x_communicate() { printf '%s\n' "$@" | debconf-communicate "$package"; }
+
+# c3x_debconf COMMAND...
+# Like c3x_communicate, but waits for the lock of the database and stores the replies in $c3x_out.
+c3x_debconf() { c3x_try c3x_communicate "$@"; }
+
+# c3x_is_installed
+# Succeeds if the package is installed and configured.
+c3x_is_installed() { [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ]; }

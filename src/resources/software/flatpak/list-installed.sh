@@ -1,0 +1,18 @@
+# Prints sections with the installed refs, their commits and the remotes. Needs sections.sh and programs.sh. "flatpak list"
+# shortens commits, so they are read from the "active" links. It would also create a missing installation, so it runs only if
+# one exists.
+
+if c3x_has flatpak; then
+  c3x_section flatpak
+  if [ -f /var/lib/flatpak/repo/config ]; then
+    list=$(LC_ALL=C flatpak list --system --all --columns=ref:f,origin:f) || exit
+    c3x_section list "$list"
+    while read -r line; do
+      case $line in '[remote "'*) line=${line#*\"}; c3x_section remote "${line%\"*}" ;; esac
+    done </var/lib/flatpak/repo/config
+    for f in /var/lib/flatpak/app/*/*/*/active /var/lib/flatpak/runtime/*/*/*/active; do
+      ! cd -P "$f" 2>/dev/null || c3x_section "${f#/var/lib/flatpak/*/}" "${PWD##*/}"
+    done
+  fi
+  for f in /etc/flatpak/remotes.d/*.flatpakrepo; do [ ! -f "$f" ] || { f=${f##*/}; c3x_section remote "${f%.*}"; }; done
+fi

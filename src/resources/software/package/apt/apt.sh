@@ -1,0 +1,28 @@
+# Functions for apt. Needs c3x_try (with-lock.ts).
+
+export DEBIAN_FRONTEND=noninteractive LC_ALL=C
+unset LANGUAGE
+
+# c3x_apt ARGUMENT...
+# Runs apt-get without prompts, and keeps edited configuration files. Sets $c3x_out.
+c3x_apt() {
+  c3x_try apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"
+}
+
+# c3x_parse_simulation
+# Converts the output of apt-get -s on standard input to the lines that Transaction.simulate in manager.ts describes.
+# $c3x_holds lists the held packages, each between newlines.
+c3x_parse_simulation() {
+  while read -r c3x_verb c3x_name c3x_a c3x_b c3x_rest; do
+    case "$c3x_verb $c3x_a" in
+      'Inst ['*) c3x_a=${c3x_a#?}; printf 'change\t%s\t%s\t%s\n' "$c3x_name" "${c3x_a%]}" "${c3x_b#?}" ;;
+      'Inst '*) printf 'install\t%s\t%s\n' "$c3x_name" "${c3x_a#?}" ;;
+      'Remv '* | 'Purg '*) c3x_a=${c3x_a#?}; printf 'remove\t%s\t%s\n' "$c3x_name" "${c3x_a%]}" ;;
+      *) continue ;;
+    esac
+    # shellcheck disable=SC2154 # The script that calls this function sets the variable.
+    case "$c3x_holds" in *"
+$c3x_name
+"*) printf 'held\t%s\n' "$c3x_name" ;; esac
+  done
+}

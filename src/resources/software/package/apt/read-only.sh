@@ -1,0 +1,25 @@
+# Runs commands of apt without writing to the host.
+
+# c3x_read_only PROGRAM ARGUMENT...
+# Runs apt-get or apt-cache. As root, they rewrite outdated cache files, so each outdated cache is disabled. srcpkgcache.bin is
+# used where possible: it holds only the package lists, which take seconds to read, and stays valid after an installation.
+c3x_read_only() {
+  c3x_verb=$1
+  shift
+  if ! c3x_is_current pkgcache /var/lib/dpkg/status /var/lib/apt/extended_states; then
+    set -- -o Dir::Cache::pkgcache= "$@"
+    c3x_is_current srcpkgcache || set -- -o Dir::Cache::srcpkgcache= "$@"
+  fi
+  LC_ALL=C "$c3x_verb" "$@"
+}
+
+# c3x_is_current CACHE FILE...
+# Succeeds if /var/cache/apt/CACHE.bin exists, and neither the files nor the lists and configuration of apt are newer.
+c3x_is_current() {
+  c3x_kept=/var/cache/apt/$1.bin
+  shift
+  for f in "$@" /var/lib/apt/lists /var/lib/dpkg/arch /etc/apt/*.conf /etc/apt/*.list /etc/apt/*.d /etc/apt/*.d/*; do
+    # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
+    [ -e "$c3x_kept" ] && ! [ "$f" -nt "$c3x_kept" ] || return 1
+  done
+}

@@ -1,0 +1,21 @@
+# Parses the transaction table of dnf and yum.
+
+# c3x_parse_simulation
+# Converts the output of c3x_dry_run on standard input to the lines that Transaction.simulate in manager.ts describes. The table
+# has titles such as "Installing dependencies:" above rows of name, architecture and version. A long name has a line of its
+# own, and replaced packages follow the one that replaces them.
+c3x_parse_simulation() {
+  awk -v m="$(uname -m)" '
+function named(n, a) { return a == "noarch" || a == m ? n : n ":" a }
+/^ ?(Installing|Upgrading|Updating|Downgrading|Reinstalling|Removing|Erasing)[a-z ]*:$/ { s = $1; next }
+/^ *$/ || /^Transaction Summary/ { s = ""; next }
+s == "" { next }
+$1 == "replacing" { n = $2; v = $3; if (v ~ /^(noarch|i.86|x86_64|aarch64)$/) v = $4; sub(/\.(noarch|i.86|x86_64|aarch64)$/, "", n); print "remove\t" n "\t" v; next }
+NF == 1 { long = $1; next }
+{
+  if (long != "") { $0 = long " " $0; long = "" }
+  if (s ~ /^(Removing|Erasing)/) print "remove\t" named($1, $2) "\t" $3
+  else if (s ~ /^Installing/) print "install\t" named($1, $2) "\t" $3
+  else if (s !~ /^Reinst/) print "change\t" named($1, $2) "\t-\t" $3
+}'
+}
