@@ -2,7 +2,7 @@
  * @module Settings, checks and plan logic that the kinds which install software share.
  */
 import { isDeepStrictEqual } from "node:util";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain.ts";
 import { number } from "../../../values/schema/schema.ts";
 import { wholeNumber } from "../../framework/checks.ts";
 
@@ -16,12 +16,6 @@ export const timeout = number({
 });
 
 export const timeoutOf = (object: PlainObject): number => Number(object.timeout ?? defaultTimeout);
-
-/** `state` as the host has it, in the object's spelling where that means the same. */
-export function observeState(object: PlainObject, isInstalled: boolean): Plain {
-  if (isInstalled === (object.state !== "absent")) return object.state ?? null;
-  return isInstalled ? "present" : "absent";
-}
 
 /** Whether one of these settings differs from the stored object's; without a stored object, whether one is set. */
 export const isEdited = (
