@@ -9,7 +9,7 @@
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type Script, script } from "../../../host/shell/script.ts";
+import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { defineStep } from "../../framework/define-step.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { toEachHeld } from "../../framework/directories/one-by-one.ts";
@@ -27,7 +27,7 @@ import type {
   ValidateRequest,
 } from "../../framework/step-definition.ts";
 import { type Desired, definite, type Planned, type SomeValues } from "../../framework/typed-settings.ts";
-import { type AclEdit, editAclFunction } from "./edit.ts";
+import editLibrary from "./edit.sh";
 import { entryText, grants, parseEntry, permissionsText } from "./entry.ts";
 import { type AclFacts, aclBelow, aclFacts } from "./facts.ts";
 import { type AclSettings, aclSettings } from "./schema.ts";
@@ -188,6 +188,20 @@ function listLostPermissions(
   );
 }
 
+/** A change to one entry. */
+interface AclEdit {
+  /** The entry with a numeric qualifier, such as `user:1000` or `default:group:`. */
+  readonly entry: string;
+  /** Three characters, such as `r-X`. Undefined removes the entry. */
+  readonly permissions: string | undefined;
+  /** Whether a removal also deletes a default ACL that then only repeats the directory's own permissions. */
+  readonly removesDefaultAcl: boolean;
+}
+
+/** Returns the command that applies an edit to the files that are appended to it. */
+const callEdit = ({ entry, permissions = "", removesDefaultAcl }: AclEdit): Script =>
+  script`c3x_edit_acl ${entry} ${permissions} ${Number(removesDefaultAcl)}`;
+
 function setEntry(
   desired: Desired<AclSettings>,
   facts: AclFacts,
@@ -206,8 +220,8 @@ function setEntry(
   const edit = { entry: numeric, permissions, removesDefaultAcl };
   const top = changeHeld(
     path,
-    script`${editAclFunction(edit)}
-c3x_act() { c3x_edit_acl "$1"; }`,
+    script`${raw(editLibrary)}
+c3x_act() { ${callEdit(edit)} "$1"; }`,
   );
   const purpose = `change the access control list of ${path}`;
   // The directory last: an entry may let somebody change what is in it.
@@ -216,13 +230,13 @@ c3x_act() { c3x_edit_acl "$1"; }`,
 }
 
 function below(path: string, edit: AclEdit): Script {
-  const action = script`${editAclFunction(edit)}
+  const action = script`${raw(editLibrary)}
 c3x_act() {
   for c3x_file do
     shift
     [ -L "$c3x_file" ] || set -- "$@" "$c3x_file"
   done
-  c3x_edit_acl "$@"
+  ${callEdit(edit)} "$@"
 }`;
   const types = edit.entry.startsWith("default:")
     ? ["-type", "d"]

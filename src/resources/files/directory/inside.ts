@@ -16,6 +16,7 @@ import { follows, type PathSettings } from "../../framework/paths/subject.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
 import type { Planned } from "../../framework/typed-settings.ts";
 import type { DirectorySettings } from "./schema.ts";
+import spareMounts from "./spare-mounts.sh";
 import { type Sparing, sparePaths } from "./spared-paths.ts";
 
 /** The settings that locate a directory and the entries that are spared in it. A tree has no `keep`. */
@@ -44,7 +45,7 @@ d=$PWD
 case $d in / | //) echo 'it is the root directory' >&2; exit 1 ;; esac
 ${mounts}
 set -- ! -name ${temporaryNamePattern} ! -path ${`*/${temporaryNamePattern}/*`} ! -name ${backup} ${kept.flatMap((name) => ["!", "-path", `./${name}`])}
-${spareMounts}
+${raw(spareMounts)}
 ${sparePaths(ours, filled, sparing)}
 ${lines(slices(ours.map(plainPath)).map(spareFiles))}
 ${body}
@@ -53,15 +54,6 @@ ${body}
 
 /** What `backup` of a file keeps. */
 const backup = "*.[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z*~";
-const spareMounts = raw(String.raw`if [ -d /proc/1 ]; then
-  [ -r /proc/self/mountinfo ] || { echo 'what is mounted there is not known: /proc/self/mountinfo cannot be read' >&2; exit 1; }
-  for m in $(c3x_print_mounts "$d"); do
-    [ "$m" != "$d" ] || continue
-    m=./$(printf '%s\n' "${"$"}{m#"$d"/}" | sed 's/[][*?\\]/\\&/g')
-    set -- "$@" ! -path "$m" ! -path "$m/*"
-  done
-fi
-v=$(c3x_stat %d .) || exit`);
 
 /**
  * What is ours may be in the directory under another name, as a hard link or by a bind mount. An overlay file system numbers

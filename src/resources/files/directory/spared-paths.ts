@@ -5,9 +5,11 @@
  * Paths and not files: another circuit may be writing there just now, and what it writes is put in place by a rename. A
  * purge spares the directories above, too, so that none goes just before something is written into it.
  */
+
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { plainPath } from "../../../values/host-path.ts";
+import locateLibrary from "./spared-paths.sh";
 
 /** What the search is for. */
 export type Sparing = "purge" | "recurse";
@@ -23,7 +25,7 @@ export const sparePaths = (paths: readonly string[], filled: readonly string[], 
   paths.length === 0
     ? raw("")
     : lines([
-        spared,
+        raw(locateLibrary),
         ...[...groupBy(paths.map(split), ([, directory]) => directory)].map((group) =>
           spareIn(group, sparing),
         ),
@@ -42,25 +44,6 @@ const split = (path: string): readonly [whole: string, directory: string, name: 
   const [whole = "", directory = "", name = ""] = /^(.*)\/(.*)$/s.exec(plainPath(path)) ?? [];
   return [whole, directory, name];
 };
-
-/**
- * `c3x_locate DIR NAME` says where something leads to, whose directories need not be there yet: with status 0 where that is
- * below `$d`, and `$m` is then a pattern of `find -path` for it.
- */
-const spared = raw(String.raw`c3x_locate() {
-  q=$1
-  r=$2
-  until [ -d "$q/" ]; do
-    r=${"$"}{q##*/}/$r
-    q=${"$"}{q%/*}
-  done
-  q=$(cd -P -- "$q/" && pwd -P && echo .) || return
-  q=${"$"}{q%??}
-  case $q/$r in "$d"/*) ;; *) return 1 ;; esac
-  m=$q/$r
-  m=.${"$"}{m#"$d"}
-  case $m in *[][*?\\]*) m=$(printf '%s.\n' "$m" | sed 's/[][*?\\]/\\&/g') && m=${"$"}{m%.} ;; esac
-}`);
 
 /** Adds tests for what is ours in one directory. */
 const spareIn = (

@@ -3,7 +3,7 @@
  */
 
 import { posix } from "node:path";
-import { lines, script } from "../../../host/shell/script.ts";
+import { lines, raw, script } from "../../../host/shell/script.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
 import { plainPath } from "../../../values/host-path.ts";
 import { askContents, mostOfContents, parseContents } from "../../framework/paths/file-contents.ts";
@@ -16,6 +16,7 @@ import type { FollowUpHooks } from "../../framework/step-definition.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import { asTextFile, type TextFile } from "../../framework/text/text-file.ts";
 import { definite, type Planned } from "../../framework/typed-settings.ts";
+import listLibrary from "./facts.sh";
 import type { FragmentsSettings } from "./schema.ts";
 
 export interface FragmentFacts extends TextFile {
@@ -28,17 +29,6 @@ export interface FragmentFacts extends TextFile {
 }
 
 export type FragmentSubject = readonly [file: PathSubject, directory: string | null, pattern: string];
-
-/** Names between slashes, which none can contain, or why there are none; then a NUL. */
-const list = script`c3x_list() (
-  if ! c3x_cd "$1"; then printf %s "$c3x_reason"
-  elif ! [ -r . ]; then printf 'must not be read by the user that acts'
-  else
-    printf /
-    for f in *; do if [ -e "./$f" ] && ! [ -d "./$f" ]; then printf %s/ "$f"; fi; done
-  fi
-  printf '\0'
-)`;
 
 const leftOver = /(~|\.(bak|orig|swp|rpm(new|save|orig)|pac(new|save)|apk-new|(dpkg|ucf)-\w+))$/;
 
@@ -53,7 +43,7 @@ export const fragmentFacts = textFacts<FragmentFacts, FragmentSubject, string, P
     ask: (subjects) =>
       lines([
         walk,
-        list,
+        raw(listLibrary),
         ...subjects.map(([, directory]) =>
           directory === null ? script`printf '/\0'` : script`c3x_list ${simplePath(directory)}`,
         ),

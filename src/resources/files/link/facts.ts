@@ -13,6 +13,7 @@ import { plainPath } from "../../../values/host-path.ts";
 import { realPath } from "../../framework/paths/path-facts.ts";
 import { AnswerError, type FactQuery, type Found, foundAs } from "../../framework/reading.ts";
 import { definite, type Planned } from "../../framework/typed-settings.ts";
+import linksLibrary from "./facts.sh";
 import type { LinkSettings } from "./schema.ts";
 
 export type LinkFacts =
@@ -43,44 +44,6 @@ export function describeEntry(facts: LinkFacts): string {
 /** A path, and of a hard link its target. */
 export type LinkSubject = readonly [path: string, target: string];
 
-/**
- * `c3x_links DIRECTORY NAME TARGET …` prints a word for each name and target (empty: a symbolic link), then, with one
- * `readlink` (busybox's takes one name), where the links lead to; or only `hidden` and why. It looks from inside the directory, which others may be turning
- * to something else. What is below a directory that may not be searched is neither there nor absent. Before the words stands
- * `@` and the directory as it is without links, where that is another.
- */
-const functions = raw(`
-c3x_links() (
-  d=$1 n=$#
-  shift
-  c3x_cd "$d"
-  c3x_r=$?
-  case $c3x_r in
-    0) r=$c3x_reached ;;
-    2) r=$c3x_reached/\${c3x_rest%/} ;;
-    *) r=$d ;;
-  esac
-  case $r in "$d" | *'
-'*) ;; *) printf '@%s\\n' "$r" ;; esac
-  case $c3x_r in
-    1) echo hidden; printf '%s\\n' "$c3x_reason"; exit ;;
-    2) while [ $# -gt 0 ]; do echo absent; shift 2; done; exit ;;
-  esac
-  while [ "$n" -gt 1 ]; do
-    p=./$1 h=$2 n=$((n - 2))
-    shift 2
-    # shellcheck disable=SC2012,SC3013 # ls only shows whether there is an entry. dash, bash and BusyBox have -ef.
-    if [ -L "$p" ] && c3x_is_squatted . "$p"; then echo squatted
-    elif [ -L "$p" ]; then echo link; set -- "$@" "$p"
-    elif [ -d "$p" ]; then if [ -z "$(ls -A -- "$p" 2>/dev/null | head -n 1)" ]; then echo empty; else echo directory; fi
-    elif [ -f "$p" ]; then if [ -n "$h" ] && [ "$p" -ef "$h" ]; then echo same; else echo file; fi
-    elif [ -e "$p" ]; then echo other
-    elif [ -x . ]; then echo absent
-    else echo hidden; echo 'is below a directory that the user may not search'; exit; fi
-  done
-  if [ $# -gt 0 ]; then readlink -- "$@" 2>/dev/null || for p do readlink -- "$p"; done; fi
-)`);
-
 /** By the directory that they are in: positions in the list. */
 const groups = (
   links: readonly LinkSubject[],
@@ -105,10 +68,10 @@ export const linkFacts: FactQuery<
         ...(acts ? [sweepBeside(links.map(([path]) => path))] : []),
         walk,
         squattedTest,
-        functions,
+        raw(linksLibrary),
         ...groups(links).map(
           ([directory, at]) =>
-            script`c3x_links ${directory} ${at.flatMap((i) => [split(links[i]![0])[1], links[i]![1]])}`,
+            script`c3x_print_links ${directory} ${at.flatMap((i) => [split(links[i]![0])[1], links[i]![1]])}`,
         ),
       ]),
     ),

@@ -5,7 +5,7 @@
  * user who turns a name into a link meanwhile gets nothing out of the host; what is written goes by the safe walk again.
  */
 
-import { lines, type Script, script } from "../../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { reportSlowRead } from "../../../host/shell/slowly.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
@@ -21,6 +21,7 @@ import { askRecords, parseRecords, type Sections } from "../../framework/section
 import type { FollowUpHooks } from "../../framework/step-definition.ts";
 import { definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
 import { findExtra } from "../directory/purge.ts";
+import treeLibrary from "./facts.sh";
 import { manifestOf, parentsOf } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";
 
@@ -48,40 +49,18 @@ export const treeFacts: FactQuery<TreeFacts, TreeSubject, Planned<TreeSettings>>
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseTree),
 };
 
-const functions = script`c3x_refuse() { c3x_section unreadable "$1"; exit; }
-if [ -d /proc/1 ]; then c3x_words=%U:%G:%n; else c3x_words=%Su:%Sg:%N; fi
-c3x_tree() {
-  c3x_cd_parent "$1" "$2" || { [ $? -ne 2 ] || exit; c3x_refuse "$c3x_reason"; }
-  [ ! -L "./$c3x_name" ] || c3x_refuse 'is a symbolic link, which is followed only with follow = true'
-  [ -x . ] || c3x_refuse 'is below a directory that the user may not search'
-  [ -e "./$c3x_name" ] || exit
-  [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
-  c3x_cd_entry
-  c3x_section real "$PWD"
-  ${reportSquatter}
-  c3x_section entries
+const functions = script`c3x_report_squatter() {
+${reportSquatter}
 }
-c3x_entries() {
-  c3x_stat "entry:$c3x_f_mode:%u:%g:$c3x_words" "$@" 2>/dev/null
-  for f do
-    shift
-    if c3x_is_squatted "\${f%/*}" "$f" 2>/dev/null; then printf 'squatted:%s\n' "$f"; fi
-    if [ ! -L "$f" ] && [ -f "$f" ] && [ -r "$f" ]; then set -- "$@" "$f"; fi
-  done
-  [ $# -gt 0 ] || return 0
-  if c3x_has sha256sum; then sha256sum "$@"
-  else for f do h=$(c3x_sha256 <"$f") && printf '%s  %s\n' "\${h%%[ *]*}" "$f"; done; fi
-}
-c3x_leads() { if [ "$(readlink "$1" && echo .)" = "$2
-." ]; then printf 'leads:%s\n' "$1"; fi; }`;
+${raw(treeLibrary)}`;
 
 function askTree([path, follow, files]: TreeSubject): Script {
   const entries = [...manifestOf({ files })];
   return script`(
-c3x_tree ${path} ${follow ? "y" : "n"}
+c3x_enter_tree ${path} ${follow ? "y" : "n"}
 ${reportSlowRead}
-${lines(slices(entries.map(([name]) => `./${name}`)).map((some) => script`c3x_entries ${some}`))}
-${lines(entries.flatMap(([name, entry]) => (entry.type === "link" ? [script`c3x_leads ${`./${name}`} ${entry.target}`] : [])))}
+${lines(slices(entries.map(([name]) => `./${name}`)).map((some) => script`c3x_print_entries ${some}`))}
+${lines(entries.flatMap(([name, entry]) => (entry.type === "link" ? [script`c3x_check_target ${`./${name}`} ${entry.target}`] : [])))}
 )`;
 }
 

@@ -24,6 +24,7 @@ import { makeDirectory, setDirectory } from "../directory/make.ts";
 import { difference, exclusionsOf, extraOf, typeOf } from "./compare.ts";
 import type { EntryFacts, TreeFacts } from "./facts.ts";
 import { type Entry, manifestOf, parentsOf } from "./manifest.ts";
+import removeLeaves from "./remove-leaves.sh";
 import type { TreeSettings } from "./schema.ts";
 
 type Entries = readonly (readonly [name: string, entry: Entry])[];
@@ -131,16 +132,8 @@ function removeNames(names: readonly Buffer[]): Script {
       .replace(/[^\w./-]/g, (byte) => `\\${byte.charCodeAt(0).toString(8).padStart(3, "0")}`);
   return script`{
 ${lines(innermostFirst.map((name) => script`printf ${`./${octal(name)}\\000`}`))}
-} | ${toEach(removeLeaves)}`;
+} | ${toEach(raw(removeLeaves))}`;
 }
-
-const removeLeaves = raw(`c3x_act() {
-  for f do
-    shift
-    if [ -d "$f" ] && ! [ -L "$f" ]; then rmdir -- "$f" 2>/dev/null; else set -- "$@" "$f"; fi
-  done
-  [ $# -eq 0 ] || rm -f -- "$@"
-}`);
 
 function removeEntries(tree: Tree, entries: Entries): readonly Operation[] {
   if (entries.length === 0) return [];

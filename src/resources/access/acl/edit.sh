@@ -1,31 +1,29 @@
-/**
- * @module Sets or removes one ACL entry without changing the effective permissions of any other entry.
- *
- * The mask limits all named entries and the owning group (acl(5)). setfacl(1) recalculates it as the union of those entries, which
- * reactivates permissions that a chmod had masked. The new lists are therefore computed here, on the host, for each file.
- */
-import { type Script, script } from "../../../host/shell/script.ts";
+# Sets or removes one ACL entry without changing the effective permissions of any other entry.
+#
+# The mask limits all named entries and the owning group (acl(5)). setfacl(1) recalculates it as the union of those entries, which
+# reactivates permissions that a chmod had masked. The new lists are therefore computed here, for each file.
 
-/** A change to one entry. */
-export interface AclEdit {
-  /** The entry with a numeric qualifier, such as `user:1000` or `default:group:`. */
-  readonly entry: string;
-  /** Three characters, such as `r-X`. Undefined removes the entry. */
-  readonly permissions: string | undefined;
-  /** Whether a removal also deletes a default ACL that then only repeats the directory's own permissions. */
-  readonly removesDefaultAcl: boolean;
-}
-
-/**
- * An awk program that reads the output of `getfacl -cnE`, and prints one setfacl command for each distinct result. The commands
- * refer to files by their position in `"$@"`, and contain no other text from the host than numeric entries.
- *
- * - The mask gains only the permissions that the entry needs. Other entries lose those permissions, which were masked before.
- * - The mask loses the permissions that the entry gave up, unless another entry has them.
- * - The mask does not become empty while `other` has permissions: Linux would then ignore the entries that deny access.
- * - A new default ACL starts with the effective permissions of the directory, and `X` considers only effective permissions.
- */
-const program = String.raw`
+# c3x_edit_acl ENTRY PERMISSIONS DROP FILE...
+# Gives ENTRY, which has a numeric qualifier, three PERMISSIONS such as r-X, or removes it if they are empty. If DROP is 1, a removal
+# also deletes a default ACL that then only repeats the permissions of the directory. It follows links, so the caller must have
+# checked the names.
+#
+# The awk program reads the output of getfacl, and prints one setfacl command for each distinct result. The commands refer to files
+# by their position in "$@", and contain no other text from the host than numeric entries.
+# - The mask gains only the permissions that the entry needs. Other entries lose those permissions, which were masked before.
+# - The mask loses the permissions that the entry gave up, unless another entry has them.
+# - The mask does not become empty while "other" has permissions: Linux would then ignore the entries that deny access.
+# - A new default ACL starts with the effective permissions of the directory, and X considers only effective permissions.
+c3x_edit_acl() {
+  c3x_acl_entry=$1 c3x_acl_permissions=$2 c3x_acl_drop=$3
+  shift 3
+  [ $# -gt 0 ] || return 0
+  c3x_types=
+  for c3x_file do
+    if [ -d "$c3x_file" ]; then c3x_types=${c3x_types}d; else c3x_types=${c3x_types}f; fi
+  done
+  c3x_commands=$(getfacl -cpnE -- "$@" |
+    awk -v "types=$c3x_types" -v "entry=$c3x_acl_entry" -v "wanted=$c3x_acl_permissions" -v "drop=$c3x_acl_drop" '
 function both(a, b,  i, r) { for (i = 1; i <= 3; i++) r = r (substr(b, i, 1) == "-" ? "-" : substr(a, i, 1)); return r }
 function either(a, b,  i, r) { for (i = 1; i <= 3; i++) r = r substr(substr(a, i, 1) == "-" ? b : a, i, 1); return r }
 function minus(a, b,  i, r) { for (i = 1; i <= 3; i++) r = r (substr(b, i, 1) == "-" ? substr(a, i, 1) : "-"); return r }
@@ -63,17 +61,6 @@ $0 != "" { exit 1 }
 END {
   if (count != length(types)) exit 1
   for (options in files) print "setfacl " options " --" files[options] " || return"
-}`;
-
-/** Defines `c3x_edit_acl FILE…`, which applies the edit. It follows links, so the caller must have checked the names. */
-export const editAclFunction = ({ entry, permissions = "", removesDefaultAcl }: AclEdit): Script =>
-  script`c3x_edit_acl() {
-  [ $# -gt 0 ] || return 0
-  c3x_types=
-  for c3x_file do
-    if [ -d "$c3x_file" ]; then c3x_types=\${c3x_types}d; else c3x_types=\${c3x_types}f; fi
-  done
-  c3x_commands=$(getfacl -cpnE -- "$@" |
-    awk -v "types=$c3x_types" -v ${`entry=${entry}`} -v ${`wanted=${permissions}`} -v drop=${Number(removesDefaultAcl)} ${program}) || return
+}') || return
   eval "$c3x_commands"
-}`;
+}

@@ -1,0 +1,12 @@
+# Appends tests of find(1) to "$@" that exclude the mount points below $d, the working directory, and sets $v to its device number.
+# Needs go.sh and mounts.sh. IFS must be a newline, and globbing must be off.
+
+if [ -d /proc/1 ]; then
+  [ -r /proc/self/mountinfo ] || { echo 'what is mounted there is not known: /proc/self/mountinfo cannot be read' >&2; exit 1; }
+  for m in $(c3x_print_mounts "$d"); do
+    [ "$m" != "$d" ] || continue
+    m=./$(printf '%s\n' "${m#"$d"/}" | sed 's/[][*?\\]/\\&/g')
+    set -- "$@" ! -path "$m" ! -path "$m/*"
+  done
+fi
+v=$(c3x_stat %d .) || exit

@@ -1,0 +1,37 @@
+# Reports the entries at the paths of links. Needs go.sh and squatted-test.sh.
+
+# c3x_print_links DIRECTORY NAME TARGET...
+# Prints one word for each pair of a name and a target. The target is empty for a symbolic link. The targets of the symbolic links
+# follow, from one readlink if it accepts several names (BusyBox's does not). If the directory cannot be read, the output is
+# "hidden" and the reason instead. A first line "@PATH" gives the directory without symbolic links, if that path differs.
+# It works from inside the directory, because other users may replace the directory meanwhile.
+c3x_print_links() (
+  d=$1 n=$#
+  shift
+  c3x_cd "$d"
+  c3x_r=$?
+  case $c3x_r in
+    0) r=$c3x_reached ;;
+    2) r=$c3x_reached/${c3x_rest%/} ;;
+    *) r=$d ;;
+  esac
+  case $r in "$d" | *'
+'*) ;; *) printf '@%s\n' "$r" ;; esac
+  case $c3x_r in
+    1) echo hidden; printf '%s\n' "$c3x_reason"; exit ;;
+    2) while [ $# -gt 0 ]; do echo absent; shift 2; done; exit ;;
+  esac
+  while [ "$n" -gt 1 ]; do
+    p=./$1 h=$2 n=$((n - 2))
+    shift 2
+    # shellcheck disable=SC2012,SC3013 # ls only shows whether there is an entry. dash, bash and BusyBox have -ef.
+    if [ -L "$p" ] && c3x_is_squatted . "$p"; then echo squatted
+    elif [ -L "$p" ]; then echo link; set -- "$@" "$p"
+    elif [ -d "$p" ]; then if [ -z "$(ls -A -- "$p" 2>/dev/null | head -n 1)" ]; then echo empty; else echo directory; fi
+    elif [ -f "$p" ]; then if [ -n "$h" ] && [ "$p" -ef "$h" ]; then echo same; else echo file; fi
+    elif [ -e "$p" ]; then echo other
+    elif [ -x . ]; then echo absent
+    else echo hidden; echo 'is below a directory that the user may not search'; exit; fi
+  done
+  if [ $# -gt 0 ]; then readlink -- "$@" 2>/dev/null || for p do readlink -- "$p"; done; fi
+)

@@ -1,0 +1,42 @@
+# Reports the entries of a tree. Needs sections.sh, go.sh, held.sh, enter.sh and c3x_report_squatter.
+
+# c3x_refuse REASON
+# Reports the tree as unreadable, and ends its subshell.
+c3x_refuse() { c3x_section unreadable "$1"; exit; }
+
+# The stat format for the owner, the group and the name: on Linux, and on BSD.
+if [ -d /proc/1 ]; then c3x_words=%U:%G:%n; else c3x_words=%Su:%Sg:%N; fi
+
+# c3x_enter_tree PATH FOLLOW
+# Enters the root of a tree, prints its real path, and begins the section "entries". FOLLOW is y or n. Ends the subshell without
+# any section if the root is missing.
+c3x_enter_tree() {
+  c3x_cd_parent "$1" "$2" || { [ $? -ne 2 ] || exit; c3x_refuse "$c3x_reason"; }
+  [ ! -L "./$c3x_name" ] || c3x_refuse 'is a symbolic link, which is followed only with follow = true'
+  [ -x . ] || c3x_refuse 'is below a directory that the user may not search'
+  [ -e "./$c3x_name" ] || exit
+  [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
+  c3x_cd_entry
+  c3x_section real "$PWD"
+  c3x_report_squatter
+  c3x_section entries
+}
+
+# c3x_print_entries ./NAME...
+# Prints the type, mode and owner of each entry that exists, marks the squatted ones, and prints the hashes of the regular files.
+c3x_print_entries() {
+  c3x_stat "entry:$c3x_f_mode:%u:%g:$c3x_words" "$@" 2>/dev/null
+  for f do
+    shift
+    if c3x_is_squatted "${f%/*}" "$f" 2>/dev/null; then printf 'squatted:%s\n' "$f"; fi
+    if [ ! -L "$f" ] && [ -f "$f" ] && [ -r "$f" ]; then set -- "$@" "$f"; fi
+  done
+  [ $# -gt 0 ] || return 0
+  if c3x_has sha256sum; then sha256sum "$@"
+  else for f do h=$(c3x_sha256 <"$f") && printf '%s  %s\n' "${h%%[ *]*}" "$f"; done; fi
+}
+
+# c3x_check_target ./NAME TARGET
+# Prints "leads:./NAME" if the symbolic link has that target. The dot preserves newlines at the end of the actual target.
+c3x_check_target() { if [ "$(readlink "$1" && echo .)" = "$2
+." ]; then printf 'leads:%s\n' "$1"; fi; }
