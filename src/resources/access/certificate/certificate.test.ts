@@ -1,9 +1,71 @@
 import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { present, testObject } from "../../framework/testing/test-object.ts";
 import { certificateKind } from "./certificate.ts";
+import type { CertificateFacts } from "./facts.ts";
 
 test.each([
   ["/etc/ssl/ca.key", true],
   [null, false],
 ])("with key_path = %s, a removal reports data loss: %s", (keyPath, expected) => {
   expect(certificateKind.dataLoss?.onRemoval?.({ key_path: keyPath })).toBe(expected);
+});
+
+const object = (values: PlainObject = {}) =>
+  testObject(certificateKind, {
+    path: "/ssl/a.crt",
+    key_path: "/ssl/a.key",
+    common_name: "a.test",
+    ...values,
+  });
+const facts = (values: Partial<CertificateFacts> = {}): CertificateFacts => ({
+  pem: undefined,
+  file: undefined,
+  holdsKey: false,
+  authorityPem: "",
+  key: undefined,
+  hasOpenssl: true,
+  now: 0,
+  ...values,
+});
+
+test("reports a missing key as drift", () => {
+  expect(certificateKind.observe(facts({ pem: "" }), object())).toMatchObject({
+    differing: ["its private key is missing"],
+  });
+});
+
+test("generates a missing key before it issues the certificate", () => {
+  expect(certificateKind.operate(object(), present(facts()))).toMatchObject([
+    { purpose: "generate the key /ssl/a.key" },
+    { purpose: "issue /ssl/a.crt" },
+  ]);
+});
+
+test("does not issue a certificate if the plan has kept the old one", () => {
+  expect(certificateKind.operate(object({ pem: "old" }), present(facts({ pem: "old" })), object())).toEqual(
+    [],
+  );
+});
+
+test.each([
+  [{}, { holdsKey: true }, "file-contains-private-key"],
+  [{ ca_path: "/ssl/ca.crt", ca_key_path: "/ssl/ca.key" }, {}, "invalid-certificate-authority"],
+])("refuses the settings %j with the facts %j", (values, found, code) => {
+  expect(certificateKind.operate(object(values), present(facts(found)))).toMatchObject([{ code }]);
+});
+
+test.each([
+  [{ renew_days: 365 }, 1],
+  [{ renew_days: 365, is_ca: true }, 0],
+  [{ key_path: null }, 1],
+])("validation of %j reports %i errors", (values, count) => {
+  expect(certificateKind.check?.(object(values))).toHaveLength(count);
+});
+
+test("deletes the certificate, but not a file that contains a key", () => {
+  expect(certificateKind.remove(object(), present(facts({ pem: "" })))).toMatchObject([
+    { purpose: "remove /ssl/a.crt" },
+  ]);
+  expect(certificateKind.remove(object(), present(facts({ pem: "", holdsKey: true })))).toEqual([]);
 });

@@ -134,3 +134,13 @@ describe("remove", () => {
     expect(readdirSync(root).sort()).toEqual(["link", "theirs"]);
   });
 });
+
+test.each([
+  ["delete", ["removes a"]],
+  [null, undefined],
+])("with on_remove = %s, the plan of a removal lists the contents as %j", (onRemove, text) => {
+  const removal = directoryKind.gone!(want("/srv", { on_remove: onRemove, purge: true }));
+  const facts = { kind: "directory", link: false, extra: ["a"] };
+  expect(directoryKind.closer!.ask(facts, removal, "plan_check") !== undefined).toBe(text !== undefined);
+  expect(directoryKind.besides!(facts, removal, { named: new Set() })?.text).toEqual(text);
+});

@@ -1,0 +1,47 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { capabilitiesKind } from "./capabilities.ts";
+
+const path = "/usr/bin/ping";
+const object = (values: PlainObject = {}) =>
+  testObject(capabilitiesKind, { path, capabilities: ["NET_RAW"], ...values });
+const parse = (sections: Record<string, string | readonly string[]>) =>
+  capabilitiesKind.facts.parse(answerOf(sections), [path])[0]!;
+/** @param text the output of `getcap -v` after the path */
+const withCapabilities = (text: string) =>
+  parse({ file: path, "program getcap": "", set: `${path}${text}\n` });
+const running = (command: string) => [{ script: { text: expect.stringContaining(command) } }];
+
+test.each([
+  [" cap_net_raw=ep", { capabilities: ["NET_RAW"], flags: null }],
+  [" = cap_net_raw+p", { capabilities: ["NET_RAW"], flags: "p" }],
+  [" cap_net_admin,cap_net_raw=ep", { capabilities: ["cap_net_admin", "cap_net_raw"] }],
+])("observes %j", (text, expected) => {
+  const found = withCapabilities(text);
+  expect(found.state === "present" && capabilitiesKind.observe(found.facts, object())).toMatchObject(
+    expected,
+  );
+});
+
+test("runs setcap only if the capabilities differ", () => {
+  expect(capabilitiesKind.operate(object(), withCapabilities(" cap_net_raw=ep"))).toEqual([]);
+  expect(capabilitiesKind.operate(object(), withCapabilities(""))).toMatchObject(running("cap_net_raw=ep"));
+});
+
+test("takes externally managed settings from the host", () => {
+  expect(capabilitiesKind.asFound).toEqual(["capabilities", "flags"]);
+});
+
+test("refuses a missing file, but removes a step whose file is gone", () => {
+  const missing = parse({ file: "", "program getcap": "" });
+  expect(capabilitiesKind.operate(object(), missing)).toMatchObject([{ code: "file-not-found" }]);
+  expect(capabilitiesKind.remove(object(), missing)).toEqual([]);
+});
+
+test("removes all capabilities with the step", () => {
+  expect(capabilitiesKind.remove(object(), withCapabilities(" cap_net_raw=ep"))).toMatchObject(
+    running("setcap -r"),
+  );
+});

@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { absentKind } from "./absent.ts";
+
+const object = (values: PlainObject = {}) =>
+  testObject(absentKind, { path: "/srv/old", exists: false, ...values });
+const parse = (output: string) => absentKind.facts.parse(Buffer.from(output), [["/srv/old", ""]])[0]!;
+
+test.each([
+  ["absent\n", false],
+  ["file\n", true],
+  ["link\nelsewhere\n", true],
+])("reads the output %j as exists = %s", (output, exists) => {
+  const found = parse(output);
+  expect(found.state === "present" && absentKind.observe(found.facts, object())).toMatchObject({ exists });
+});
+
+test.each([
+  ["file", {}, "rm -f"],
+  ["empty", {}, "rmdir"],
+  ["directory", { recurse: true }, "c3x_remove_tree"],
+])("deletes an entry of the type %s", (type, values, command) => {
+  expect(absentKind.operate(object(values), parse(`${type}\n`))).toMatchObject([
+    { do: "script", script: { text: expect.stringContaining(command) } },
+  ]);
+});
+
+test("does nothing if the path is free, or if drift is only reported", () => {
+  expect(absentKind.operate(object(), parse("absent\n"))).toEqual([]);
+  expect(absentKind.operate(object({ exists: true }), parse("file\n"))).toEqual([]);
+});
+
+test("refuses a directory with contents unless recurse is set", () => {
+  const refusal = [{ code: "directory-not-empty" }];
+  expect(absentKind.planCheck?.(object(), parse("directory\n"))).toMatchObject(refusal);
+  expect(absentKind.operate(object(), parse("directory\n"))).toMatchObject(refusal);
+});
+
+test.each([
+  [{ path: "/srv/" }, "empty-path-component"],
+  [{ path: "/srv", recurse: true }, "path-too-close-to-root"],
+])("rejects %j", (values, code) => {
+  expect(absentKind.check?.(object(values))).toMatchObject([{ code }]);
+});
+
+test("changes nothing when the step is removed", () => {
+  expect(absentKind.remove(object(), parse("file\n"))).toEqual([]);
+});

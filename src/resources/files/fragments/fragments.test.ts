@@ -1,0 +1,59 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { present, testObject } from "../../framework/testing/test-object.ts";
+import type { FragmentFacts } from "./facts.ts";
+import { fragmentsKind } from "./fragments.ts";
+
+const object = (values: PlainObject) => testObject(fragmentsKind, { path: "/etc/motd", ...values });
+const facts = (text: string | undefined, more: Partial<FragmentFacts> = {}): FragmentFacts => ({
+  content: text === undefined ? undefined : Buffer.from(text),
+  paths: [],
+  ...more,
+});
+const others = new Map([
+  ["10", Buffer.from("host ten")],
+  ["50", Buffer.from("host fifty\n")],
+]);
+
+test.each([
+  [{ parts: { b: "two", a: "one\n" } }, {}, "one\ntwo\n"],
+  [{ parts: { a: "one", b: "", c: "two" }, header: "# top", separator: "--" }, {}, "# top\none\n--\ntwo\n"],
+  [
+    { parts: { "10": "ten", "90": "ninety" }, directory: "/etc/motd.d" },
+    { others },
+    "ten\nhost fifty\nninety\n",
+  ],
+])("assembles %j", (values, more, text) => {
+  expect(fragmentsKind.operate(object(values), present(facts(undefined, more)))).toMatchObject([
+    { do: "put", content: Buffer.from(text), parents: true },
+  ]);
+});
+
+test.each([
+  [{ parts: { a: "one" }, rendered: "one\n" }, "edited\n", { rendered: "edited\n" }],
+  [{ directory: "/etc/motd.d" }, "host ten\nhost fifty\n", { assembled: true }],
+  [{ directory: "/etc/motd.d" }, "host ten\n", { assembled: false }],
+])("observes %j with the content %j", (values, text, expected) => {
+  expect(fragmentsKind.observe(facts(text, { others }), object(values))).toMatchObject(expected);
+});
+
+test("keeps externally managed content", () => {
+  const prior = object({ parts: { a: "one" }, rendered: "edited\n" });
+  const desired = object({ drift: { ignore: ["parts", "rendered"] } });
+  expect(fragmentsKind.operate(desired, present(facts("edited\n")), prior)).toEqual([]);
+});
+
+test("keeps the file if the parts cannot be read", () => {
+  const found = present(facts("old\n", { problem: "its parts in /etc/motd.d does not exist" }));
+  expect(fragmentsKind.operate(object({ directory: "/etc/motd.d" }), found)).toMatchObject([
+    { code: "file-assembly-blocked" },
+  ]);
+});
+
+test("deletes the file only if it exists", () => {
+  const prior = object({ parts: { a: "one" } });
+  expect(fragmentsKind.remove(prior, present(facts("one\n")))).toMatchObject([
+    { purpose: "remove /etc/motd" },
+  ]);
+  expect(fragmentsKind.remove(prior, present(facts(undefined)))).toEqual([]);
+});

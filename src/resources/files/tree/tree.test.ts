@@ -1,0 +1,76 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { treeKind } from "./tree.ts";
+
+/** `printf 'hello\n' | sha256sum` */
+const hello = "5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03";
+const files = { css: "directory", "css/a": `file 0644 ${hello}` };
+const object = (values: PlainObject = {}) =>
+  testObject(treeKind, { path: "/srv/site", source: "site", files, ...values });
+
+const parse = (sections: Record<string, string | readonly string[]>) =>
+  treeKind.facts.parse(answerOf(sections), [treeKind.facts.subject(object())])[0]!;
+/** The modes are `st_mode` in hexadecimal, as `stat -c %f` prints them. */
+const withFile = (mode: string, hash: string) =>
+  parse({
+    real: "/srv/site",
+    entries: ["entry:41ed:0:0:root:root:./css", `entry:${mode}:0:0:root:root:./css/a`, `${hash}  ./css/a`],
+  });
+const intact = withFile("81a4", hello);
+const edited = withFile("81a4", "0".repeat(64));
+
+test.each([
+  [files["css/a"], intact],
+  ["file with other content", edited],
+  ["file with mode 0600", withFile("8180", hello)],
+  ["another type of file", withFile("41ed", hello)],
+])("observes an entry as %j", (entry, found) => {
+  expect(found.state === "present" && treeKind.observe(found.facts, object())).toMatchObject({
+    files: { css: "directory", "css/a": entry },
+  });
+});
+
+test("creates the directories before the files", () => {
+  expect(treeKind.operate(object(), parse({}))).toMatchObject([
+    { purpose: "make the directory /srv/site" },
+    { purpose: "make the directory /srv/site/css" },
+    { do: "put", path: "/srv/site/css/a", mode: 0o644, content: { localPath: "site/css/a" } },
+  ]);
+});
+
+test("sends only the files that differ", () => {
+  expect(treeKind.operate(object(), intact)).toEqual([]);
+  expect(treeKind.operate(object(), edited)).toMatchObject([{ do: "put", path: "/srv/site/css/a" }]);
+});
+
+test.each([
+  [{}, 0],
+  [{ owner: "root" }, 1],
+  [{ purge: false }, 1],
+])("with externally managed files, the edit %j causes %i operations", (edit, count) => {
+  const desired = object({ ...edit, files: null, drift: { mode: "warn", ignore: ["files"] } });
+  expect(treeKind.operate(desired, edited, object())).toHaveLength(count);
+});
+
+test("refuses to replace a directory with a file", () => {
+  const found = withFile("41ed", hello);
+  expect(treeKind.planCheck?.(object(), found)).toMatchObject([{ code: "tree-change-blocked" }]);
+  expect(treeKind.operate(object(), found)).toMatchObject([{ code: "tree-change-blocked" }]);
+});
+
+test("counts the root as created only if it was absent", () => {
+  expect([parse({}), parse({ unreadable: "is not a directory" }), intact].map(treeKind.makesHolder!)).toEqual(
+    [true, false, false],
+  );
+});
+
+test("deletes the root only if the step created it", () => {
+  const entries = { purpose: "remove copied files from /srv/site" };
+  expect(treeKind.remove(object(), intact)).toMatchObject([entries]);
+  expect(treeKind.remove(object(), intact, true)).toMatchObject([
+    entries,
+    { purpose: "remove the directory /srv/site" },
+  ]);
+});
