@@ -1,8 +1,9 @@
 /**
  * @module Defines the kinds that handlers run.
  */
+
 import type { PlainObject } from "../../values/plain.ts";
-import { commonMembers, definedMembers, idMember, RequestBuilder } from "./definition-members.ts";
+import { commonMembers, definedMembers, RequestBuilder } from "./definition-members.ts";
 import type { ActionKind, HostLook, Renewal, Start } from "./kind.ts";
 import type { Operation } from "./operation.ts";
 import { hostResource } from "./settings.ts";
@@ -10,11 +11,10 @@ import type {
   CommonDefinition,
   DisplayHooks,
   Explicitness,
-  IdHooks,
   ModifyRequest,
   ValidateRequest,
 } from "./step-definition.ts";
-import type { SettingDeclarations, Settings } from "./typed-settings.ts";
+import type { SettingDeclarations, SettingName, Settings } from "./typed-settings.ts";
 
 /** The input of {@link ActionDefinition.run}. */
 export interface RunRequest<S> extends Explicitness<S> {
@@ -25,7 +25,11 @@ export interface RunRequest<S> extends Explicitness<S> {
 
 /** A kind that runs operations when its triggers change, and has nothing to read on the host (C9, C10). */
 export interface ActionDefinition<S> extends CommonDefinition<S> {
-  readonly id: Pick<IdHooks<NoInfer<S>, never>, "from" | "format">;
+  /** The computed `id`: the settings that it consists of, and the function that formats it. */
+  readonly id: {
+    readonly from: readonly SettingName<NoInfer<S>>[];
+    readonly format: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => string;
+  };
   readonly plan: {
     /** Decides when the action runs again. `runAgainOnTriggers` implements the usual rule. */
     readonly modify: (request: ModifyRequest<NoInfer<S>>) => void;
@@ -48,8 +52,6 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
 
 /**
  * Defines a kind for handlers. Its resource type is `conn3x_NAME_action`.
- *
- * @throws TypeError if the id does not include every required identity setting
  */
 export function defineAction<S extends SettingDeclarations>(definition: ActionDefinition<S>): ActionKind {
   const { name, description, settings, id, plan, run, runInParts, restarts } = definition;
@@ -61,7 +63,7 @@ export function defineAction<S extends SettingDeclarations>(definition: ActionDe
     type: `conn3x_${name}_action`,
     schema: hostResource(description, settings),
     ...commonMembers(definition, requests),
-    id: idMember(name, settings, id, requests),
+    id: { from: id.from, of: (object) => id.format({ settings: typed(object) }) },
     planCheck: check && ((object) => check(requests.config(object))),
     run: (object, started) => run({ settings: typed(object), isSet: requests.isSet(object), started }),
     runInParts:

@@ -131,6 +131,7 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   const readRequest = (facts: F, object: PlainObject) => ({
     settings: requests.stored(object),
     isSet: requests.isSet(object),
+    isIgnored: isIgnoredIn(object),
     isImport: object.id === null,
     facts,
   });
@@ -208,14 +209,19 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   const planCheck: StepKind<F, Q>["planCheck"] = (object, found, context) =>
     withFacts(found, { object, phase: "plan", context }, asDiagnostic, (facts) => {
       const prior = context?.prior && requests.stored(context.prior);
-      const request = { ...requests.plan(object), facts, realNames: found.realNames, prior };
+      const request = {
+        ...requests.plan(object),
+        facts,
+        realNames: found.realNames,
+        prior,
+        isIgnored: isIgnoredIn(object),
+      };
       const unmet = preconditions?.({ ...request, known: request.known as Desired<S> | undefined }) ?? [];
       return [
         ...unmet,
         ...(plan?.check?.({
           ...request,
           context,
-          isIgnored: isIgnoredIn(object),
           meetsPreconditions: unmet.length === 0,
         }) ?? []),
       ];
@@ -229,15 +235,21 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       withFacts(found, { object, phase: "apply" }, asRefusal, (facts) => {
         const desired = requests.settings.desired(object, stored !== undefined && found.state === "present");
         const prior = stored && requests.stored(stored);
-        const request = { facts, realNames: found.realNames, prior, isSet: requests.isSet(object) };
+        const request = {
+          facts,
+          realNames: found.realNames,
+          prior,
+          isSet: requests.isSet(object),
+          isIgnored: isIgnoredIn(object),
+        };
         const unmet = preconditions?.({
           ...request,
           planned: requests.settings.typed(object),
           known: desired,
         });
         if (unmet?.length) return unmet.map(asRefusal);
-        const flags = { isIgnored: isIgnoredIn(object), wasSet: requests.isSet(stored ?? {}) };
-        return definition.apply({ ...request, ...flags, desired, changing, removals });
+        const wasSet = requests.isSet(stored ?? {});
+        return definition.apply({ ...request, wasSet, desired, changing, removals });
       }),
     remove: (object, found, createdContainer = false, removals = undefined) =>
       withFacts(found, { object, phase: "delete" }, asRefusal, (facts) => {

@@ -240,14 +240,14 @@ export interface HostLook {
 }
 
 /** Builds a {@link HostLook}, checking that `means` fits the type of the facts. */
-export const hostLook = <F, S extends Plain>(
-  kind: Pick<StepKind<F, S>, "type" | "facts">,
+export const hostLook = <F, S extends Plain, O>(
+  kind: { readonly type: string; readonly facts: FactQuery<F, S, O> },
   {
     object,
     about,
     means,
   }: {
-    readonly object: PlainObject;
+    readonly object: NoInfer<O>;
     readonly about: string;
     readonly means: (found: Found<F>, going: PlannedRemovals) => readonly Diagnostic[];
   },

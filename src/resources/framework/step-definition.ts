@@ -88,6 +88,12 @@ export interface Explicitness<S> {
   readonly isSet: (name: SettingName<S>) => boolean;
 }
 
+/** The part of a request that tells externally managed settings from unset ones. */
+export interface Ownership<S> {
+  /** Returns whether a setting is externally managed and has no value of its own in the request's object. */
+  readonly isIgnored: (name: SettingName<S>) => boolean;
+}
+
 /** The input of {@link CommonDefinition.validate}. */
 export interface ValidateRequest<S> extends Explicitness<S> {
   readonly config: Config<S>;
@@ -177,7 +183,7 @@ export interface MemberHooks<S, F> {
 }
 
 /** The input of {@link ReadHooks.values}. */
-export interface ReadRequest<S, F> extends Explicitness<S> {
+export interface ReadRequest<S, F> extends Explicitness<S>, Ownership<S> {
   /** The object from the state, or the desired object when an apply is verified. */
   readonly settings: Stored<S>;
   readonly facts: F;
@@ -270,7 +276,7 @@ export interface FactsRequest<F> {
 }
 
 /** The input of {@link StepDefinition.preconditions}. */
-export interface PreconditionRequest<S, F> extends FactsRequest<F>, Explicitness<S> {
+export interface PreconditionRequest<S, F> extends FactsRequest<F>, Explicitness<S>, Ownership<S> {
   /** The object, in which values may be unknown during a plan. An externally managed setting is null or has its default. */
   readonly planned: Planned<S>;
   /** The same object, or undefined while a configured value is unknown. */
@@ -287,13 +293,11 @@ export interface PlanRequest<S> extends Explicitness<S> {
 }
 
 /** The input of {@link PlanHooks.check}. */
-export interface CheckRequest<S, F> extends PlanRequest<S>, FactsRequest<F> {
+export interface CheckRequest<S, F> extends PlanRequest<S>, FactsRequest<F>, Ownership<S> {
   /** The object from the state, or undefined if it is being created. */
   readonly prior: Stored<S> | undefined;
   /** The rest of the run: its login, and the changes that other steps plan on the host. */
   readonly context: PlanContext | undefined;
-  /** Returns whether an unset setting is externally managed. One that has a value on the host has that value in the plan. */
-  readonly isIgnored: (name: SettingName<S>) => boolean;
   /** Whether `preconditions` returned nothing. */
   readonly meetsPreconditions: boolean;
 }
@@ -345,12 +349,10 @@ export interface PlanHooks<S, F, A, N extends string = never> {
 }
 
 /** The input of {@link StepDefinition.apply}. */
-export interface ApplyRequest<S, F> extends FactsRequest<F>, Explicitness<S> {
+export interface ApplyRequest<S, F> extends FactsRequest<F>, Explicitness<S>, Ownership<S> {
   readonly desired: Desired<S>;
   /** The object from the state, or undefined if it is being created. */
   readonly prior: Stored<S> | undefined;
-  /** Returns whether a setting is externally managed. This tells such a setting from an unset one where both are null. */
-  readonly isIgnored: (name: SettingName<S>) => boolean;
   /** Like `isSet`, for the object from the state. It returns false if the object is being created. */
   readonly wasSet: (name: SettingName<S>) => boolean;
   /** The edits and the changed dependencies that led to an update. */

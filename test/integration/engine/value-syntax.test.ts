@@ -160,7 +160,7 @@ describe("a value with another meaning for the program that reads it", () => {
 test.each(["1;echo", "1|echo", "1&echo", "it's", "(1)", "a b", "1,2"])(
   "a kernel module option is one word for a shell: %s",
   (value) => {
-    const file = formatOptionsFile({ name: "m", state: "loaded", options: { a: value } });
+    const file = formatOptionsFile("m", { state: "loaded", options: { a: value } });
     const [, options] = /^options m (.*)$/m.exec(file)!;
     expect(execFileSync("sh", ["-c", `printf '[%s]' ${options}`], { encoding: "utf8" })).toBe(`[a=${value}]`);
   },

@@ -3,6 +3,7 @@
  */
 import type { PlainObject } from "../../../values/plain.ts";
 import type { Kind } from "../kind.ts";
+import type { Operation } from "../operation.ts";
 import type { Found } from "../reading.ts";
 
 /**
@@ -23,3 +24,11 @@ export function testObject(
 
 /** Returns the result of a query that succeeded. */
 export const present = <F>(facts: F): Found<F> => ({ state: "present", facts });
+
+/** Returns one string for each operation: its script, the path and content that it writes, or the code of its refusal. */
+export const commandsIn = (operations: readonly Operation[]): readonly string[] =>
+  operations.map((operation) => {
+    if (operation.do === "script") return operation.script.text;
+    if (operation.do === "put") return `put ${operation.path}: ${operation.content}`;
+    return operation.do === "refuse" ? `refused: ${operation.code}` : operation.do;
+  });

@@ -3,12 +3,13 @@
  * and under which header, differs between crons.
  */
 
-import { script } from "../../../host/shell/script.ts";
+import { raw, script } from "../../../host/shell/script.ts";
 import { AnswerError } from "../../framework/reading.ts";
 import type { Sections } from "../../framework/sections.ts";
 import { systemFacts } from "../../framework/system/facts.ts";
 import { type TextFile, textOf } from "../../framework/text/text-file.ts";
 import { definite, type Planned } from "../../framework/typed-settings.ts";
+import crontabLibrary from "./crontab.sh";
 import { type FoundJob, parseCronFile, parseCrontab, withoutHeader } from "./job.ts";
 import type { CronSettings } from "./schema.ts";
 
@@ -25,10 +26,8 @@ export type CronSubject = readonly [name: string, crontab: string];
 
 export const cronFile = (name: string): string => `/etc/cron.d/${name}`;
 
-/** `c3x_crontab USER ARGUMENT`. Only root may use `-u`, even for the own crontab. */
-export const crontabFunction = script`c3x_crontab() {
-  if ! [ -O / ] && [ "$1" = "$(id -un)" ]; then crontab "$2"; else crontab -u "$1" "$2"; fi
-}`;
+/** Defines `c3x_crontab`. */
+export const crontabFunction = raw(crontabLibrary);
 
 export const cronFacts = systemFacts<CronFacts, CronSubject, Planned<CronSettings>>({
   subject: ({ name, crontab }) => [name, definite(crontab) ?? ""],

@@ -2,14 +2,13 @@
  * @module Facts about services on a host, for every init system.
  */
 import { lines, script, tidy } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { AnswerError, type FactQuery, foundAs, type RealNames } from "../../framework/reading.ts";
 import { runningService } from "../../framework/systemd-units.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems, withInitSystem } from "./init-systems.ts";
 
-export const serviceFacts: FactQuery<ServiceFacts> = {
-  subject: (object) => String(object.name),
+export const serviceFacts: FactQuery<ServiceFacts, string, { readonly name: string }> = {
+  subject: ({ name }) => name,
   ask: (units) =>
     tidy(
       withInitSystem(
@@ -38,10 +37,9 @@ const namedOtherwise = (unit: string, { id }: ServiceFacts): RealNames | undefin
  */
 export const observeService = (
   { running, idle, enabled, masked }: ServiceFacts,
-  object: PlainObject,
-): PlainObject => ({
-  ...object,
-  running: running || (idle === true && object.running === true),
+  settings: { readonly running: boolean | null },
+) => ({
+  running: running || (idle === true && settings.running === true),
   enabled,
   masked,
 });

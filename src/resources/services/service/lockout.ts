@@ -1,25 +1,26 @@
 /**
  * @module Warns about a step that stops or disables the SSH server.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
 import type { PlanContext } from "../../framework/plan-context.ts";
 import type { ServiceFacts } from "./init-system.ts";
+import type { ServiceState } from "./operate.ts";
 
 const sshServer = /^(?:sshd?|dropbear)(?:\.service|\.socket)?$/;
 
 /** Returns a warning if the run uses SSH, and the step stops, disables or masks a running or enabled SSH server. */
 export function findSshLockout(
-  want: PlainObject,
+  planned: ServiceState,
   facts: ServiceFacts,
-  around?: PlanContext,
+  context?: PlanContext,
 ): readonly Diagnostic[] {
-  if (around?.login === undefined || !sshServer.test(facts.id ?? String(want.name))) return [];
+  if (context?.login === undefined || !sshServer.test(facts.id ?? planned.name)) return [];
   const changes = {
-    running: want.running === false && facts.running,
-    enabled: want.enabled === false && facts.enabled,
-    masked: want.masked === true && (facts.running || facts.enabled),
+    running: planned.running === false && facts.running,
+    enabled: planned.enabled === false && facts.enabled,
+    masked: planned.masked === true && (facts.running || facts.enabled),
   };
   const [setting] = Object.entries(changes).find(([, isChanged]) => isChanged) ?? [];
   if (setting === undefined) return [];

@@ -1,16 +1,12 @@
 /**
  * @module The name of a service, as a setting.
  */
-import { type AttributeOptions, type AttributeSchema, string } from "../../../values/schema/schema.ts";
+import { string } from "../../../values/schema/schema.ts";
 import { runningService } from "../../framework/systemd-units.ts";
 
 /** Characters as in systemd.unit(5). */
-export const serviceName = (
-  options: Pick<AttributeOptions, "identity" | "hostEffect"> & { readonly more?: string },
-): AttributeSchema => {
-  const { more, ...flags } = options;
-  return string({
-    ...flags,
+export const serviceName = (more?: string) =>
+  string({
     required: true,
     equivalent: (a, b) => runningService(a) === runningService(b),
     describe: `Name of the service, such as \`nginx\`; with systemd of any unit, such as \`backup.timer\`.${more === undefined ? "" : ` ${more}`}`,
@@ -23,4 +19,3 @@ export const serviceName = (
       return `must be one unit, not a template that units are made of: write what it is for after the @${example}`;
     },
   });
-};

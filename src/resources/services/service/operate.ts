@@ -1,16 +1,22 @@
 /**
  * @module The operations on a service, and why they may be impossible.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Script } from "../../../host/shell/script.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { Start } from "../../framework/kind.ts";
 import type { Operation } from "../../framework/operation.ts";
-import type { Found } from "../../framework/reading.ts";
 import { runningService } from "../../framework/systemd-units.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
+import type { ServiceSettings } from "./schema.ts";
+
+/** The state that a step declares for a service. Null leaves that part as it is. */
+export type ServiceState = Pick<Planned<ServiceSettings>, "name" | "running" | "enabled" | "masked">;
+
+type PriorState = { readonly running: boolean | null } | undefined;
 
 /** Why what is wanted cannot be had: reported while planning, and again by an apply that finds it so. */
 interface Obstacle {
@@ -23,9 +29,9 @@ interface Obstacle {
 export const noSuchService = (name: string, { similar }: ServiceFacts): string =>
   `There is no service ${name} on the host.${similar === undefined ? "" : ` Did you mean "${similar}"?`} Look for its name with \`systemctl list-unit-files\`, or install what brings it in an earlier step.`;
 
-function obstacle(want: PlainObject, facts: ServiceFacts): Obstacle | undefined {
-  const name = String(want.name);
-  if (!facts.exists && (want.running === true || want.enabled === true)) {
+function obstacle(desired: ServiceState, facts: ServiceFacts): Obstacle | undefined {
+  const { name } = desired;
+  if (!facts.exists && (desired.running === true || desired.enabled === true)) {
     return {
       attribute: "name",
       code: "service-not-found",
@@ -33,17 +39,17 @@ function obstacle(want: PlainObject, facts: ServiceFacts): Obstacle | undefined 
       detail: noSuchService(name, facts),
     };
   }
-  const staysMasked = want.masked === true || (facts.masked && want.masked !== false);
-  if (staysMasked && (want.running === true || want.enabled === true)) {
+  const staysMasked = desired.masked === true || (facts.masked && desired.masked !== false);
+  if (staysMasked && (desired.running === true || desired.enabled === true)) {
     return {
-      attribute: want.running === true ? "running" : "enabled",
+      attribute: desired.running === true ? "running" : "enabled",
       code: "service-masked",
       summary: "Service is masked",
       detail: `${name} is masked on the host: it can be neither started nor enabled. Set masked = false, or leave the others out.`,
     };
   }
-  const starts = want.running === true && !facts.running;
-  const enables = want.enabled === true && !facts.enabled;
+  const starts = desired.running === true && !facts.running;
+  const enables = desired.enabled === true && !facts.enabled;
   if (facts.maskedUntilBoot === true && (starts || enables)) {
     return {
       attribute: starts ? "running" : "enabled",
@@ -60,7 +66,7 @@ function obstacle(want: PlainObject, facts: ServiceFacts): Obstacle | undefined 
       detail: `${name} cannot be started at boot by itself: ${whyNotEnabled(facts)}. Leave enabled out.`,
     };
   }
-  if (want.masked === true && systemOf(facts).mask === undefined) {
+  if (desired.masked === true && systemOf(facts).mask === undefined) {
     return {
       attribute: "masked",
       code: "service-masking-unsupported",
@@ -91,9 +97,9 @@ function whyNotEnabled({ fileState, also = [] }: ServiceFacts): string {
   }
 }
 
-export function checkServicePlan(want: PlainObject, found: Found<ServiceFacts>): readonly Diagnostic[] {
-  if (found.state !== "present") return [];
-  const problem = obstacle(want, found.facts);
+/** Returns an error if the service cannot be brought into the state. */
+export function checkService(desired: ServiceState, facts: ServiceFacts): readonly Diagnostic[] {
+  const problem = obstacle(desired, facts);
   if (problem === undefined) return [];
   return [
     errorDiagnostic(problem.code, problem.summary, problem.detail, { attribute: at(problem.attribute) }),
@@ -102,61 +108,50 @@ export function checkServicePlan(want: PlainObject, found: Found<ServiceFacts>):
 
 const systemOf = ({ init }: ServiceFacts): InitSystem => initSystems.find(({ name }) => name === init)!;
 
-export function operateService(
-  want: PlainObject,
-  found: Found<ServiceFacts>,
-  prior?: PlainObject,
+/** Returns the operations that bring a service into a state that {@link checkService} has accepted. */
+export function changeService(
+  desired: ServiceState,
+  facts: ServiceFacts,
+  prior?: PriorState,
 ): readonly Operation[] {
-  const name = String(want.name);
-  if (found.state !== "present") {
-    const why = found.state === "absent" ? "cannot be seen" : found.why;
-    return [
-      {
-        do: "refuse",
-        code: "service-management-unavailable",
-        summary: "Cannot manage the service",
-        detail: `${name} ${why}.`,
-      },
-    ];
-  }
-  const { facts } = found;
-  const problem = obstacle(want, facts);
-  if (problem !== undefined)
-    return [{ do: "refuse", code: problem.code, summary: problem.summary, detail: problem.detail }];
+  const { name } = desired;
   const system = systemOf(facts);
   const operations: Operation[] = [];
   const differs = (setting: "running" | "enabled" | "masked") =>
-    want[setting] !== null && want[setting] !== facts[setting];
+    desired[setting] !== null && desired[setting] !== facts[setting];
   const add = (verb: string, make: ((unit: string) => Script) | undefined) => {
     if (make !== undefined) operations.push(operation(verb, name, make(name)));
   };
-  if (differs("masked") && want.masked === false) add("unmask", system.unmask);
+  if (differs("masked") && desired.masked === false) add("unmask", system.unmask);
   if (differs("enabled")) {
-    if (want.enabled === true) add("enable", system.enable);
+    if (desired.enabled === true) add("enable", system.enable);
     else add("disable", system.disable);
   }
   // What is starting is waited for by starting it.
-  if (want.running === true && ((differs("running") && !isDone(facts, prior)) || facts.starting === true)) {
+  if (
+    desired.running === true &&
+    ((differs("running") && !isDone(facts, prior)) || facts.starting === true)
+  ) {
     add("start", system.start);
-  } else if (want.running === false && differs("running")) add("stop", system.stop);
-  if (differs("masked") && want.masked === true) add("mask", system.mask);
+  } else if (desired.running === false && differs("running")) add("stop", system.stop);
+  if (differs("masked") && desired.masked === true) add("mask", system.mask);
   return operations;
 }
 
 /** What was started once has done its work. */
-const isDone = (facts: ServiceFacts, prior: PlainObject | undefined): boolean =>
+const isDone = (facts: ServiceFacts, prior: PriorState): boolean =>
   facts.idle === true && prior?.running === true;
 
 /** One that is starting may have read already what was changed meanwhile. */
 export function startsService(
-  want: PlainObject,
-  before: Found<ServiceFacts>,
+  desired: ServiceState,
+  before: ServiceFacts,
   after: ServiceFacts,
-  prior?: PlainObject,
+  prior?: PriorState,
 ): Start | undefined {
-  if (want.running !== true || before.state !== "present") return undefined;
-  if (before.facts.running || before.facts.starting || isDone(before.facts, prior)) return undefined;
-  return { what: runningService(String(want.name)), isComplete: after.hasNoSocket === true };
+  if (desired.running !== true) return undefined;
+  if (before.running || before.starting || isDone(before, prior)) return undefined;
+  return { what: runningService(desired.name), isComplete: after.hasNoSocket === true };
 }
 
 const operation = (verb: string, name: string, script: Script): Operation => ({
@@ -168,16 +163,5 @@ const operation = (verb: string, name: string, script: Script): Operation => ({
   advice: `On the host, look at \`systemctl status ${name}\` and \`journalctl -u ${name}\`; without systemd, at its own log.`,
 });
 
-/** The settings that a service is to have when it is removed. */
-export const stoppedService = (prior: PlainObject): PlainObject => ({
-  ...prior,
-  running: false,
-  enabled: false,
-  masked: null,
-});
-
-/** Only when asked to with `on_remove`: then it is stopped and starts no more. */
-export function removeService(prior: PlainObject, found: Found<ServiceFacts>): readonly Operation[] {
-  if (found.state !== "present" || !found.facts.exists) return [];
-  return operateService(stoppedService(prior), found);
-}
+/** The state of a service whose step is removed with `on_remove = "delete"`. */
+export const stoppedState = { running: false, enabled: false, masked: null } as const;

@@ -5,10 +5,11 @@ import type { PlainObject } from "../../../values/plain.ts";
 import type { ScriptOperation } from "../../framework/operation.ts";
 import { AnswerError, type Found } from "../../framework/reading.ts";
 import { serviceActionKind } from "../service_action/service-action.ts";
+import { serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { serviceKind } from "./service.ts";
 
-const { parse } = serviceKind.facts;
+const { parse } = serviceFacts;
 const facts: ServiceFacts = {
   init: "systemd",
   exists: true,
@@ -115,7 +116,7 @@ test("a unit's other names are told", () => {
   const units = ["dbus", "messagebus", "messagebus.service", "dbus.service", "syslog", "a.timer"];
   const ids = ["dbus.service", "dbus.service", "dbus.service", "dbus.service", "rsyslog.service", "a.timer"];
   const answer = Buffer.from(`systemd\nlinks\n\n${ids.map(shown).join("\n")}`);
-  expect(serviceKind.facts.parse(answer, units).map(({ realNames }) => realNames)).toEqual([
+  expect(serviceFacts.parse(answer, units).map(({ realNames }) => realNames)).toEqual([
     undefined,
     { messagebus: "dbus.service" },
     { "messagebus.service": "dbus.service" },

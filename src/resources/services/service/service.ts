@@ -4,24 +4,41 @@
  * Faults of its peers that it avoids: masking is a change on every run (ansible/ansible#42384), and so is a oneshot that has
  * finished; a unit starts from its old file (systemd/systemd#5478); one that dies at once counts as started.
  */
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
+
+import { errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName } from "../../framework/name-id.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { isOfPlan } from "../../framework/reading.ts";
+import type { FollowUpHooks, Problems, ValidateRequest } from "../../framework/step-definition.ts";
 import { runningService } from "../../framework/systemd-units.ts";
-import { unitsToEnable } from "./also.ts";
 import { observeService, serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
+import { initSystems } from "./init-systems.ts";
 import { findSshLockout } from "./lockout.ts";
-import { checkServicePlan, operateService, removeService, startsService, stoppedService } from "./operate.ts";
-import { serviceSchema } from "./schema.ts";
+import { changeService, checkService, startsService, stoppedState } from "./operate.ts";
+import { type ServiceSettings, serviceSettings } from "./schema.ts";
 
-export const serviceKind: StepKind<ServiceFacts> = {
-  role: "step",
+/** Finds the units to enable instead of one that cannot be enabled, for the error message. */
+const unitsToEnable: FollowUpHooks<ServiceSettings, ServiceFacts> = {
+  ask({ facts: { init, enabled, canEnable, fileState }, settings, purpose }) {
+    if (!isOfPlan(purpose) && purpose !== "act") return undefined;
+    if (settings.enabled !== true || enabled || canEnable || fileState !== "indirect") return undefined;
+    const script = initSystems.find(({ name }) => name === init)?.askAlso?.(settings.name);
+    return script === undefined ? undefined : { ask: "script", script };
+  },
+  parse: ({ response: { stdout }, facts }) => ({
+    ...facts,
+    also: stdout
+      .toString("utf8")
+      .split(/\s+/)
+      .filter((name) => name !== ""),
+  }),
+};
+
+export const serviceKind = defineStep({
   name: "service",
-  type: "conn3x_service",
+  description:
+    "Whether a service runs, and whether it starts at boot, with the host's systemd, OpenRC or SysV init. A unit of `Type=oneshot` that has run and succeeded counts as running.",
   example: `step "nginx" {
   service {
     name    = "nginx"
@@ -29,33 +46,49 @@ export const serviceKind: StepKind<ServiceFacts> = {
     enabled = true
   }
 }`,
-  schema: serviceSchema,
-  id: { from: ["name"], of: (object) => String(object.name) },
-  imported: importName,
-  check: checkSettings,
-  facts: serviceFacts,
-  observe: observeService,
-  isThere: ({ exists }) => exists,
-  keepsUnlessAsked: true,
-  plan: planService,
-  planCheck: (want, found, around) => [
-    ...checkServicePlan(want, found),
-    ...(found.state === "present" ? findSshLockout(want, found.facts, around) : []),
-  ],
-  takesAway: ({ name, running }) => (running === false ? [runningService(String(name))] : []),
-  gone: stoppedService,
-  closer: unitsToEnable,
-  operate: operateService,
-  starts: startsService,
-  remove: removeService,
-};
+  settings: serviceSettings,
+  validate: validateState,
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    removes: ({ settings: { name, running } }) => (running === false ? [runningService(name)] : []),
+  },
+  read: {
+    query: serviceFacts,
+    followUp: unitsToEnable,
+    isPresent: ({ facts }) => facts.exists,
+    values: ({ settings, facts }) => observeService(facts, settings),
+    onFailure({ settings, failure, phase }) {
+      if (phase !== "apply") return [];
+      const detail = `${settings.name} ${failure.state === "absent" ? "cannot be seen" : failure.why}.`;
+      return [
+        {
+          do: "refuse",
+          code: "service-management-unavailable",
+          summary: "Cannot manage the service",
+          detail,
+        },
+      ];
+    },
+  },
+  preconditions: ({ planned, facts }) => checkService(planned, facts),
+  plan: {
+    modify({ diff }) {
+      // Masking removes the links that start a service at boot, and unmasking does not restore them.
+      if (diff.hasChange("masked") && diff.config("enabled") === null) diff.setNewComputed("enabled");
+    },
+    check: ({ planned, facts, context }) => findSshLockout(planned, facts, context),
+  },
+  apply: ({ desired, facts, prior }) => changeService(desired, facts, prior),
+  delete: ({ prior, facts }) =>
+    facts.exists ? changeService({ name: prior.name, ...stoppedState }, facts) : [],
+  removal: { keepsByDefault: true, asSettings: () => stoppedState },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  execution: {
+    started: ({ settings, before, after, prior }) => startsService(settings, before, after, prior),
+  },
+});
 
-/** Masking takes the links away that start a service with its host, and unmasking does not bring them back. */
-function planService(diff: ResourceDiff): void {
-  if (diff.hasChange("masked") && diff.config("enabled") === null) diff.setNewComputed("enabled");
-}
-
-function checkSettings(config: PlainObject): readonly Diagnostic[] {
+function validateState({ config }: ValidateRequest<ServiceSettings>): Problems {
   if (config.masked === true && (config.running === true || config.enabled === true)) {
     return [
       errorDiagnostic(

@@ -78,7 +78,7 @@ triggers=$(systemctl show -p TriggeredBy -- ${service})
 for s in \${triggers#*=}; do
   case $s in *.socket) ;; *) continue ;; esac
   ${outlived}
-  if c3x_outlived "$s"; then set -- "$@" "$s"; fi
+  if c3x_runs_with_old_files "$s"; then set -- "$@" "$s"; fi
 done
 set -- "$@" ${service}`;
 

@@ -5,15 +5,10 @@
 import { raw, script } from "../../../host/shell/script.ts";
 import type { InitSystem } from "./init-system.ts";
 import { stillRuns } from "./stays-up.ts";
+import sysvLibrary from "./sysv.sh";
 import { parseWords } from "./words.ts";
 
-const enable = raw(`c3x_boot() {
-  if command -v update-rc.d >/dev/null 2>&1; then
-    case $2 in on) update-rc.d "$1" defaults && update-rc.d "$1" enable ;; *) update-rc.d "$1" disable ;; esac
-  elif command -v chkconfig >/dev/null 2>&1; then chkconfig "$1" "$2"
-  else echo 'the host has neither update-rc.d nor chkconfig' >&2; return 1
-  fi
-}`);
+const enable = raw(sysvLibrary);
 
 /** The failure of a script that does not know `status` says nothing of the service. */
 const staysUp = (unit: string) =>
@@ -51,7 +46,7 @@ fi
 /etc/init.d/${unit} reload || exit
 ${staysUp(unit)}`,
   enable: (unit) => script`${enable}
-c3x_boot ${unit} on`,
+c3x_start_at_boot ${unit} on`,
   disable: (unit) => script`${enable}
-c3x_boot ${unit} off`,
+c3x_start_at_boot ${unit} off`,
 };

@@ -5,6 +5,7 @@
  * and a file that goes before the one that was read.
  */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
+import unitFilesLibrary from "./unit-files.sh";
 
 /** Where unit files and what generators make units of are written, without what the manager writes there itself. */
 const sources = [
@@ -45,18 +46,5 @@ else changed='=yes'
 fi
 case $changed in *=yes* | *=not-found*) systemctl daemon-reload ;; esac`;
 
-/**
- * `c3x_outlived UNIT` succeeds where the unit is active and any of its files, or of the directories of its drop-ins,
- * changed after it was activated. A time without fractions, as before version 247, counts from its beginning.
- */
-export const outlived: Script = raw(`c3x_outlived() {
-  case $(systemctl show -p ActiveState -- "$1") in *=active) ;; *) return 1 ;; esac
-  since=$(TZ=UTC systemctl show --timestamp=us -p ActiveEnterTimestamp -- "$1" 2>/dev/null) ||
-    since=$(TZ=UTC systemctl show -p ActiveEnterTimestamp -- "$1")
-  of=$(systemctl show -p FragmentPath -p DropInPaths -- "$1")
-  for f in $(printf '%s\\n' "$of" | sed 's/^[A-Za-z]*=//') /etc/systemd/system/"$1".d /run/systemd/system/"$1".d; do
-    [ -e "$f" ] || continue
-    [ -z "$(find -L "$f" -newerct "\${since#*=}" 2>/dev/null)" ] || return 0
-  done
-  return 1
-}`);
+/** Defines `c3x_runs_with_old_files`. */
+export const outlived: Script = raw(unitFilesLibrary);

@@ -8,22 +8,40 @@
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type Script, script } from "../../../host/shell/script.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { type ActionKind, type HostLook, hostLook, type Start } from "../../framework/kind.ts";
+import { oneOf } from "../../../values/schema/schema.ts";
+import { defineAction } from "../../framework/define-action.ts";
+import { type HostLook, hostLook, type Start } from "../../framework/kind.ts";
 import type { Operation, ScriptOperation } from "../../framework/operation.ts";
 import type { Found } from "../../framework/reading.ts";
+import type { ValidateRequest } from "../../framework/step-definition.ts";
 import { runningService } from "../../framework/systemd-units.ts";
-import { runAgainOnTriggers } from "../../framework/triggers.ts";
+import { actionTriggers, runAgainOnTriggers } from "../../framework/triggers.ts";
+import type { Settings } from "../../framework/typed-settings.ts";
 import { serviceFacts } from "../service/facts.ts";
 import type { InitSystem, ServiceFacts } from "../service/init-system.ts";
 import { initSystems, withInitSystem } from "../service/init-systems.ts";
+import { serviceName } from "../service/name.ts";
 import { noSuchService } from "../service/operate.ts";
-import { serviceActionSchema } from "./schema.ts";
 
-export const serviceActionKind: ActionKind = {
-  role: "action",
+type ActionSettings = typeof actionSettings;
+
+const actionSettings = {
+  name: { ...serviceName("Changing it alone runs nothing."), hostEffect: false },
+  action: oneOf(["restart", "reload"], {
+    required: true,
+    hostEffect: false,
+    describe:
+      "`restart` or `reload`. `reload` does nothing for a service that is not running, because it reads its configuration when it starts, and for one that the same run has restarted if nothing else was done on the host since. With systemd, if a step of the same run has just started the service and nothing else was done on the host since, both only check that it stays up. A service that the host does not have is an error. A socket is restarted together with its service if that runs, and a service with its sockets if their files changed. Changing this setting alone runs nothing.",
+  }),
+  triggers: actionTriggers,
+};
+
+type Action = Settings<ActionSettings>;
+
+export const serviceActionKind = defineAction({
   name: "service",
-  type: "conn3x_service_action",
+  description:
+    "Restarts or reloads a service when it is created, and again whenever `triggers` change. Handlers of circuits compile to it. It fails if systemd reports within a second that the service failed. Nothing is read from the host, but for a plan that reloads: it warns of a service that knows no reload. Removing it does nothing there.",
   example: `step "config" {
   file {
     path    = "/etc/nginx/nginx.conf"
@@ -38,21 +56,19 @@ handler "reload" {
     action = "reload"
   }
 }`,
-  schema: serviceActionSchema,
-  id: { from: ["name"], of: (object) => String(object.name) },
-  title: ({ name, action }) => `${name} ${action === "reload" ? "reload" : "restart"}`,
-  plan: (diff, localFiles) => runAgainOnTriggers({ diff: diff as never, localFiles, localTree: undefined }),
-  renewal: ({ name, action }) => ({
-    what: runningService(String(name)),
-    wholly: action !== "reload",
-  }),
-  planCheck: checkReload,
-  run: runAction,
-  runInParts,
-};
+  settings: actionSettings,
+  id: { from: ["name"], format: ({ settings }) => settings.name },
+  plan: { modify: runAgainOnTriggers, check: checkReload },
+  run: ({ settings, started }) => runAction(settings, started),
+  runInParts: ({ settings, started }) => runInParts(settings, started),
+  restarts: ({ settings: { name, action } }) => ({ what: runningService(name), wholly: action !== "reload" }),
+  display: {
+    title: ({ settings: { name, action } }) => `${name} ${action === "reload" ? "reload" : "restart"}`,
+  },
+});
 
 /** A restart is possible of whatever there is. What is not running is not reloaded, and is no trouble. */
-function checkReload({ name, action }: PlainObject): HostLook | undefined {
+function checkReload({ config: { name, action } }: ValidateRequest<ActionSettings>): HostLook | undefined {
   if (action !== "reload" || typeof name !== "string") return undefined;
   const about = "conn3x_service";
   const means = (found: Found<ServiceFacts>): readonly Diagnostic[] => {
@@ -77,38 +93,36 @@ const cannotReload = (name: string): Diagnostic =>
     { attribute: at("action") },
   );
 
-const verbOf = ({ action }: PlainObject) => (action === "reload" ? "reload" : "restart");
-
 const nothing = () => script`:`;
 
-const wholeAction = (init: InitSystem, want: PlainObject, fresh: Start | undefined) =>
-  (fresh ? init.settle : undefined) ?? init[verbOf(want)];
+const wholeAction = (init: InitSystem, settings: Action, fresh: Start | undefined) =>
+  (fresh ? init.settle : undefined) ?? init[settings.action];
 
-function runAction(want: PlainObject, fresh?: Start): readonly Operation[] {
-  if (fresh?.isComplete) return [{ ...operation(want, (init) => init.stillRuns ?? nothing), own: false }];
-  return [operation(want, (init) => wholeAction(init, want, fresh))];
+function runAction(settings: Action, fresh?: Start): readonly Operation[] {
+  if (fresh?.isComplete) return [{ ...operation(settings, (init) => init.stillRuns ?? nothing), own: false }];
+  return [operation(settings, (init) => wholeAction(init, settings, fresh))];
 }
 
 /** Not a reload: whether there is anything to watch after that is only known on the host. */
-function runInParts(want: PlainObject, fresh: Start | undefined) {
-  if (verbOf(want) === "reload" || fresh?.isComplete) return undefined;
+function runInParts(settings: Action, fresh: Start | undefined) {
+  if (settings.action === "reload" || fresh?.isComplete) return undefined;
   const verb = fresh ? "settle" : "restart";
   return {
-    run: [operation(want, (init) => init.inParts?.[verb] ?? wholeAction(init, want, fresh))],
-    watch: [operation(want, (init) => init.inParts?.watch ?? nothing)],
+    run: [operation(settings, (init) => init.inParts?.[verb] ?? wholeAction(init, settings, fresh))],
+    watch: [operation(settings, (init) => init.inParts?.watch ?? nothing)],
   };
 }
 
 /** The init system is found out by the script itself: an action asks nothing before it acts. */
 function operation(
-  want: PlainObject,
+  settings: Action,
   scriptOf: (init: InitSystem) => (unit: string) => Script,
 ): ScriptOperation {
-  const unit = String(want.name);
+  const unit = settings.name;
   return {
     do: "script",
     script: withInitSystem(Object.fromEntries(initSystems.map((init) => [init.name, scriptOf(init)(unit)]))),
-    purpose: `${verbOf(want)} the service ${unit}`,
+    purpose: `${settings.action} the service ${unit}`,
     own: true,
     work: `service ${unit}`,
     advice: `On the host, look at \`systemctl status ${unit}\` and \`journalctl -u ${unit}\`; without systemd, at its own log.`,

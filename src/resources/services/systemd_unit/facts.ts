@@ -2,7 +2,6 @@
  * @module Unit files in `/etc/systemd/system`, and the state of their units from one `systemctl show`.
  */
 import { script, tidy } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { FactQuery } from "../../framework/reading.ts";
 import { textFacts } from "../../framework/text/read.ts";
 import type { TextFile } from "../../framework/text/text-file.ts";
@@ -28,8 +27,8 @@ export const loadableName = (unit: string): string => unit.replace(/@(?=\.\w+$)/
 
 const namesOf = (subjects: readonly UnitSubject[]) => subjects.map(([unit]) => loadableName(unit));
 
-export const unitFacts = (subject: (object: PlainObject) => UnitSubject): FactQuery<UnitFacts, UnitSubject> =>
-  textFacts<UnitFacts, UnitSubject, ServiceFacts | undefined>({
+export const unitFacts = <O>(subject: (settings: O) => UnitSubject): FactQuery<UnitFacts, UnitSubject, O> =>
+  textFacts<UnitFacts, UnitSubject, ServiceFacts | undefined, O>({
     subject,
     files: ([, ...names]) => names.map((name) => [`${unitDirectory}/${name}`, true]),
     also: {

@@ -1,56 +1,45 @@
 /**
  * @module Settings of `conn3x_systemd_unit`.
  */
-import { bool, type ResourceSchema, string } from "../../../values/schema/schema.ts";
+import { bool, string } from "../../../values/schema/schema.ts";
 import { matching } from "../../framework/checks.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
-import { wholeFile } from "../../framework/system/config-files.ts";
-import { unitDirectory } from "./facts.ts";
+import { onRemove } from "../../framework/settings.ts";
 
-export const systemdUnitSchema: ResourceSchema = {
-  ...hostResource(
-    "A unit file or a drop-in in `/etc/systemd/system`. systemd verifies it before it is written, and reads it afterwards. To restart a running unit when its file changes, `notify` a handler. Removing a unit stops and disables it, unless a package provides it too; removing a drop-in does not.",
-    {
-      name: string({
-        required: true,
-        identity: true,
-        describe:
-          "Name of the unit with its type: `web.service`, `web.socket`, or a template such as `worker@.service`.",
-        check: matching(
-          /^[\w:\\][\w:.\\-]*(?:@[\w:.\\-]*)?\.(?:service|socket|timer|path|mount|automount|swap|slice|target)$/,
-          'the name of a unit with its type, such as "web.service"',
-        ),
-      }),
-      drop_in: string({
-        optional: true,
-        identity: true,
-        describe:
-          "Name of a drop-in, without `.conf`: `content` then adds to the unit instead of being all of it.",
-        check: matching(/^\w[\w.-]*(?<!\.conf)$/, 'a name without ".conf", such as "override"'),
-      }),
-      content: string({
-        required: true,
-        observed: true,
-        describe:
-          "Text of the file. Every user of the host can read it: keep secrets in an `EnvironmentFile`.",
-        check: (content) =>
-          /^\s*\[.+\]/m.test(content) ? undefined : "must have a section such as [Service]",
-      }),
-      enabled: bool({
-        optional: true,
-        observed: true,
-        describe: "Whether the unit starts at boot. Unset: left as it is.",
-      }),
-      running: bool({
-        optional: true,
-        observed: true,
-        describe: "Whether the unit runs. Unset: left as it is.",
-      }),
-      on_remove: onRemove,
-    },
-  ),
-  paths: [
-    { pattern: `${unitDirectory}/{name}`, unless: "drop_in", occupies: wholeFile },
-    { pattern: `${unitDirectory}/{name}.d/{drop_in}.conf`, occupies: wholeFile },
-  ],
+export type UnitSettings = typeof unitSettings;
+
+export const unitSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe:
+      "Name of the unit with its type: `web.service`, `web.socket`, or a template such as `worker@.service`.",
+    check: matching(
+      /^[\w:\\][\w:.\\-]*(?:@[\w:.\\-]*)?\.(?:service|socket|timer|path|mount|automount|swap|slice|target)$/,
+      'the name of a unit with its type, such as "web.service"',
+    ),
+  }),
+  drop_in: string({
+    optional: true,
+    identity: true,
+    describe:
+      "Name of a drop-in, without `.conf`: `content` then adds to the unit instead of being all of it.",
+    check: matching(/^\w[\w.-]*(?<!\.conf)$/, 'a name without ".conf", such as "override"'),
+  }),
+  content: string({
+    required: true,
+    observed: true,
+    describe: "Text of the file. Every user of the host can read it: keep secrets in an `EnvironmentFile`.",
+    check: (content) => (/^\s*\[.+\]/m.test(content) ? undefined : "must have a section such as [Service]"),
+  }),
+  enabled: bool({
+    optional: true,
+    observed: true,
+    describe: "Whether the unit starts at boot. Unset: left as it is.",
+  }),
+  running: bool({
+    optional: true,
+    observed: true,
+    describe: "Whether the unit runs. Unset: left as it is.",
+  }),
+  on_remove: onRemove,
 };

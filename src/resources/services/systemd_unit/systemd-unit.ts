@@ -9,19 +9,21 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { PlanContext, StepKind } from "../../framework/kind.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import type { PlanContext } from "../../framework/kind.ts";
 import { obstacle, warningAt } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { converging, quickScript, slowScript } from "../../framework/system/converge.ts";
+import type { ApplyRequest, Problems, ValidateRequest } from "../../framework/step-definition.ts";
+import { wholeFile } from "../../framework/system/config-files.ts";
+import { quickScript, slowScript } from "../../framework/system/converge.ts";
 import { textOf, withheldText } from "../../framework/text/text-file.ts";
 import { removeText } from "../../framework/text/write.ts";
+import { ignored, type Planned, type Stored } from "../../framework/typed-settings.ts";
 import { observeService } from "../service/facts.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
 import { findSshLockout } from "../service/lockout.ts";
-import { checkServicePlan, operateService, startsService } from "../service/operate.ts";
-import { isTemplate, type UnitFacts, type UnitSubject, unitDirectory, unitFacts } from "./facts.ts";
+import { changeService, checkService, startsService } from "../service/operate.ts";
+import { isTemplate, type UnitFacts, unitDirectory, unitFacts } from "./facts.ts";
 import {
   reloadIfStale,
   reloadUnits,
@@ -30,16 +32,16 @@ import {
   verifyUnit,
   writeUnitFile,
 } from "./operations.ts";
-import { systemdUnitSchema } from "./schema.ts";
+import { type UnitSettings, unitSettings } from "./schema.ts";
 
 /** Relative to the unit directory. */
-const fileName = ({ name, drop_in }: PlainObject): string =>
-  typeof drop_in === "string" ? `${String(name)}.d/${drop_in}.conf` : String(name);
+const fileName = ({ name, drop_in }: Pick<Planned<UnitSettings>, "name" | "drop_in">): string =>
+  typeof drop_in === "string" ? `${name}.d/${drop_in}.conf` : name;
 
-export const systemdUnitKind: StepKind<UnitFacts, UnitSubject> = {
-  role: "step",
+export const systemdUnitKind = defineStep({
   name: "systemd_unit",
-  type: "conn3x_systemd_unit",
+  description:
+    "A unit file or a drop-in in `/etc/systemd/system`. systemd verifies it before it is written, and reads it afterwards. To restart a running unit when its file changes, `notify` a handler. Removing a unit stops and disables it, unless a package provides it too; removing a drop-in does not.",
   example: `step "limits" {
   systemd_unit {
     name    = "cron.service"
@@ -59,49 +61,66 @@ handler "restart" {
     action = "restart"
   }
 }`,
-  id: { from: ["name", "drop_in"], of: fileName },
-  importForm: "NAME or NAME.d/DROP_IN.conf",
-  imported(identity) {
-    const [, name = "", drop_in] = /^\/(.*?)(?:\.d\/(.*)\.conf)?$/.exec(identity) ?? [];
-    return { name, ...(drop_in && { drop_in }) };
-  },
-  check,
-  facts: unitFacts((object) => [String(object.name), fileName(object)]),
-  isOurs: ({ files: [file] }) => file?.content !== undefined,
-  observe({ files: [file], unit }, object) {
-    const service = unit === undefined ? object : observeService(unit, object);
-    const ifManaged = (name: string) => (object[name] === null ? null : service[name]!);
-    return {
-      ...object,
-      content: withheldText(file!, object.content) ?? textOf(file!),
-      enabled: ifManaged("enabled"),
-      running: ifManaged("running"),
-    };
-  },
-  starts: (want, before, after, prior) =>
-    before.state === "present" && before.facts.unit && after.unit
-      ? startsService(want, { state: "present", facts: before.facts.unit }, after.unit, prior)
-      : undefined,
-  exclusive: (object) => `${unitDirectory}/${fileName(object)}`,
-  ...converging({
-    noun: "unit",
-    schema: systemdUnitSchema,
-    obstacle: findObstacle,
-    warnings: (want, facts, around) => [
-      ...warnings(want, facts, around),
-      ...(facts.unit ? findSshLockout(want, facts.unit, around) : []),
+  settings: unitSettings,
+  validate: validateUnit,
+  occupies: {
+    id: { from: ["name", "drop_in"], format: ({ settings }) => fileName(settings) },
+    paths: [
+      { pattern: `${unitDirectory}/{name}`, unless: "drop_in", occupies: wholeFile },
+      { pattern: `${unitDirectory}/{name}.d/{drop_in}.conf`, occupies: wholeFile },
     ],
-    effects,
-    operate,
-    remove,
-  }),
-};
+    lock: ({ settings }) => `${unitDirectory}/${fileName(settings)}`,
+  },
+  read: {
+    query: unitFacts((settings: Planned<UnitSettings>) => [settings.name, fileName(settings)]),
+    exists: ({ facts }) => facts.files[0]?.content !== undefined,
+    values({
+      settings,
+      facts: {
+        files: [file],
+        unit,
+      },
+    }) {
+      const { enabled, running } = unit === undefined ? settings : observeService(unit, settings);
+      return {
+        content: withheldText(file!, settings.content) ?? textOf(file!),
+        enabled: settings.enabled === null ? null : enabled,
+        running: settings.running === null ? null : running,
+      };
+    },
+    onFailure: reportReadFailure("unit"),
+  },
+  preconditions: ({ known, facts }) => known && checkUnit(known, facts),
+  plan: {
+    check: ({ known, facts, context }) =>
+      known && [
+        ...warnOfUnknownUnit(known, facts, context),
+        ...(facts.unit ? findSshLockout(serviceState(known), facts.unit, context) : []),
+      ],
+    sideEffects: ({ known, facts }) => known && { text: describeOverride(known, facts) },
+  },
+  apply: installUnit,
+  delete: ({ prior, facts }) => removeUnit(prior, facts),
+  import: {
+    format: "NAME or NAME.d/DROP_IN.conf",
+    parse({ id }) {
+      const [, name = "", dropIn] = /^\/(.*?)(?:\.d\/(.*)\.conf)?$/.exec(id) ?? [];
+      return { name, drop_in: dropIn || undefined };
+    },
+  },
+  execution: {
+    started: ({ settings, before, after, prior }) =>
+      before.unit && after.unit && startsService(serviceState(settings), before.unit, after.unit, prior),
+  },
+});
 
 /** The settings of the `[Install]` section, which decide what enabling does. */
 const installation = (content: string): string =>
   (content.match(/^[ \t]*(?:WantedBy|RequiredBy|UpheldBy|Alias)[ \t]*=.*/gm) ?? []).join("\n");
 
-function check({ name, drop_in, content, enabled, running }: PlainObject): readonly Diagnostic[] {
+function validateUnit({
+  config: { name, drop_in, content, enabled, running },
+}: ValidateRequest<UnitSettings>): Problems {
   if (
     typeof name === "string" &&
     isTemplate(name) &&
@@ -117,62 +136,68 @@ function check({ name, drop_in, content, enabled, running }: PlainObject): reado
   return [obstacle("enabled", "unit-enable-unsupported", "Unit cannot be enabled", detail)];
 }
 
-/** The arguments for `service`: the unit as it is once its file has been written. */
-const asService = (want: PlainObject, unit: ServiceFacts) =>
-  [
-    { ...want, masked: null },
-    { state: "present", facts: want.drop_in === null ? { ...unit, exists: true, canEnable: true } : unit },
-  ] as const;
+/** The settings of a unit, apart from its content. */
+type Unit = Omit<Stored<UnitSettings>, "content">;
 
-function findObstacle(want: PlainObject, facts: UnitFacts): Diagnostic | undefined {
-  return unitObstacle(String(want.name), facts) ?? checkServicePlan(...asService(want, facts.unit!))[0];
+const serviceState = ({ name, running, enabled }: Unit) => ({ name, running, enabled, masked: null });
+
+/** Returns the facts of the unit as they will be once its file is written. */
+const onceWritten = ({ drop_in }: Unit, unit: ServiceFacts): ServiceFacts =>
+  drop_in === null ? { ...unit, exists: true, canEnable: true } : unit;
+
+function checkUnit(settings: Unit, facts: UnitFacts): Problems {
+  const error = unitObstacle(settings.name, facts);
+  return error ? [error] : checkService(serviceState(settings), onceWritten(settings, facts.unit!));
 }
 
-function warnings(
-  { name, drop_in }: PlainObject,
+function warnOfUnknownUnit(
+  { name, drop_in }: Unit,
   { unit }: UnitFacts,
-  around?: PlanContext,
+  context?: PlanContext,
 ): readonly Diagnostic[] {
   if (drop_in === null || unit?.similar === undefined) return [];
   // No typing error if the run installs a package of that name.
-  if (around?.provided?.("conn3x_package").has(String(name).replace(/\.\w+$/, ""))) return [];
+  if (context?.provided?.("conn3x_package").has(name.replace(/\.\w+$/, ""))) return [];
   return [
     warningAt(
       "name",
       "drop-in-unit-not-found",
       "Drop-in for an unknown unit",
-      `The host has no ${String(name)} yet. Did you mean "${unit.similar}"?`,
+      `The host has no ${name} yet. Did you mean "${unit.similar}"?`,
     ),
   ];
 }
 
-function effects({ drop_in }: PlainObject, { unit, files: [file] }: UnitFacts): readonly string[] {
+function describeOverride({ drop_in }: Unit, { unit, files: [file] }: UnitFacts): readonly string[] {
   const overrides = drop_in === null && unit?.exists === true && file?.content === undefined;
   return overrides ? ["overrides the unit of this name that the host has"] : [];
 }
 
-function operate(
-  want: PlainObject,
-  { files: [file], unit }: UnitFacts,
-  prior?: PlainObject,
-): readonly Operation[] {
-  const name = String(want.name);
-  const content = setting(want, "content") ?? textOf(file!);
-  const write = writeUnitFile(fileName(want), file!, content);
+function installUnit({
+  desired,
+  facts: {
+    files: [file],
+    unit,
+  },
+  prior,
+}: ApplyRequest<UnitSettings, UnitFacts>): readonly Operation[] {
+  const { name } = desired;
+  const content = desired.content === ignored ? textOf(file!) : desired.content;
+  const write = writeUnitFile(fileName(desired), file!, content);
   const operations: Operation[] = [];
   if (write.length > 0)
-    operations.push(verifyUnit(name, { [fileName(want)]: content }), ...write, reloadUnits);
+    operations.push(verifyUnit(name, { [fileName(desired)]: content }), ...write, reloadUnits);
   else if (prior !== undefined) operations.push(reloadIfStale(name));
-  const staysEnabled = want.drop_in === null && unit!.enabled && want.enabled !== false;
+  const staysEnabled = desired.drop_in === null && unit!.enabled && desired.enabled !== false;
   if (staysEnabled && installation(content) !== installation(textOf(file!)))
     operations.push(slowScript(`enable ${name} again`, script`systemctl reenable -- ${name}`));
-  return [...operations, ...operateService(...asService(want, unit!), prior)];
+  return [...operations, ...changeService(serviceState(desired), onceWritten(desired, unit!), prior)];
 }
 
-function remove(prior: PlainObject, { files: [file] }: UnitFacts): readonly Operation[] {
+function removeUnit(prior: Unit, { files: [file] }: UnitFacts): readonly Operation[] {
   if (file?.content === undefined) return [];
-  if (prior.drop_in === null) return [removeUnits([String(prior.name)])];
-  const directory = `${unitDirectory}/${String(prior.name)}.d`;
+  if (prior.drop_in === null) return [removeUnits([prior.name])];
+  const directory = `${unitDirectory}/${prior.name}.d`;
   return [
     ...removeText(file, { path: `${unitDirectory}/${fileName(prior)}`, follow: false }),
     quickScript(`remove ${directory} if it is empty`, script`rmdir -- ${directory} 2>/dev/null || :`),

@@ -2,15 +2,12 @@
  * @module Settings of `conn3x_timer`.
  */
 
-import { bool, type ResourceSchema, string, stringMap } from "../../../values/schema/schema.ts";
+import { bool, string, stringMap } from "../../../values/schema/schema.ts";
 import { allOf, matching } from "../../framework/checks.ts";
 import { anyPath } from "../../framework/paths/checks.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
-import { wholeFile } from "../../framework/system/config-files.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { accountName, environmentVariables } from "../../framework/system/settings.ts";
 import { renderedText } from "../../framework/text/rendered.ts";
-import { unitDirectory } from "../systemd_unit/facts.ts";
-import { timerRendering } from "./units.ts";
 
 /** systemd.time(7), "Parsing Time Spans". */
 const timeSpan = (describe: string) =>
@@ -25,89 +22,95 @@ const timeSpan = (describe: string) =>
 
 const unitValue = matching(/^.+(?<!\\)$/, "one line that does not end with a backslash");
 
-export const timerSchema: ResourceSchema = {
-  ...hostResource(
-    "A command that systemd runs on a schedule: `NAME.timer` and `NAME.service`. Runs never overlap, and their output is in `journalctl -u NAME`. Further settings of either unit go into a drop-in of `systemd_unit`.",
-    {
-      name: string({
-        required: true,
-        identity: true,
-        describe: "Name of both units, without a type.",
-        check: matching(
-          /^\w[\w.-]*(?<!\.timer|\.service)$/,
-          'a name without ".timer" or ".service", such as "backup"',
-        ),
-      }),
-      command: string({
-        required: true,
-        describe:
-          "A script for `/bin/sh`, which gets it as it is written: `%`, `$` and quotes need no escaping for systemd.",
-        check: matching(/\S/, "a command"),
-      }),
-      on_calendar: string({
-        optional: true,
-        describe: "When it runs, as in systemd.time(7): `daily`, `Mon..Fri 02:30`, `*:0/15`.",
-        check: matching(
-          /^(?!(?:\S+ +){4}\S)[\w*][\w *:,./~+-]*$/,
-          'a calendar event of systemd such as "daily" or "Mon..Fri 02:30"',
-        ),
-      }),
-      interval: timeSpan(
-        "Time between the starts of two runs, and before the first: `15min`. systemd counts the time before the first anew whenever it reloads its units: for long intervals use `on_calendar`.",
-      ),
-      on_boot: timeSpan(
-        "Time after a boot at which it runs. If that has passed when the timer starts, it runs at once.",
-      ),
-      randomized_delay: timeSpan(
-        "Each run is delayed by up to this time, which spreads the load of many hosts.",
-      ),
-      persistent: bool({
-        optional: true,
-        standard: false,
-        describe:
-          "Whether a run of `on_calendar` that was missed while the host was off is made up for. Default false.",
-      }),
-      user: string({
-        optional: true,
-        describe: "The user that it runs as. Default root.",
-        check: accountName,
-      }),
-      cwd: string({
-        optional: true,
-        describe:
-          "Its working directory. Below a directory such as `/tmp`, it must exist and belong to root or to `user`.",
-        check: allOf(
-          anyPath,
-          unitValue,
-          matching(/\S$/, "a path that does not end with white space, which systemd would drop"),
-        ),
-      }),
-      environment: stringMap({
-        optional: true,
-        describe: "Its variables, which every user of the host can read.",
-        check: environmentVariables,
-      }),
-      description: string({
-        optional: true,
-        describe: "What `systemctl` shows for it. Default: its name.",
-        check: unitValue,
-      }),
-      enabled: bool({
-        optional: true,
-        observed: true,
-        standard: true,
-        describe: "Whether the timer is active, now and after a boot. Default true.",
-      }),
-      rendered: {
-        ...renderedText(timerRendering.from.filter((name) => name !== "name")),
-        reveals: ["name"],
-        describe: "The text of both unit files on the host.",
-      },
-      on_remove: onRemove,
-    },
+/** The settings that the unit files are rendered from. */
+export const renderedSettings = [
+  "name",
+  "description",
+  "command",
+  "on_calendar",
+  "on_boot",
+  "interval",
+  "randomized_delay",
+  "persistent",
+  "user",
+  "cwd",
+  "environment",
+] as const;
+
+export type TimerSettings = typeof timerSettings;
+
+export const timerSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Name of both units, without a type.",
+    check: matching(
+      /^\w[\w.-]*(?<!\.timer|\.service)$/,
+      'a name without ".timer" or ".service", such as "backup"',
+    ),
+  }),
+  command: string({
+    required: true,
+    describe:
+      "A script for `/bin/sh`, which gets it as it is written: `%`, `$` and quotes need no escaping for systemd.",
+    check: matching(/\S/, "a command"),
+  }),
+  on_calendar: string({
+    optional: true,
+    describe: "When it runs, as in systemd.time(7): `daily`, `Mon..Fri 02:30`, `*:0/15`.",
+    check: matching(
+      /^(?!(?:\S+ +){4}\S)[\w*][\w *:,./~+-]*$/,
+      'a calendar event of systemd such as "daily" or "Mon..Fri 02:30"',
+    ),
+  }),
+  interval: timeSpan(
+    "Time between the starts of two runs, and before the first: `15min`. systemd counts the time before the first anew whenever it reloads its units: for long intervals use `on_calendar`.",
   ),
-  paths: ["timer", "service"].map((type) => ({
-    pattern: `${unitDirectory}/{name}.${type}`,
-    occupies: wholeFile,
-  })),
+  on_boot: timeSpan(
+    "Time after a boot at which it runs. If that has passed when the timer starts, it runs at once.",
+  ),
+  randomized_delay: timeSpan("Each run is delayed by up to this time, which spreads the load of many hosts."),
+  persistent: bool({
+    optional: true,
+    standard: false,
+    describe:
+      "Whether a run of `on_calendar` that was missed while the host was off is made up for. Default false.",
+  }),
+  user: string({
+    optional: true,
+    describe: "The user that it runs as. Default root.",
+    check: accountName,
+  }),
+  cwd: string({
+    optional: true,
+    describe:
+      "Its working directory. Below a directory such as `/tmp`, it must exist and belong to root or to `user`.",
+    check: allOf(
+      anyPath,
+      unitValue,
+      matching(/\S$/, "a path that does not end with white space, which systemd would drop"),
+    ),
+  }),
+  environment: stringMap({
+    optional: true,
+    describe: "Its variables, which every user of the host can read.",
+    check: environmentVariables,
+  }),
+  description: string({
+    optional: true,
+    describe: "What `systemctl` shows for it. Default: its name.",
+    check: unitValue,
+  }),
+  enabled: bool({
+    optional: true,
+    observed: true,
+    standard: true,
+    describe: "Whether the timer is active, now and after a boot. Default true.",
+  }),
+  rendered: {
+    ...renderedText(renderedSettings.filter((name) => name !== "name")),
+    reveals: ["name"],
+    describe: "The text of both unit files on the host.",
+  },
+  on_remove: onRemove,
 };

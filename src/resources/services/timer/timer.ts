@@ -11,20 +11,20 @@
  */
 
 import { raw, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { needsNamed } from "../../framework/accounts/settings.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
+import { driftedValues } from "../../framework/compare-settings.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { requireUnsquattedCwd } from "../../framework/paths/squatted-cwd.ts";
-import { converging, quickScript, slowScript } from "../../framework/system/converge.ts";
-import { observeViews, wantedOf } from "../../framework/system/observe.ts";
-import { planRendered } from "../../framework/text/rendered.ts";
+import type { ApplyRequest } from "../../framework/step-definition.ts";
+import { wholeFile } from "../../framework/system/config-files.ts";
+import { quickScript, slowScript } from "../../framework/system/converge.ts";
+import { planRenderedText } from "../../framework/text/rendered.ts";
 import { textOf } from "../../framework/text/text-file.ts";
+import type { Desired, Planned } from "../../framework/typed-settings.ts";
 import { requireUser } from "../shared/users.ts";
-import { type UnitFacts, type UnitSubject, unitFacts } from "../systemd_unit/facts.ts";
+import { type UnitFacts, unitDirectory, unitFacts } from "../systemd_unit/facts.ts";
 import {
   reloadIfStale,
   removeUnits,
@@ -32,13 +32,13 @@ import {
   verifyUnit,
   writeUnitFile,
 } from "../systemd_unit/operations.ts";
-import { timerSchema } from "./schema.ts";
-import { joinUnits, splitUnits, timerHeader, timerRendering, unitNames } from "./units.ts";
+import { renderedSettings, type TimerSettings, timerSettings } from "./schema.ts";
+import { joinUnits, renderUnits, splitUnits, timerHeader, unitNames } from "./units.ts";
 
-export const timerKind: StepKind<UnitFacts, UnitSubject> = {
-  role: "step",
+export const timerKind = defineStep({
   name: "timer",
-  type: "conn3x_timer",
+  description:
+    "A command that systemd runs on a schedule: `NAME.timer` and `NAME.service`. Runs never overlap, and their output is in `journalctl -u NAME`. Further settings of either unit go into a drop-in of `systemd_unit`.",
   example: `step "backup" {
   timer {
     name             = "backup"
@@ -48,9 +48,8 @@ export const timerKind: StepKind<UnitFacts, UnitSubject> = {
     command          = "tar -czf /var/backups/etc-$(date +%a).tar.gz /etc"
   }
 }`,
-  id: nameId,
-  imported: importName,
-  check: ({ on_calendar, interval, on_boot }) =>
+  settings: timerSettings,
+  validate: ({ config: { on_calendar, interval, on_boot } }) =>
     [on_calendar, interval, on_boot].every((one) => one === null)
       ? [
           obstacle(
@@ -61,43 +60,67 @@ export const timerKind: StepKind<UnitFacts, UnitSubject> = {
           ),
         ]
       : [],
-  plan: (diff) => planRendered(diff, timerRendering),
-  facts: unitFacts((object) => [unitNames(object)[0], ...unitNames(object)]),
-  isOurs: ({ files: [timer] }) => timer?.content !== undefined,
-  observe: ({ files: [timer, service], unit }, object) => ({
-    ...observeViews(timerSchema, object, { enabled: unit?.enabled }, { enabled: unit?.running }),
-    rendered: joinUnits(textOf(timer!), textOf(service!)),
-  }),
-  needs: (object) => needsNamed(object, "user", "user"),
-  ...converging({
-    noun: "timer",
-    schema: timerSchema,
-    obstacle: (want, facts) => unitObstacle(unitNames(want)[0], facts),
-    operate,
-    remove: (prior, { files }) =>
-      files.some(({ content }) => content) ? [removeUnits(unitNames(prior))] : [],
-  }),
-};
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    paths: ["timer", "service"].map((type) => ({
+      pattern: `${unitDirectory}/{name}.${type}`,
+      occupies: wholeFile,
+    })),
+  },
+  read: {
+    query: unitFacts((settings: Planned<TimerSettings>) => [unitNames(settings)[0], ...unitNames(settings)]),
+    exists: ({ facts }) => facts.files[0]?.content !== undefined,
+    values: ({
+      settings,
+      facts: {
+        files: [timer, service],
+        unit,
+      },
+    }) => ({
+      ...driftedValues(timerSettings, settings, { enabled: unit?.enabled }, { enabled: unit?.running }),
+      rendered: joinUnits(textOf(timer!), textOf(service!)),
+    }),
+    onFailure: reportReadFailure("timer"),
+  },
+  preconditions({ known, facts }) {
+    const error = known && unitObstacle(unitNames(known)[0], facts);
+    return error && [error];
+  },
+  plan: {
+    modify: ({ diff }) =>
+      planRenderedText(diff, { settings: timerSettings, from: renderedSettings, render: renderUnits }),
+    needs: ({ planned }) => needsNamed(planned, "user", "user"),
+  },
+  apply: installTimer,
+  delete: ({ prior, facts }) =>
+    facts.files.some(({ content }) => content) ? [removeUnits(unitNames(prior))] : [],
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+});
 
-function operate(want: PlainObject, { files, unit }: UnitFacts, prior?: PlainObject): readonly Operation[] {
-  const names = unitNames(want);
+function installTimer({
+  desired,
+  facts: { files, unit },
+  prior,
+  isIgnored,
+}: ApplyRequest<TimerSettings, UnitFacts>): readonly Operation[] {
+  const names = unitNames(desired);
   const [timer, service] = names;
-  const texts = typeof want.rendered === "string" ? splitUnits(want.rendered) : [];
+  const texts = desired.rendered !== null ? splitUnits(desired.rendered) : [];
   const writes = texts.flatMap((text, i) => writeUnitFile(names[i]!, files[i]!, text));
-  const [enabled, running] = [unit!.enabled, unit!.running].map(
-    (now) => wantedOf({ enabled: now }, want).enabled !== false,
+  const [enabled, running] = [unit!.enabled, unit!.running].map((now) =>
+    isIgnored("enabled") ? now : desired.enabled === true,
   );
   if (writes.length === 0 && unit!.enabled === enabled && unit!.running === running)
     return prior === undefined ? [] : [reloadIfStale(timer)];
   const checks = [
     ...(files[0]!.content === undefined ? [requireFreeName(service)] : []),
-    ...requireUser(setting(want, "user")),
+    ...requireUser(desired.user ?? undefined),
     verifyUnit(timer, { [timer]: texts[0] ?? "", [service]: texts[1] ?? "" }, true),
   ];
   const [install, run] = [enabled ? "enable" : "disable", running ? "restart" : "stop"];
   return [
     ...(writes.length === 0 ? [] : checks),
-    ...(enabled || running ? checkCwd(want) : []),
+    ...(enabled || running ? checkCwd(desired) : []),
     ...writes,
     slowScript(
       `${install} ${timer}`,
@@ -107,11 +130,11 @@ function operate(want: PlainObject, { files, unit }: UnitFacts, prior?: PlainObj
 }
 
 /** In a directory such as `/tmp`, the working directory must exist, and belong to root or to the timer's user. */
-function checkCwd(want: PlainObject): readonly Operation[] {
-  const cwd = setting(want, "cwd");
-  if (cwd === undefined) return [];
+function checkCwd(desired: Desired<TimerSettings>): readonly Operation[] {
+  const { cwd } = desired;
+  if (cwd === null) return [];
   return [
-    quickScript("check the timer's cwd", raw(requireUnsquattedCwd(cwd, setting(want, "user"))), {
+    quickScript("check the timer's cwd", raw(requireUnsquattedCwd(cwd, desired.user ?? undefined)), {
       advice: "Create the directory in an earlier step, preferably outside /tmp and /var/tmp.",
     }),
   ];

@@ -2,12 +2,12 @@
  * @module The two unit files of a timer, as one text: systemd.timer(5), systemd.service(5).
  */
 
-import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
-import type { Rendering } from "../../framework/text/rendered.ts";
+import type { Settings } from "../../framework/typed-settings.ts";
+import type { renderedSettings, TimerSettings } from "./schema.ts";
 
-export const unitNames = ({ name }: PlainObject) =>
-  [`${String(name)}.timer`, `${String(name)}.service`] as const;
+export const unitNames = ({ name }: { readonly name: string }) =>
+  [`${name}.timer`, `${name}.service`] as const;
 
 export const timerHeader = "# Managed by a timer step of Conn3x.";
 
@@ -21,15 +21,16 @@ export const splitUnits = (rendered: string): readonly string[] => rendered.spli
 const quoted = (text: string): string => JSON.stringify(text);
 
 /** Settings that are null are left out. A `%` would begin a specifier. */
-const section = (name: string, settings: readonly (readonly [string, Plain | undefined])[]): string =>
+const section = (name: string, settings: readonly (readonly [string, string | boolean | null])[]): string =>
   [
     `[${name}]\n`,
-    ...settings.flatMap(([key, value = null]) =>
+    ...settings.flatMap(([key, value]) =>
       value === null ? [] : `${key}=${String(value).replaceAll("%", "%%")}\n`,
     ),
   ].join("");
 
-function render(timer: PlainObject): string {
+/** Returns the text of both unit files. */
+export function renderUnits(timer: Pick<Settings<TimerSettings>, (typeof renderedSettings)[number]>): string {
   const head = `${timerHeader}\n${section("Unit", [["Description", timer.description ?? timer.name]])}`;
   const times = section("Timer", [
     ["OnCalendar", timer.on_calendar],
@@ -50,27 +51,10 @@ function render(timer: PlainObject): string {
     ...entriesOf(timer.environment).map(
       ([name, value]) => ["Environment", quoted(`${name}=${value}`)] as const,
     ),
-    ["ExecStart", `/bin/sh -c ${quoted(String(timer.command)).replaceAll("$", () => "$$")}`],
+    ["ExecStart", `/bin/sh -c ${quoted(timer.command).replaceAll("$", () => "$$")}`],
   ]);
   return joinUnits(
     [head, times, section("Install", [["WantedBy", "timers.target"]])].join("\n"),
     [head, service].join("\n"),
   );
 }
-
-export const timerRendering: Rendering = {
-  from: [
-    "name",
-    "description",
-    "command",
-    "on_calendar",
-    "on_boot",
-    "interval",
-    "randomized_delay",
-    "persistent",
-    "user",
-    "cwd",
-    "environment",
-  ],
-  render,
-};

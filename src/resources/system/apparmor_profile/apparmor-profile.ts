@@ -9,31 +9,31 @@
  * Reported in roddhjav/apparmor.d#677, konstruktoid/ansible-collection-hardening#77.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
 import { lines, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
+import { driftedValues } from "../../framework/compare-settings.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { lastingIfMisspelled, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
-import { systemFile } from "../../framework/system/config-files.ts";
-import { converging, quickScript, slowScript } from "../../framework/system/converge.ts";
-import { isTheirs, observeViews, wantedOf } from "../../framework/system/observe.ts";
+import type { ApplyRequest, Problems, ReadRequest } from "../../framework/step-definition.ts";
+import { sharedFile, systemFile } from "../../framework/system/config-files.ts";
+import { quickScript, slowScript } from "../../framework/system/converge.ts";
 import { textOf, withheldText } from "../../framework/text/text-file.ts";
 import { removeText, writeText } from "../../framework/text/write.ts";
+import { type Desired, ignored, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
 import { type ApparmorFacts, apparmorFacts, linkDirectories, policyDirectory, securityfs } from "./facts.ts";
 import { declaredProfiles } from "./profiles.ts";
-import { apparmorProfileSchema } from "./schema.ts";
+import { type ProfileSettings, profileSettings } from "./schema.ts";
 
-const pathOf = ({ name }: PlainObject): string => `${policyDirectory}/${String(name)}`;
+type Named = { readonly name: string };
 
-export const apparmorProfileKind: StepKind<ApparmorFacts> = {
-  role: "step",
+const pathOf = ({ name }: Named): string => `${policyDirectory}/${name}`;
+
+export const apparmorProfileKind = defineStep({
   name: "apparmor_profile",
-  type: "conn3x_apparmor_profile",
+  description:
+    "A policy file of AppArmor and the mode of its profiles, now and after a boot. A program that ran unconfined is confined from its next start on.",
   example: `step "confine" {
   apparmor_profile {
     name    = "usr.local.bin.report"
@@ -46,32 +46,38 @@ export const apparmorProfileKind: StepKind<ApparmorFacts> = {
     EOT
   }
 }`,
-  id: nameId,
-  imported: importName,
-  facts: apparmorFacts,
-  isOurs: ({ file }) => file.content !== undefined,
-  observe: (facts, object) =>
-    observeViews(
-      apparmorProfileSchema,
-      object,
-      {
-        mode: facts.linked,
-        content:
-          object.content === null
-            ? undefined
-            : (withheldText(facts.file, object.content) ?? textOf(facts.file)),
-      },
-      ...(object.live === false ? [] : liveModes(facts)).map((mode) => ({ mode })),
-    ),
-  exclusive: pathOf,
-  ...converging({
-    noun: "AppArmor profile",
-    schema: apparmorProfileSchema,
-    obstacle: findObstacle,
-    operate,
-    remove,
-  }),
-};
+  settings: profileSettings,
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    paths: [{ pattern: `${policyDirectory}/{name}`, occupies: sharedFile }],
+    lock: ({ settings }) => pathOf(settings),
+  },
+  read: {
+    query: apparmorFacts,
+    exists: ({ facts }) => facts.file.content !== undefined,
+    values: readValues,
+    onFailure: reportReadFailure("AppArmor profile"),
+  },
+  preconditions: ({ known, facts, isIgnored }) => known && checkProfile(known, facts, isIgnored("mode")),
+  apply: configureProfile,
+  delete: ({ prior, facts }) => removeProfile(prior, facts),
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+});
+
+function readValues({
+  settings,
+  facts,
+}: ReadRequest<ProfileSettings, ApparmorFacts>): SomeValues<ProfileSettings> {
+  const content =
+    settings.content === null
+      ? undefined
+      : (withheldText(facts.file, settings.content) ?? textOf(facts.file));
+  // The kernel also has modes that cannot be configured, such as `kill`. They are reported as drift under their own names.
+  const live = (settings.live ? liveModes(facts) : []).map((mode) => ({
+    mode: mode as ApparmorFacts["linked"],
+  }));
+  return driftedValues(profileSettings, settings, { mode: facts.linked, content }, ...live);
+}
 
 /** Of each profile of the file. One that is loaded as `kill` or `unconfined` because it says so is in force. */
 const liveModes = ({ file, loaded }: ApparmorFacts): readonly string[] =>
@@ -80,59 +86,74 @@ const liveModes = ({ file, loaded }: ApparmorFacts): readonly string[] =>
     return live === mode && live !== "complain" ? "enforce" : live;
   });
 
-function findObstacle(want: PlainObject, facts: ApparmorFacts): Diagnostic | undefined {
-  if (!facts.hasParser) return missingProgram("name", "apparmor_parser", "apparmor");
-  if (want.content === null && facts.file.content === undefined) {
-    const hint = didYouMean(String(want.name), facts.names);
-    const detail = `The host has no ${pathOf(want)}.${hint} Set content to create it.`;
-    return lastingIfMisspelled(
-      hint !== "",
-      obstacle("name", "unknown-apparmor-profile", "No such AppArmor profile", detail),
-    );
+function checkProfile(
+  desired: Desired<ProfileSettings>,
+  facts: ApparmorFacts,
+  ignoresMode: boolean,
+): Problems {
+  if (!facts.hasParser) return [missingProgram("name", "apparmor_parser", "apparmor")];
+  if (desired.content === null && facts.file.content === undefined) {
+    const hint = didYouMean(desired.name, facts.names);
+    const detail = `The host has no ${pathOf(desired)}.${hint} Set content to create it.`;
+    return [
+      lastingIfMisspelled(
+        hint !== "",
+        obstacle("name", "unknown-apparmor-profile", "No such AppArmor profile", detail),
+      ),
+    ];
   }
-  if (facts.loaded === undefined && want.live !== false && want.mode !== "disabled")
-    return obstacle(
-      "name",
-      "apparmor-disabled",
-      "AppArmor is not enabled",
-      "The running kernel cannot load profiles. To write the files only, set live = false.",
-    );
-  const complains = declaredProfiles(setting(want, "content") ?? textOf(facts.file)).some(
+  if (facts.loaded === undefined && desired.live && desired.mode !== "disabled")
+    return [
+      obstacle(
+        "name",
+        "apparmor-disabled",
+        "AppArmor is not enabled",
+        "The running kernel cannot load profiles. To write the files only, set live = false.",
+      ),
+    ];
+  const complains = declaredProfiles(desired.content ?? textOf(facts.file)).some(
     ({ mode }) => mode === "complain",
   );
-  if (!complains || isTheirs(want, "mode") || (want.mode ?? "enforce") !== "enforce") return undefined;
-  return obstacle(
-    "mode",
-    "apparmor-profile-not-enforceable",
-    "Profile cannot be enforced",
-    'Its policy has the flag complain. Remove that, or set mode = "complain".',
-  );
+  if (!complains || ignoresMode || desired.mode !== "enforce") return undefined;
+  return [
+    obstacle(
+      "mode",
+      "apparmor-profile-not-enforceable",
+      "Profile cannot be enforced",
+      'Its policy has the flag complain. Remove that, or set mode = "complain".',
+    ),
+  ];
 }
 
-function operate(want: PlainObject, facts: ApparmorFacts, prior?: PlainObject): readonly Operation[] {
-  const mode = setting(wantedOf({ mode: facts.linked }, want), "mode") ?? "enforce";
-  const content = setting(want, "content");
+function configureProfile({
+  desired,
+  facts,
+  prior,
+  isIgnored,
+}: ApplyRequest<ProfileSettings, ApparmorFacts>): readonly Operation[] {
+  const mode = desired.mode === ignored || isIgnored("mode") ? facts.linked : desired.mode;
+  const content = desired.content ?? undefined;
   const file = {
-    ...systemFile(pathOf(want)),
+    ...systemFile(pathOf(desired)),
     validate: "apparmor_parser --skip-kernel-load --skip-cache <%s",
   };
   const stored = [
     ...(content === undefined ? [] : writeText(facts.file, content, file)),
-    ...(facts.linked === mode ? [] : [linkMode(want, mode)]),
+    ...(facts.linked === mode ? [] : [linkMode(desired, mode)]),
   ];
-  if (want.live === false || (isTheirs(want, "mode") && stored.length === 0)) return stored;
+  if (!desired.live || (isIgnored("mode") && stored.length === 0)) return stored;
   if (mode === "disabled") return [...stored, ...unload(facts)];
   // Every update loads: the kernel does not say which text it has, and an interrupted run may have written the file only.
   if (prior === undefined && stored.length === 0 && liveModes(facts).every((live) => live === mode))
     return [];
-  return [...stored, load(want), ...(content === undefined ? [] : unload(facts, content))];
+  return [...stored, load(desired), ...(content === undefined ? [] : unload(facts, content))];
 }
 
 /** The parser follows the links of the mode by itself. */
-const load = (object: PlainObject): Operation =>
+const load = (profile: Named): Operation =>
   slowScript(
-    `load ${pathOf(object)}`,
-    script`apparmor_parser --replace --skip-read-cache --write-cache ${pathOf(object)}`,
+    `load ${pathOf(profile)}`,
+    script`apparmor_parser --replace --skip-read-cache --write-cache ${pathOf(profile)}`,
   );
 
 /** Unloads the profiles of the file as it was found, but for those that the policy `kept` declares. */
@@ -145,21 +166,21 @@ function unload({ file, loaded }: ApparmorFacts, kept = ""): readonly Operation[
     );
 }
 
-function linkMode(object: PlainObject, mode: string): Operation {
+function linkMode(profile: Named, mode: string): Operation {
   const links = Object.entries(linkDirectories).map(([linked, name]) => {
     const directory = `${policyDirectory}/${name}`;
-    const link = `${directory}/${String(object.name)}`;
+    const link = `${directory}/${profile.name}`;
     return linked === mode
-      ? script`mkdir -p ${directory} && ln -sfn ${pathOf(object)} ${link} || exit`
+      ? script`mkdir -p ${directory} && ln -sfn ${pathOf(profile)} ${link} || exit`
       : script`rm -f ${link} || exit`;
   });
-  return quickScript(`set the mode of ${pathOf(object)}`, lines(links));
+  return quickScript(`set the mode of ${pathOf(profile)}`, lines(links));
 }
 
 /** The file of a package stays, and is enforced again. */
-function remove(prior: PlainObject, facts: ApparmorFacts): readonly Operation[] {
+function removeProfile(prior: Stored<ProfileSettings>, facts: ApparmorFacts): readonly Operation[] {
   const unlink = facts.linked === "enforce" ? [] : [linkMode(prior, "enforce")];
-  const isLive = prior.live !== false && facts.loaded !== undefined && facts.file.content !== undefined;
+  const isLive = prior.live && facts.loaded !== undefined && facts.file.content !== undefined;
   if (prior.content === null) return isLive ? [...unlink, load(prior)] : unlink;
   return [
     ...(isLive ? unload(facts) : []),

@@ -18,7 +18,7 @@ export const linkDirectories = { disabled: "disable", complain: "force-complain"
 export interface ApparmorFacts {
   readonly file: TextFile;
   /** The mode by the links. */
-  readonly linked: string;
+  readonly linked: "enforce" | keyof typeof linkDirectories;
   /** Modes of all loaded profiles; undefined where the kernel has no AppArmor. */
   readonly loaded: ReadonlyMap<string, string> | undefined;
   readonly hasParser: boolean;
@@ -30,8 +30,8 @@ const loadedIn = parsedOnce((sections: Sections) =>
   sections.has("loaded") ? loadedProfiles(sections.get("loaded")!) : undefined,
 );
 
-export const apparmorFacts = systemFacts<ApparmorFacts, string>({
-  subject: ({ name }) => String(name),
+export const apparmorFacts = systemFacts<ApparmorFacts, string, { readonly name: string }>({
+  subject: ({ name }) => name,
   files: (name) => [`${policyDirectory}/${name}`],
   ask: (names) => script`c3x_programs apparmor_parser
 if [ -e ${securityfs}/profiles ]; then c3x_section loaded; cat ${securityfs}/profiles || exit; fi
@@ -46,7 +46,7 @@ fi`,
   facts: ([file], sections, name) => ({
     file: file!,
     linked:
-      Object.entries(linkDirectories).find(([, directory]) => sections.has(`${directory}/${name}`))?.[0] ??
+      (["disabled", "complain"] as const).find((mode) => sections.has(`${linkDirectories[mode]}/${name}`)) ??
       "enforce",
     loaded: loadedIn(sections),
     hasParser: sections.hasProgram("apparmor_parser"),

@@ -1,42 +1,36 @@
 /**
  * @module Settings of `conn3x_apparmor_profile`.
  */
-import { bool, oneOf, type ResourceSchema, string } from "../../../values/schema/schema.ts";
+import { bool, oneOf, string } from "../../../values/schema/schema.ts";
 import { matching } from "../../framework/checks.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
-import { sharedFile } from "../../framework/system/config-files.ts";
-import { policyDirectory } from "./facts.ts";
+import { onRemove } from "../../framework/settings.ts";
 
-export const apparmorProfileSchema: ResourceSchema = {
-  ...hostResource(
-    "A policy file of AppArmor and the mode of its profiles, now and after a boot. A program that ran unconfined is confined from its next start on.",
-    {
-      name: string({
-        required: true,
-        identity: true,
-        describe: "Name of the file in `/etc/apparmor.d`: `usr.sbin.nginx`.",
-        check: matching(/^\w[\w.+-]*$/, 'a file name such as "usr.sbin.nginx"'),
-      }),
-      content: string({
-        optional: true,
-        observed: true,
-        describe:
-          "The policy, which `apparmor_parser` must accept before it is written. Unset: the file must exist, and is never changed or removed.",
-      }),
-      mode: oneOf(["enforce", "complain", "disabled"], {
-        optional: true,
-        observed: true,
-        standard: "enforce",
-        describe: "`enforce` (default); `complain` only logs violations; `disabled` unloads the profiles.",
-      }),
-      live: bool({
-        optional: true,
-        standard: true,
-        describe:
-          "False leaves the running kernel alone, for images and for a host that has AppArmor from its next boot on. Default true.",
-      }),
-      on_remove: onRemove,
-    },
-  ),
-  paths: [{ pattern: `${policyDirectory}/{name}`, occupies: sharedFile }],
+export type ProfileSettings = typeof profileSettings;
+
+export const profileSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Name of the file in `/etc/apparmor.d`: `usr.sbin.nginx`.",
+    check: matching(/^\w[\w.+-]*$/, 'a file name such as "usr.sbin.nginx"'),
+  }),
+  content: string({
+    optional: true,
+    observed: true,
+    describe:
+      "The policy, which `apparmor_parser` must accept before it is written. Unset: the file must exist, and is never changed or removed.",
+  }),
+  mode: oneOf(["enforce", "complain", "disabled"], {
+    optional: true,
+    observed: true,
+    standard: "enforce",
+    describe: "`enforce` (default); `complain` only logs violations; `disabled` unloads the profiles.",
+  }),
+  live: bool({
+    optional: true,
+    standard: true,
+    describe:
+      "False leaves the running kernel alone, for images and for a host that has AppArmor from its next boot on. Default true.",
+  }),
+  on_remove: onRemove,
 };

@@ -10,37 +10,30 @@
  */
 
 import { script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { type ResourceSchema, string } from "../../../values/schema/schema.ts";
+import { string } from "../../../values/schema/schema.ts";
 import { matching } from "../../framework/checks.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { driftedValues } from "../../framework/compare-settings.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { hostResource } from "../../framework/settings.ts";
 import { systemFile, wholeFile, withEntry } from "../../framework/system/config-files.ts";
-import { converging, quickScript } from "../../framework/system/converge.ts";
+import { quickScript } from "../../framework/system/converge.ts";
 import { systemFacts } from "../../framework/system/facts.ts";
-import { observeViews } from "../../framework/system/observe.ts";
 import { type TextFile, textOf } from "../../framework/text/text-file.ts";
 import { writeText } from "../../framework/text/write.ts";
+import { ignored } from "../../framework/typed-settings.ts";
 
 const path = "/etc/hostname";
 
-const schema: ResourceSchema = {
-  ...hostResource(
-    "The host's name, now and after a boot. Removing the step leaves the name. `/etc/hosts` is not changed: add the name there with `hosts_entry` first, or `sudo` may be slow to resolve it.",
-    {
-      name: string({
-        required: true,
-        observed: true,
-        describe: "A single label, or a fully qualified name.",
-        check: matching(
-          /^(?=.{1,64}$)(?!-)[a-z\d-]{1,63}(?<!-)(?:\.(?!-)[a-z\d-]+(?<!-))*$/i,
-          "up to 64 characters: labels of letters, digits and inner hyphens, separated by dots",
-        ),
-      }),
-    },
-  ),
-  paths: [{ pattern: path, occupies: wholeFile }],
+const hostnameSettings = {
+  name: string({
+    required: true,
+    observed: true,
+    describe: "A single label, or a fully qualified name.",
+    check: matching(
+      /^(?=.{1,64}$)(?!-)[a-z\d-]{1,63}(?<!-)(?:\.(?!-)[a-z\d-]+(?<!-))*$/i,
+      "up to 64 characters: labels of letters, digits and inner hyphens, separated by dots",
+    ),
+  }),
 };
 
 export interface HostnameFacts {
@@ -52,7 +45,7 @@ export interface HostnameFacts {
 
 const isName = (line: string): boolean => /^\s*[^#\s]/.test(line);
 
-const facts = systemFacts<HostnameFacts, string>({
+const hostnameFacts = systemFacts<HostnameFacts, string, unknown>({
   subject: () => "",
   files: () => [path],
   ask: () => script`c3x_show /proc/sys/kernel/hostname
@@ -72,32 +65,39 @@ fi`,
   }),
 });
 
-export const hostnameKind: StepKind<HostnameFacts> = {
-  role: "step",
+export const hostnameKind = defineStep({
   name: "hostname",
-  type: "conn3x_hostname",
+  description:
+    "The host's name, now and after a boot. Removing the step leaves the name. `/etc/hosts` is not changed: add the name there with `hosts_entry` first, or `sudo` may be slow to resolve it.",
   example: `step "name" {
   hostname {
     name = "\${host.name}.example.com"
   }
 }`,
-  id: { from: [], of: () => "hostname" },
-  title: () => "",
-  imported: () => ({}),
-  facts,
-  observe: ({ stored, live }, object) => observeViews(schema, object, { name: stored }, { name: live }),
-  exclusive: () => path,
-  ...converging({ noun: "host name", schema, effects, operate }),
-};
+  settings: hostnameSettings,
+  occupies: {
+    id: { from: [], format: () => "hostname" },
+    paths: [{ pattern: path, occupies: wholeFile }],
+    lock: () => path,
+  },
+  read: {
+    query: hostnameFacts,
+    values: ({ settings, facts }) =>
+      driftedValues(hostnameSettings, settings, { name: facts.stored }, { name: facts.live }),
+    onFailure: reportReadFailure("host name"),
+  },
+  plan: {
+    sideEffects: ({ known, facts }) =>
+      known && facts.isSetByCloudInit
+        ? { text: ["needs preserve_hostname: true for cloud-init, which may set another name at boot"] }
+        : undefined,
+  },
+  apply: ({ desired, facts }) => (desired.name === ignored ? [] : setName(desired.name, facts)),
+  import: { parse: () => ({}) },
+  display: { title: () => "" },
+});
 
-function effects(_: PlainObject, { isSetByCloudInit }: HostnameFacts): readonly string[] {
-  return isSetByCloudInit
-    ? ["needs preserve_hostname: true for cloud-init, which may set another name at boot"]
-    : [];
-}
-
-function operate({ name }: PlainObject, { file, stored, live }: HostnameFacts): readonly Operation[] {
-  if (typeof name !== "string") return [];
+function setName(name: string, { file, stored, live }: HostnameFacts): readonly Operation[] {
   // Minimal systems have no hostname(1), and in a container /proc/sys is read-only.
   const setLive = script`if command -v hostname >/dev/null; then hostname ${name}; else printf '%s\n' ${name} >/proc/sys/kernel/hostname; fi`;
   return [

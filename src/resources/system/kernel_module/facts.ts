@@ -3,19 +3,20 @@
  */
 
 import { script } from "../../../host/shell/script.ts";
-import type { View } from "../../framework/observed-settings.ts";
-import type { FollowUpQuery } from "../../framework/reading.ts";
 import type { Sections } from "../../framework/sections.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
 import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
 import { type FstabEntry, fstabPath, isRequiredAtBoot, parseFstab } from "../../framework/system/fstab.ts";
 import { type TextFile, textOf } from "../../framework/text/text-file.ts";
-import { kernelName, loadFile, optionsFile, parseModuleFiles } from "./files.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
+import { kernelName, loadFile, type ModuleConfig, optionsFile, parseModuleFiles } from "./files.ts";
+import type { ModuleSettings } from "./schema.ts";
 
 export interface ModuleFacts {
   readonly load: TextFile;
   readonly options: TextFile;
   /** The settings that both files stand for. */
-  readonly stored: View;
+  readonly stored: ModuleConfig;
   readonly loaded: boolean;
   readonly builtIn: boolean;
   readonly hasModprobe: boolean;
@@ -45,8 +46,8 @@ const filesystemModules = new Map([
   ["iso9660", ["isofs"]],
 ]);
 
-export const moduleFacts = systemFacts<ModuleFacts, string>({
-  subject: ({ name }) => String(name),
+export const moduleFacts = systemFacts<ModuleFacts, string, Planned<ModuleSettings>>({
+  subject: ({ name }) => name,
   files: (name) => [loadFile(name), optionsFile(name)],
   ask: (names) => script`c3x_programs modprobe
 c3x_show ${fstabPath}
@@ -71,11 +72,11 @@ if [ -n "$unseen" ]; then ${enterIndexes} && c3x_show modules.builtin; fi`,
   }),
 });
 
-export const installedModules: FollowUpQuery<ModuleFacts> = {
-  ask({ loaded, builtIn }, { state, live }, look) {
-    const loads = (state ?? "loaded") === "loaded" && live !== false && !loaded && !builtIn;
-    if (!loads || look === "refresh" || look === "verify") return undefined;
+export const installedModules: FollowUpHooks<ModuleSettings, ModuleFacts> = {
+  ask({ facts: { loaded, builtIn }, settings: { state, live }, purpose }) {
+    const loads = state === "loaded" && live !== false && !loaded && !builtIn;
+    if (!loads || purpose === "refresh" || purpose === "verify") return undefined;
     return { ask: "script", script: script`${enterIndexes} && sed 's/:.*//; s|.*/||' modules.dep` };
   },
-  parse: ({ stdout }, facts) => ({ ...facts, installed: moduleNames(stdout.toString("utf8")) }),
+  parse: ({ response: { stdout }, facts }) => ({ ...facts, installed: moduleNames(stdout.toString("utf8")) }),
 };

@@ -1,10 +1,10 @@
-/**
- * @module The two files of a module: modules-load.d(5) and modprobe.d(5).
- */
-
-import type { PlainObject } from "../../../values/plain.ts";
-import type { View } from "../../framework/observed-settings.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
+
+/** The settings that a module's two files contain. */
+export interface ModuleConfig {
+  readonly state: "loaded" | "blocked" | "on_demand";
+  readonly options: Readonly<Record<string, string | null>>;
+}
 
 export const loadFile = (name: string): string => `/etc/modules-load.d/conn3x-${name}.conf`;
 
@@ -23,18 +23,18 @@ const quoteOption = (value: string): string => (/^[\w,.:/=+@%-]+$/.test(value) ?
 /** `blacklist` alone only ignores the module's aliases: by its name, or as a dependency, it would still load. */
 const blocking = (name: string) => [`blacklist ${name}`, `install ${name} /bin/false`];
 
-export function formatOptionsFile({ name, state, options }: PlainObject): string {
+export function formatOptionsFile(name: string, { state, options }: ModuleConfig): string {
   const words = entriesOf(options).map(([key, value]) => `${key}=${quoteOption(value)}`);
   return [
     "# Managed by Conn3x.",
-    ...(state === "blocked" ? blocking(String(name)) : []),
-    ...(words.length === 0 ? [] : [`options ${String(name)} ${words.join(" ")}`]),
+    ...(state === "blocked" ? blocking(name) : []),
+    ...(words.length === 0 ? [] : [`options ${name} ${words.join(" ")}`]),
     "",
   ].join("\n");
 }
 
 /** The settings that the texts of both files stand for. */
-export function parseModuleFiles(name: string, load: string, options: string): View {
+export function parseModuleFiles(name: string, load: string, options: string): ModuleConfig {
   const lines = options.split("\n").map((line) => line.trim());
   const assignments = lines
     .filter((line) => line.startsWith(`options ${name} `))

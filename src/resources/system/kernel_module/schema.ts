@@ -1,51 +1,42 @@
 /**
  * @module Settings of `conn3x_kernel_module`.
  */
-import { bool, oneOf, type ResourceSchema, string, stringMap } from "../../../values/schema/schema.ts";
+import { bool, oneOf, string, stringMap } from "../../../values/schema/schema.ts";
 import { entries, matching } from "../../framework/checks.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
-import { wholeFile } from "../../framework/system/config-files.ts";
-import { loadFile, optionsFile } from "./files.ts";
+import { onRemove } from "../../framework/settings.ts";
 
-export const kernelModuleSchema: ResourceSchema = {
-  ...hostResource(
-    "A kernel module that is loaded or blocked, now and after a boot. Removing it removes its files and unloads nothing. For a module of the initramfs, `notify` a handler that rebuilds that.",
-    {
-      name: string({
-        required: true,
-        identity: true,
-        describe: "Name of the module, as `lsmod` or its file has it: `br_netfilter`.",
-        check: matching(/^\w[\w-]*$/, 'the name of a module such as "br_netfilter"'),
-      }),
-      state: oneOf(["loaded", "blocked", "on_demand"], {
-        optional: true,
-        observed: true,
-        standard: "loaded",
-        describe:
-          "`loaded` (default); `blocked`: unloaded, and `modprobe` refuses it; `on_demand`: only its options are managed.",
-      }),
-      options: stringMap({
-        optional: true,
-        observed: true,
-        standard: {},
-        describe:
-          "Its parameters. A loaded module gets changed ones at once where the kernel allows that; a warning names those that wait until it is loaded again.",
-        check: entries(
-          matching(/^\w[\w.-]*$/, "the name of a parameter"),
-          matching(
-            /^[^"\\\n$`]+$/,
-            "one line without double quotes, backticks, dollar signs and backslashes",
-          ),
-        ),
-      }),
-      live: bool({
-        optional: true,
-        standard: true,
-        describe:
-          "False only writes the files, for images and for a module that is in use until the next boot. Default true.",
-      }),
-      on_remove: onRemove,
-    },
-  ),
-  paths: [loadFile, optionsFile].map((file) => ({ pattern: file("{name}"), occupies: wholeFile })),
+export type ModuleSettings = typeof moduleSettings;
+
+export const moduleSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Name of the module, as `lsmod` or its file has it: `br_netfilter`.",
+    check: matching(/^\w[\w-]*$/, 'the name of a module such as "br_netfilter"'),
+  }),
+  state: oneOf(["loaded", "blocked", "on_demand"], {
+    optional: true,
+    observed: true,
+    standard: "loaded",
+    describe:
+      "`loaded` (default); `blocked`: unloaded, and `modprobe` refuses it; `on_demand`: only its options are managed.",
+  }),
+  options: stringMap({
+    optional: true,
+    observed: true,
+    standard: {},
+    describe:
+      "Its parameters. A loaded module gets changed ones at once where the kernel allows that; a warning names those that wait until it is loaded again.",
+    check: entries(
+      matching(/^\w[\w.-]*$/, "the name of a parameter"),
+      matching(/^[^"\\\n$`]+$/, "one line without double quotes, backticks, dollar signs and backslashes"),
+    ),
+  }),
+  live: bool({
+    optional: true,
+    standard: true,
+    describe:
+      "False only writes the files, for images and for a module that is in use until the next boot. Default true.",
+  }),
+  on_remove: onRemove,
 };

@@ -27,8 +27,8 @@ export interface LocaleFacts {
 const [debianSettings, systemdSettings] = ["/etc/default/locale", "/etc/locale.conf"];
 const supportedPath = "/usr/share/i18n/SUPPORTED";
 
-export const localeFacts = systemFacts<LocaleFacts, string>({
-  subject: ({ name }) => String(name),
+export const localeFacts = systemFacts<LocaleFacts, string, { readonly name: string }>({
+  subject: ({ name }) => name,
   files: () => [listPath, debianSettings, systemdSettings],
   ask: (names) => script`c3x_section available; locale -a 2>/dev/null
 c3x_show ${supportedPath}

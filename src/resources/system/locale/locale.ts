@@ -9,62 +9,67 @@
  * Reported in ansible-collections/community.general#5142, #8090.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
 import { script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { bool, string } from "../../../values/schema/schema.ts";
 import { matching } from "../../framework/checks.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { lastingIfMisspelled, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
+import type { ApplyRequest, DeleteRequest, Problems } from "../../framework/step-definition.ts";
 import { systemFile, withEntry, withVariable } from "../../framework/system/config-files.ts";
-import { converging, slowScript } from "../../framework/system/converge.ts";
+import { slowScript } from "../../framework/system/converge.ts";
 import { writeText } from "../../framework/text/write.ts";
 import { wordsOf } from "../../framework/tool-output.ts";
 import { type LocaleFacts, listPath, localeFacts } from "./facts.ts";
 import { definitionOf, generates, isBuiltIn, normalLocale } from "./names.ts";
 
-const schema = hostResource(
-  "A locale that programs can use. It is generated if it is missing, and listed in `/etc/locale.gen` where the host has that.",
-  {
-    name: string({
-      required: true,
-      identity: true,
-      describe: "Name of the locale: `de_DE.UTF-8`.",
-      check: matching(/^[A-Za-z]\w*(?:\.[\w-]+)?(?:@\w+)?$/, 'the name of a locale such as "en_US.UTF-8"'),
-      equivalent: (a, b) => normalLocale(a) === normalLocale(b),
-    }),
-    default: bool({
-      optional: true,
-      observed: true,
-      describe: "Whether it is the host's `LANG`, from the next login on. Unset: left as it is.",
-    }),
-    on_remove: onRemove,
-  },
-);
+type LocaleSettings = typeof localeSettings;
 
-export const localeKind: StepKind<LocaleFacts> = {
-  role: "step",
+const localeSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Name of the locale: `de_DE.UTF-8`.",
+    check: matching(/^[A-Za-z]\w*(?:\.[\w-]+)?(?:@\w+)?$/, 'the name of a locale such as "en_US.UTF-8"'),
+    equivalent: (a, b) => normalLocale(a) === normalLocale(b),
+  }),
+  default: bool({
+    optional: true,
+    observed: true,
+    describe: "Whether it is the host's `LANG`, from the next login on. Unset: left as it is.",
+  }),
+  on_remove: onRemove,
+};
+
+export const localeKind = defineStep({
   name: "locale",
-  type: "conn3x_locale",
+  description:
+    "A locale that programs can use. It is generated if it is missing, and listed in `/etc/locale.gen` where the host has that.",
   example: `step "english" {
   locale {
     name    = "en_US.UTF-8"
     default = true
   }
 }`,
-  id: nameId,
-  imported: importName,
-  facts: localeFacts,
-  isOurs: ({ available, unlisted }) => available && !unlisted,
-  observe: ({ isDefault }, object) => (object.default === null ? object : { ...object, default: isDefault }),
-  exclusive: () => listPath,
-  makesHolder: (found) => found.state === "present" && !found.facts.available,
-  ...converging({ noun: "locale", schema, obstacle: findObstacle, operate, remove }),
-};
+  settings: localeSettings,
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    lock: () => listPath,
+    createsContainer: ({ facts }) => facts?.available === false,
+  },
+  read: {
+    query: localeFacts,
+    exists: ({ facts }) => facts.available && !facts.unlisted,
+    values: ({ settings, facts }) => (settings.default === null ? {} : { default: facts.isDefault }),
+    onFailure: reportReadFailure("locale"),
+  },
+  preconditions: ({ known, facts }) => known && checkCanGenerate(known.name, facts),
+  apply: generateLocale,
+  delete: removeLocale,
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+});
 
 /** The name and the character map that generate it; undefined if neither the host's list nor the name has a character map. */
 function recipe(name: string, { supported }: LocaleFacts): readonly string[] | undefined {
@@ -74,8 +79,7 @@ function recipe(name: string, { supported }: LocaleFacts): readonly string[] | u
   return codeset === undefined ? undefined : [name, codeset.toUpperCase().replace(/^UTF8$/, "UTF-8")];
 }
 
-function findObstacle(want: PlainObject, facts: LocaleFacts): Diagnostic | undefined {
-  const name = String(want.name);
+function checkCanGenerate(name: string, facts: LocaleFacts): Problems {
   if ((facts.available && !facts.unlisted) || (facts.hasDefinition && recipe(name, facts))) return undefined;
   const hint = didYouMean(
     name,
@@ -85,14 +89,16 @@ function findObstacle(want: PlainObject, facts: LocaleFacts): Diagnostic | undef
     facts.supported.length === 0
       ? " Install locales (Debian) or its glibc-langpack (Fedora) in an earlier step."
       : hint || " /usr/share/i18n/SUPPORTED lists them.";
-  return lastingIfMisspelled(
-    hint !== "",
-    obstacle("name", "unknown-locale", "No such locale", `The host cannot generate ${name}.${advice}`),
-  );
+  return [
+    lastingIfMisspelled(
+      hint !== "",
+      obstacle("name", "unknown-locale", "No such locale", `The host cannot generate ${name}.${advice}`),
+    ),
+  ];
 }
 
-function operate(want: PlainObject, facts: LocaleFacts): readonly Operation[] {
-  const name = String(want.name);
+function generateLocale({ desired, facts }: ApplyRequest<LocaleSettings, LocaleFacts>): readonly Operation[] {
+  const { name } = desired;
   const [listed = name, charmap = ""] = recipe(name, facts) ?? [];
   const operations: Operation[] = [];
   if (!facts.available) {
@@ -104,8 +110,8 @@ function operate(want: PlainObject, facts: LocaleFacts): readonly Operation[] {
     );
   }
   if (facts.unlisted) operations.push(...writeList(name, `${listed} ${charmap}`, facts));
-  if (want.default === !facts.isDefault)
-    operations.push(...writeDefault(want.default ? name : undefined, facts));
+  if (desired.default === !facts.isDefault)
+    operations.push(...writeDefault(desired.default ? name : undefined, facts));
   return operations;
 }
 
@@ -122,10 +128,14 @@ const writeDefault = (
   { settings: { path, file } }: LocaleFacts,
 ): readonly Operation[] => writeText(file, withVariable(file, "LANG", name), systemFile(path));
 
-function remove(prior: PlainObject, facts: LocaleFacts, generatedByUs: boolean): readonly Operation[] {
-  const name = String(prior.name);
+function removeLocale({
+  prior,
+  facts,
+  createdContainer: wasGenerated,
+}: DeleteRequest<LocaleSettings, LocaleFacts>): readonly Operation[] {
+  const { name } = prior;
   const [listed = name, charmap = ""] = recipe(name, facts) ?? [];
-  const deletes = generatedByUs || prior.on_remove === "delete";
+  const deletes = wasGenerated || prior.on_remove === "delete";
   const operations = facts.isDefault && deletes ? [...writeDefault(undefined, facts)] : [];
   if (isBuiltIn(name)) return operations;
   if (facts.list.content !== undefined && !facts.unlisted)

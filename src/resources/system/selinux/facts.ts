@@ -2,13 +2,15 @@
  * @module SELinux as the kernel has it (selinuxfs), and the local changes to its policy. These are read from the files that
  * libsemanage keeps them in: semanage(8) takes about a second to list them.
  */
+
 import { script } from "../../../host/shell/script.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { AnswerError } from "../../framework/reading.ts";
 import { variableIn } from "../../framework/system/config-files.ts";
 import { systemFacts } from "../../framework/system/facts.ts";
 import type { TextFile } from "../../framework/text/text-file.ts";
 import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
+import type { SelinuxSettings } from "./schema.ts";
 
 export const configPath = "/etc/selinux/config";
 
@@ -32,11 +34,8 @@ export type SelinuxSubject = readonly [boolean: string, rule: string];
 
 const kernel = "/sys/fs/selinux";
 
-export const selinuxFacts = systemFacts<SelinuxFacts, SelinuxSubject>({
-  subject: (object) => [
-    setting(object, "boolean") ?? "",
-    setting(object, "files") ?? setting(object, "port") ?? "",
-  ],
+export const selinuxFacts = systemFacts<SelinuxFacts, SelinuxSubject, Planned<SelinuxSettings>>({
+  subject: ({ boolean, files, port }) => [definite(boolean) ?? "", definite(files) ?? definite(port) ?? ""],
   files: () => [configPath],
   ask: (subjects) => script`c3x_programs semanage
 c3x_show ${kernel}/enforce /var/lib/selinux/*/active/*.local /etc/selinux/*/active/*.local

@@ -1,13 +1,17 @@
 /**
  * @module Changes SELinux: setenforce(8), setsebool(8), semanage-fcontext(8), semanage-port(8), restorecon(8).
  */
+
 import { type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { systemFile, withVariable } from "../../framework/system/config-files.ts";
 import { quickScript, slowScript } from "../../framework/system/converge.ts";
 import { writeText } from "../../framework/text/write.ts";
+import type { Stored } from "../../framework/typed-settings.ts";
 import { configPath, type SelinuxFacts } from "./facts.ts";
+import type { SelinuxSettings } from "./schema.ts";
+
+type Setting = Stored<SelinuxSettings>;
 
 /** The nearest to a mode that the kernel can get without a reboot. */
 export function reachableMode(mode: string, { liveMode }: SelinuxFacts): string {
@@ -15,8 +19,8 @@ export function reachableMode(mode: string, { liveMode }: SelinuxFacts): string 
   return mode === "disabled" ? "permissive" : mode;
 }
 
-export function operateSelinux(want: PlainObject, facts: SelinuxFacts): readonly Operation[] {
-  const { mode, boolean, enabled, type } = want;
+export function configureSelinux(desired: Setting, facts: SelinuxFacts): readonly Operation[] {
+  const { mode, boolean, enabled, type } = desired;
   if (typeof mode === "string") return setMode(mode, facts);
   if (typeof boolean === "string" && typeof enabled === "boolean") {
     if (facts.storedBoolean === enabled && facts.liveBoolean === enabled) return [];
@@ -30,14 +34,14 @@ export function operateSelinux(want: PlainObject, facts: SelinuxFacts): readonly
     ];
   }
   if (typeof type !== "string" || type === facts.type) return [];
-  const modify = semanage(want, ["-m", "-t", type]);
+  const modify = semanage(desired, ["-m", "-t", type]);
   // What the policy itself defines cannot be added, only modified.
   const change =
-    facts.type === undefined ? script`${semanage(want, ["-a", "-t", type])} || ${modify}` : modify;
-  return [onPolicy("set the SELinux type", change), ...relabel(want)];
+    facts.type === undefined ? script`${semanage(desired, ["-a", "-t", type])} || ${modify}` : modify;
+  return [onPolicy("set the SELinux type", change), ...relabel(desired)];
 }
 
-export function removeSelinux(prior: PlainObject, { type }: SelinuxFacts): readonly Operation[] {
+export function removeSelinux(prior: Setting, { type }: SelinuxFacts): readonly Operation[] {
   return type === undefined
     ? []
     : [onPolicy("remove the SELinux rule", semanage(prior, ["-d"])), ...relabel(prior)];
@@ -60,9 +64,9 @@ function setMode(mode: string, facts: SelinuxFacts): readonly Operation[] {
   ];
 }
 
-function semanage({ files, port }: PlainObject, action: readonly string[]): Script {
+function semanage({ files, port }: Setting, action: readonly string[]): Script {
   if (typeof files === "string") return script`semanage fcontext ${action} ${files}`;
-  const [range = "", protocol = ""] = String(port).split("/");
+  const [range = "", protocol = ""] = (port ?? "").split("/");
   return script`semanage port ${action} -p ${protocol} ${range}`;
 }
 
@@ -73,7 +77,7 @@ function rootOf(pattern: string): string {
   return rest === "" || rest.startsWith("(/") ? path : path.slice(0, path.lastIndexOf("/"));
 }
 
-function relabel({ files }: PlainObject): readonly Operation[] {
+function relabel({ files }: Setting): readonly Operation[] {
   if (typeof files !== "string") return [];
   const root = rootOf(files);
   const body =

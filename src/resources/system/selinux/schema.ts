@@ -3,7 +3,7 @@
  */
 import { bool, oneOf, string } from "../../../values/schema/schema.ts";
 import { matching } from "../../framework/checks.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 
 function checkPort(port: string): string | undefined {
   const [, low, high] = /^([1-9]\d*)(?:-([1-9]\d*))?\/(?:tcp|udp|sctp|dccp)$/.exec(port) ?? [];
@@ -13,45 +13,44 @@ function checkPort(port: string): string | undefined {
     : 'must be a port or a range with its protocol, such as "8080/tcp" or "6000-6010/udp"';
 }
 
-export const selinuxSchema = hostResource(
-  "One setting of SELinux, now and after a boot: its `mode`, a `boolean`, or the type of `files` or of a `port`. Removing the step removes a rule for files or a port; the mode and booleans stay.",
-  {
-    mode: oneOf(["enforcing", "permissive", "disabled"], {
-      optional: true,
-      observed: true,
-      oneOf: "subject",
-      describe:
-        "`enforcing`, `permissive` or `disabled`. To and from `disabled` takes a reboot. From there only `permissive` is accepted, and that boot labels all files.",
-    }),
-    boolean: string({
-      optional: true,
-      identity: true,
-      oneOf: "subject",
-      describe: "Name of a boolean of the policy. Needs `enabled`.",
-      check: matching(/^\w+$/, 'the name of a boolean such as "httpd_can_network_connect"'),
-    }),
-    enabled: bool({ optional: true, observed: true, describe: "The value of `boolean`." }),
-    files: string({
-      optional: true,
-      identity: true,
-      oneOf: "subject",
-      describe:
-        "A regular expression for paths, such as `/srv/web(/.*)?`. Needs `type`. Existing files are labelled anew whenever the rule changes.",
-      check: matching(/^\/\S+$/, 'a pattern for absolute paths without spaces, such as "/srv/web(/.*)?"'),
-    }),
-    port: string({
-      optional: true,
-      identity: true,
-      oneOf: "subject",
-      describe: "A port or range with its protocol: `8080/tcp`. Needs `type`.",
-      check: checkPort,
-    }),
-    type: string({
-      optional: true,
-      observed: true,
-      describe: "The type of `files` or `port`: `httpd_sys_content_t`, `http_port_t`.",
-      check: matching(/^\w[\w.]*$/, 'a type such as "http_port_t"'),
-    }),
-    on_remove: onRemove,
-  },
-);
+export type SelinuxSettings = typeof selinuxSettings;
+
+export const selinuxSettings = {
+  mode: oneOf(["enforcing", "permissive", "disabled"], {
+    optional: true,
+    observed: true,
+    oneOf: "subject",
+    describe:
+      "`enforcing`, `permissive` or `disabled`. To and from `disabled` takes a reboot. From there only `permissive` is accepted, and that boot labels all files.",
+  }),
+  boolean: string({
+    optional: true,
+    identity: true,
+    oneOf: "subject",
+    describe: "Name of a boolean of the policy. Needs `enabled`.",
+    check: matching(/^\w+$/, 'the name of a boolean such as "httpd_can_network_connect"'),
+  }),
+  enabled: bool({ optional: true, observed: true, describe: "The value of `boolean`." }),
+  files: string({
+    optional: true,
+    identity: true,
+    oneOf: "subject",
+    describe:
+      "A regular expression for paths, such as `/srv/web(/.*)?`. Needs `type`. Existing files are labelled anew whenever the rule changes.",
+    check: matching(/^\/\S+$/, 'a pattern for absolute paths without spaces, such as "/srv/web(/.*)?"'),
+  }),
+  port: string({
+    optional: true,
+    identity: true,
+    oneOf: "subject",
+    describe: "A port or range with its protocol: `8080/tcp`. Needs `type`.",
+    check: checkPort,
+  }),
+  type: string({
+    optional: true,
+    observed: true,
+    describe: "The type of `files` or `port`: `httpd_sys_content_t`, `http_port_t`.",
+    check: matching(/^\w[\w.]*$/, 'a type such as "http_port_t"'),
+  }),
+  on_remove: onRemove,
+};

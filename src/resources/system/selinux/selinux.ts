@@ -12,23 +12,24 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
-import type { StepKind } from "../../framework/kind.ts";
+import { driftedValues } from "../../framework/compare-settings.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { lastingIfMisspelled, obstacle, warningAt } from "../../framework/obstacles.ts";
 import { missingProgram } from "../../framework/programs.ts";
-import { converging } from "../../framework/system/converge.ts";
-import { observeViews } from "../../framework/system/observe.ts";
-import { configPath, type SelinuxFacts, type SelinuxSubject, selinuxFacts } from "./facts.ts";
-import { operateSelinux, reachableMode, removeSelinux } from "./operate.ts";
-import { selinuxSchema } from "./schema.ts";
+import type { Problems, ReadRequest, ValidateRequest } from "../../framework/step-definition.ts";
+import type { Desired, Settings, SomeValues } from "../../framework/typed-settings.ts";
+import { configPath, type SelinuxFacts, selinuxFacts } from "./facts.ts";
+import { configureSelinux, reachableMode, removeSelinux } from "./operate.ts";
+import { type SelinuxSettings, selinuxSettings } from "./schema.ts";
 
-const isRule = ({ files, port }: PlainObject): boolean => (files ?? port ?? null) !== null;
+const isRule = ({ files, port }: { readonly files?: unknown; readonly port?: unknown }): boolean =>
+  (files ?? port ?? null) !== null;
 
-export const selinuxKind: StepKind<SelinuxFacts, SelinuxSubject> = {
-  role: "step",
+export const selinuxKind = defineStep({
   name: "selinux",
-  type: "conn3x_selinux",
+  description:
+    "One setting of SELinux, now and after a boot: its `mode`, a `boolean`, or the type of `files` or of a `port`. Removing the step removes a rule for files or a port; the mode and booleans stay.",
   example: `step "proxy" {
   selinux {
     boolean = "httpd_can_network_connect"
@@ -42,35 +43,44 @@ step "content" {
     type  = "httpd_sys_content_t"
   }
 }`,
-  id: {
-    from: ["boolean", "files", "port"],
-    of: ({ boolean, files, port }) => String(boolean ?? files ?? port ?? "mode"),
+  settings: selinuxSettings,
+  validate: validateCombination,
+  occupies: {
+    id: {
+      from: ["boolean", "files", "port"],
+      format: ({ settings: { boolean, files, port } }) => boolean ?? files ?? port ?? "mode",
+    },
+    lock: () => configPath,
   },
-  importForm: "mode, BOOLEAN, PORT/PROTOCOL or PATH_REGEXP",
-  imported(identity) {
-    const name = identity.slice(1);
-    if (name === "mode") return {};
-    if (/^[\d-]+\/\w+$/.test(name)) return { port: name };
-    return /^\w+$/.test(name) ? { boolean: name } : { files: identity };
+  read: {
+    query: selinuxFacts,
+    exists: ({ settings, facts }) =>
+      isRule(settings)
+        ? facts.type !== undefined
+        : settings.boolean === null || facts.liveBoolean !== undefined,
+    values: readValues,
+    onFailure: reportReadFailure("SELinux setting"),
   },
-  shown: { removal: (object) => (isRule(object) ? undefined : "stays as it is") },
-  check,
-  facts: selinuxFacts,
-  isOurs: (facts, object) =>
-    isRule(object) ? facts.type !== undefined : object.boolean === null || facts.liveBoolean !== undefined,
-  observe,
-  exclusive: () => configPath,
-  ...converging({
-    noun: "SELinux setting",
-    schema: selinuxSchema,
-    obstacle: findObstacle,
-    warnings,
-    operate: operateSelinux,
-    remove: removeSelinux,
-  }),
-};
+  preconditions({ known, facts }) {
+    const error = known && findObstacle(known, facts);
+    return error && [error];
+  },
+  plan: { check: ({ known, facts }) => known && warnOfReboot(known, facts) },
+  apply: ({ desired, facts }) => configureSelinux(desired, facts),
+  delete: ({ prior, facts }) => removeSelinux(prior, facts),
+  import: {
+    format: "mode, BOOLEAN, PORT/PROTOCOL or PATH_REGEXP",
+    parse({ id }): SomeValues<SelinuxSettings> {
+      const name = id.slice(1);
+      if (name === "mode") return {};
+      if (/^[\d-]+\/\w+$/.test(name)) return { port: name };
+      return /^\w+$/.test(name) ? { boolean: name } : { files: id };
+    },
+  },
+  display: { removal: ({ settings }) => (isRule(settings) ? undefined : "stays as it is") },
+});
 
-function check(config: PlainObject): readonly Diagnostic[] {
+function validateCombination({ config }: ValidateRequest<SelinuxSettings>): Problems {
   const { mode, boolean, enabled, files, port, type } = config;
   if ([mode, boolean, enabled, files, port, type].some((value) => value instanceof Unknown)) return [];
   const incomplete = (setting: string, detail: string) => [
@@ -85,29 +95,34 @@ function check(config: PlainObject): readonly Diagnostic[] {
     : [];
 }
 
-function observe(facts: SelinuxFacts, object: PlainObject): PlainObject {
-  if (isRule(object)) return { ...object, type: facts.type ?? null };
-  if (object.boolean !== null)
-    return observeViews(
-      selinuxSchema,
-      object,
+function readValues({
+  settings,
+  facts,
+}: ReadRequest<SelinuxSettings, SelinuxFacts>): SomeValues<SelinuxSettings> {
+  if (isRule(settings)) return { type: facts.type ?? null };
+  if (settings.boolean !== null)
+    return driftedValues(
+      selinuxSettings,
+      settings,
       { enabled: facts.liveBoolean },
       { enabled: facts.storedBoolean },
     );
   // A kernel that was booted with selinux=0 does not enforce, whatever the file says.
   const awaitsBoot =
     facts.storedMode !== "enforcing" && reachableMode(facts.storedMode, facts) === facts.liveMode;
-  return observeViews(
-    selinuxSchema,
-    object,
-    { mode: facts.storedMode },
+  // A misspelt mode in the file is reported as drift in its own spelling.
+  const stored = facts.storedMode as SelinuxFacts["liveMode"];
+  return driftedValues(
+    selinuxSettings,
+    settings,
+    { mode: stored },
     { mode: awaitsBoot ? undefined : facts.liveMode },
   );
 }
 
-function findObstacle(want: PlainObject, facts: SelinuxFacts): Diagnostic | undefined {
-  const { mode, boolean } = want;
-  const subject = ["boolean", "files", "port"].find((name) => want[name] !== null) ?? "mode";
+function findObstacle(desired: Desired<SelinuxSettings>, facts: SelinuxFacts): Diagnostic | undefined {
+  const { mode, boolean } = desired;
+  const subject = (["boolean", "files", "port"] as const).find((name) => desired[name] !== null) ?? "mode";
   if (facts.config.content === undefined && mode !== "disabled")
     return obstacle(
       subject,
@@ -132,12 +147,12 @@ function findObstacle(want: PlainObject, facts: SelinuxFacts): Diagnostic | unde
       ),
     );
   }
-  return isRule(want) && !facts.hasSemanage
+  return isRule(desired) && !facts.hasSemanage
     ? missingProgram(subject, "semanage", "policycoreutils-python-utils")
     : undefined;
 }
 
-function warnings({ mode }: PlainObject, facts: SelinuxFacts): readonly Diagnostic[] {
+function warnOfReboot({ mode }: Settings<SelinuxSettings>, facts: SelinuxFacts): readonly Diagnostic[] {
   if (typeof mode !== "string" || reachableMode(mode, facts) === mode) return [];
   return [
     warningAt(

@@ -1,0 +1,16 @@
+# Compares the files of a systemd unit with its running state.
+
+# c3x_runs_with_old_files UNIT
+# Succeeds if UNIT is active and one of its files or drop-in directories changed after it was activated. Before version 247,
+# systemd reports whole seconds, so a change in the same second counts as later.
+c3x_runs_with_old_files() {
+  case $(systemctl show -p ActiveState -- "$1") in *=active) ;; *) return 1 ;; esac
+  since=$(TZ=UTC systemctl show --timestamp=us -p ActiveEnterTimestamp -- "$1" 2>/dev/null) ||
+    since=$(TZ=UTC systemctl show -p ActiveEnterTimestamp -- "$1")
+  of=$(systemctl show -p FragmentPath -p DropInPaths -- "$1")
+  for f in $(printf '%s\n' "$of" | sed 's/^[A-Za-z]*=//') /etc/systemd/system/"$1".d /run/systemd/system/"$1".d; do
+    [ -e "$f" ] || continue
+    [ -z "$(find -L "$f" -newerct "${since#*=}" 2>/dev/null)" ] || return 0
+  done
+  return 1
+}

@@ -1,0 +1,51 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { commandsIn, present, testObject } from "../../framework/testing/test-object.ts";
+import { textFile } from "../../framework/text/testing/files.ts";
+import { systemdUnitKind as kind } from "./systemd-unit.ts";
+
+const content = "[Service]\nExecStart=/bin/true\n";
+const stopped = {
+  init: "systemd",
+  exists: true,
+  running: false,
+  enabled: false,
+  masked: false,
+  canEnable: true,
+};
+const unit = (settings: PlainObject) => testObject(kind, { name: "web.service", content, ...settings });
+const onHost = (text: string | undefined) => present({ files: [textFile(text)], unit: stopped });
+
+test("verifies a new file, writes it and reloads systemd before it starts the unit", () => {
+  expect(commandsIn(kind.operate(unit({ running: true }), onHost(undefined)))).toEqual([
+    expect.stringContaining("systemd-analyze"),
+    `put /etc/systemd/system/web.service: ${content}`,
+    "systemctl daemon-reload",
+    expect.stringContaining("systemctl start"),
+  ]);
+});
+
+test("writes a drop-in to the directory that systemd.unit(5) names", () => {
+  expect(commandsIn(kind.operate(unit({ drop_in: "limits" }), onHost(undefined)))).toContain(
+    `put /etc/systemd/system/web.service.d/limits.conf: ${content}`,
+  );
+});
+
+test("does not write externally managed content", () => {
+  const desired = unit({ content: null, drift: { mode: null, ignore: ["content"] } });
+  expect(
+    kind.operate(desired, onHost("[Service]\n"), unit({})).map((operation) => operation.do),
+  ).not.toContain("put");
+});
+
+test("refuses a host without systemd", () => {
+  const found = present({ files: [textFile(undefined)], unit: undefined });
+  expect(commandsIn(kind.operate(unit({}), found))).toEqual(["refused: systemd-not-running"]);
+});
+
+test("stops a removed unit, but not the unit of a removed drop-in", () => {
+  expect(commandsIn(kind.remove(unit({}), onHost(content))).join()).toContain("systemctl stop");
+  expect(commandsIn(kind.remove(unit({ drop_in: "limits" }), onHost(content))).join()).not.toContain(
+    "systemctl stop",
+  );
+});

@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { commandsIn, present, testObject } from "../../framework/testing/test-object.ts";
+import { textFile } from "../../framework/text/testing/files.ts";
+import { hostnameKind as kind } from "./hostname.ts";
+
+const host = (stored: string, live: string) => ({
+  file: textFile(`# comment\n${stored}\n`),
+  stored,
+  live,
+  isSetByCloudInit: false,
+});
+const web1 = testObject(kind, { name: "web1" });
+
+test.each([
+  ["web1", "web1", []],
+  ["web1", "old", [expect.stringContaining("hostname web1")]],
+  // hostname(5) allows comments, which must survive.
+  ["old", "web1", ["put /etc/hostname: # comment\nweb1\n"]],
+])("changes only the name that differs if the file has %s and the kernel %s", (stored, live, expected) => {
+  expect(commandsIn(kind.operate(web1, present(host(stored, live))))).toEqual(expected);
+});
+
+test.each([host("old", "web1"), host("web1", "old")])("reports drift in either name", (facts) => {
+  expect(kind.observe(facts, web1).name).toBe("old");
+});
+
+test("leaves an externally managed name as it is", () => {
+  const desired = testObject(kind, { drift: { mode: null, ignore: ["name"] } });
+  expect(kind.operate(desired, present(host("a", "b")), web1)).toEqual([]);
+});

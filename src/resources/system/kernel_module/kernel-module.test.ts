@@ -1,0 +1,53 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { commandsIn, present, testObject } from "../../framework/testing/test-object.ts";
+import { textFile } from "../../framework/text/testing/files.ts";
+import type { ModuleFacts } from "./facts.ts";
+import { kernelModuleKind as kind } from "./kernel-module.ts";
+
+const unloaded: ModuleFacts = {
+  load: textFile(undefined),
+  options: textFile(undefined),
+  stored: { state: "on_demand", options: {} },
+  loaded: false,
+  builtIn: false,
+  hasModprobe: true,
+  bootMount: undefined,
+  installed: new Set(["dummy"]),
+};
+const module = (settings: PlainObject) => testObject(kind, { name: "dummy", ...settings });
+const apply = (settings: PlainObject, facts: Partial<ModuleFacts> = {}, prior?: PlainObject) =>
+  commandsIn(kind.operate(module(settings), present({ ...unloaded, ...facts }), prior));
+
+test("lists a module for the boot only after it has loaded", () => {
+  expect(apply({}).slice(-2)).toEqual([
+    "modprobe dummy",
+    "put /etc/modules-load.d/conn3x-dummy.conf: dummy\n",
+  ]);
+});
+
+// modprobe.d(5): blacklist only ignores a module's aliases.
+test("blocks a module by its name before unloading it", () => {
+  expect(apply({ state: "blocked" }, { loaded: true })).toEqual([
+    expect.stringContaining("blacklist dummy\ninstall dummy /bin/false\n"),
+    "rmmod dummy",
+  ]);
+});
+
+test.each<[string, PlainObject, Partial<ModuleFacts>, PlainObject?]>([
+  ["live = false", { live: false }, {}],
+  ["a built-in module", {}, { builtIn: true }],
+  ["an externally managed state", { drift: { mode: null, ignore: ["state"] } }, {}, module({})],
+])("does not run modprobe for %s", (_, settings, facts, prior) => {
+  expect(apply(settings, facts, prior)).not.toContain("modprobe dummy");
+});
+
+test("refuses a module that the kernel does not have", () => {
+  expect(apply({ name: "dumy" })).toEqual(["refused: unknown-kernel-module"]);
+});
+
+test("reports a module that was unloaded by hand as drift", () => {
+  expect(kind.observe({ ...unloaded, stored: { state: "loaded", options: {} } }, module({})).state).toBe(
+    "on_demand",
+  );
+});

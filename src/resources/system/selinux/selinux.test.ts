@@ -1,0 +1,63 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { commandsIn, present, testObject } from "../../framework/testing/test-object.ts";
+import { textFile } from "../../framework/text/testing/files.ts";
+import type { SelinuxFacts } from "./facts.ts";
+import { selinuxKind as kind } from "./selinux.ts";
+
+const enforcing: SelinuxFacts = {
+  config: textFile("SELINUX=enforcing\n"),
+  storedMode: "enforcing",
+  liveMode: "enforcing",
+  storedBoolean: undefined,
+  liveBoolean: false,
+  booleans: [],
+  type: undefined,
+  hasSemanage: true,
+};
+const disabled = {
+  config: textFile("SELINUX=disabled\n"),
+  storedMode: "disabled",
+  liveMode: "disabled",
+} as const;
+
+test.each<[string, PlainObject, Partial<SelinuxFacts>, string[]]>([
+  [
+    "sets the mode in the kernel and the file",
+    { mode: "permissive" },
+    {},
+    ["setenforce 0", "SELINUX=permissive"],
+  ],
+  // selinux(8): files that were written while SELinux was disabled have no labels.
+  [
+    "requests a relabel when leaving disabled",
+    { mode: "permissive" },
+    disabled,
+    ["/.autorelabel", "SELINUX=permissive"],
+  ],
+  ["refuses to enforce without labels", { mode: "enforcing" }, disabled, ["refused: selinux-disabled"]],
+  [
+    "sets a boolean persistently",
+    { boolean: "nis_enabled", enabled: true },
+    {},
+    ["setsebool -P nis_enabled on"],
+  ],
+  [
+    "relabels the files of a new rule",
+    { files: "/srv/web(/.*)?", type: "httpd_sys_content_t" },
+    {},
+    ["semanage fcontext -a", "restorecon -R /srv/web"],
+  ],
+  ["leaves a rule that exists", { port: "8080/tcp", type: "http_port_t" }, { type: "http_port_t" }, []],
+])("%s", (_, settings, facts, expected) => {
+  const operations = kind.operate(testObject(kind, settings), present({ ...enforcing, ...facts }));
+  expect(commandsIn(operations)).toEqual(expected.map((text) => expect.stringContaining(text)));
+});
+
+test("deletes a port rule, but keeps the mode", () => {
+  const rule = testObject(kind, { port: "8080/tcp", type: "http_port_t" });
+  expect(commandsIn(kind.remove(rule, present({ ...enforcing, type: "http_port_t" })))).toEqual([
+    "semanage port -d -p tcp 8080",
+  ]);
+  expect(kind.remove(testObject(kind, { mode: "enforcing" }), present(enforcing))).toEqual([]);
+});
