@@ -101,8 +101,6 @@ export default defineConfig({
       reporter: ["text-summary", "html"],
     },
     sequence: { sequencer: LabFirstSequencer },
-    // Keeps transformed modules in node_modules between runs, keyed by their content. `vitest --clearCache` removes them.
-    experimental: { fsModuleCache: true },
     projects: projects.map((test) => ({ plugins: [viteShellText], test })),
   },
 });
