@@ -2,7 +2,6 @@
  * @module Computed attributes that list the drift inside an object, such as the changed files of an archive.
  */
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import type { PlainObject } from "../../values/plain.ts";
 import { stringList } from "../../values/schema/schema.ts";
 import { stringsOf } from "./plain-settings.ts";
 import type { Detail } from "./shown.ts";
@@ -14,11 +13,11 @@ import type { Detail } from "./shown.ts";
 export const driftList = (follows: readonly string[], describe: string) =>
   stringList({ computed: true, observed: true, follows, describe });
 
-/** The lines of a plan for a {@link driftList} that the apply empties. */
-export const driftDetails =
-  (name: string) =>
-  (before: PlainObject, after: PlainObject): readonly Detail[] =>
-    stringsOf(after[name]).length > 0 ? [] : stringsOf(before[name]).map((text) => ["~", text]);
+/** Returns the lines of a plan for a {@link driftList} that the apply empties. A string is the placeholder of a hidden list. */
+export const listRevertedDrift = (before: DisplayedList, after: DisplayedList): readonly Detail[] =>
+  stringsOf(after).length > 0 ? [] : stringsOf(before).map((text) => ["~", text]);
+
+type DisplayedList = readonly string[] | string | null | undefined;
 
 /** Elements of a {@link driftList} that are stored and shown. */
 const mostListed = 15;

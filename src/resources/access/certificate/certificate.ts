@@ -11,7 +11,7 @@
 import type { Script } from "../../../host/shell/script.ts";
 import { Unknown } from "../../../values/value.ts";
 import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { changesAny, driftDetails } from "../../framework/drift-list.ts";
+import { changesAny, listRevertedDrift } from "../../framework/drift-list.ts";
 import { obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { removeFileAt } from "../../framework/paths/remove-file.ts";
@@ -87,7 +87,7 @@ step "server" {
   },
   import: pathImport,
   display: {
-    details: ({ before, after }) => driftDetails("differing")(before, after),
+    details: ({ before, after }) => listRevertedDrift(before.differing, after.differing),
     drift: ({ settings }) => (needsIssuing(settings.differing) ? "is issued again" : undefined),
   },
 });

@@ -8,25 +8,30 @@
  */
 
 import { createHash } from "node:crypto";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { driftDetails, shortened } from "../../framework/drift-list.ts";
-import type { LocalFiles, StepKind } from "../../framework/kind.ts";
-import { guarded, obstacle } from "../../framework/obstacles.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import { listRevertedDrift, shortened } from "../../framework/drift-list.ts";
+import { obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { namedOwners } from "../../framework/paths/settings.ts";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
+import { namedOwners, pathLock } from "../../framework/paths/settings.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
+import type {
+  ApplyRequest,
+  DeleteRequest,
+  ModifyRequest,
+  Problems,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
+import { type Desired, definite } from "../../framework/typed-settings.ts";
 import { digestOf, fetchAdvice } from "../download/fetch.ts";
 import { timeoutOf } from "../shared/settings.ts";
 import { installArchive, uninstallArchive, uploadPath } from "./install.ts";
-import { type ArchiveFacts, type ArchiveSubject, archiveFacts, archiveId } from "./manifest.ts";
-import { archiveSchema, contentSettings, sources } from "./schema.ts";
+import { type ArchiveFacts, archiveFacts, archiveId } from "./manifest.ts";
+import { type ArchiveSettings, archiveSettings, contentSettings, sources } from "./schema.ts";
 
-export const archiveKind: StepKind<ArchiveFacts, ArchiveSubject> = {
-  role: "step",
+export const archiveKind = defineStep({
   name: "archive",
-  type: "conn3x_archive",
+  description:
+    "The files of a tar or zip archive, unpacked into a directory that may hold other files, too. The format is recognised by the content: zip, or tar, plain or compressed with gzip, bzip2, xz, lzma, zstd, lz4, lzip or compress. A manifest in `/var/lib/conn3x/archives` (without root: `~/.local/state/conn3x/archives`) records what was unpacked: a file whose size, time, mode or owner changes is drift, and files that a new archive no longer has are removed. Archives with absolute names, `..`, devices, or entries below a link are refused; set-id bits and write permission for group and others are dropped.",
   example: `step "app" {
   archive {
     url          = "https://example.com/app-1.4.2.tar.gz"
@@ -36,32 +41,40 @@ export const archiveKind: StepKind<ArchiveFacts, ArchiveSubject> = {
     owner        = "www-data"
   }
 }`,
-  schema: archiveSchema,
-  id: { from: ["path", "name"], of: archiveId, alias: (facts) => (facts as ArchiveFacts).realId },
-  shown: { details: driftDetails("differing") },
-  importForm: "PATH or PATH:NAME",
-  imported(identity) {
-    const [, path = identity, name] = /^(.*):([\w.-]+)$/.exec(identity) ?? [];
-    return { path, ...(name && { name }) };
+  settings: archiveSettings,
+  validate: validateArchive,
+  occupies: {
+    id: {
+      from: ["path", "name"],
+      format: ({ settings }) => archiveId(settings),
+      alias: ({ facts }) => facts.realId,
+    },
+    lock: pathLock,
   },
-  check: checkArchive,
-  localFiles: ["source"],
-  facts: archiveFacts,
-  isOurs: ({ fingerprint }) => fingerprint !== undefined,
-  observe: ({ fingerprint, differing }, object) => ({
-    ...object,
-    fingerprint: fingerprint ?? null,
-    differing: shortened(differing),
-  }),
-  plan: planArchive,
-  needs: namedOwners,
-  asFound: contentSettings,
-  exclusive: ({ path }) => String(path),
-  ...guarded<ArchiveFacts>({ noun: "archive", operate: operateArchive, remove: removeArchive }),
-};
+  read: {
+    query: archiveFacts,
+    exists: ({ facts }) => facts.fingerprint !== undefined,
+    values: ({ facts }) => ({
+      fingerprint: facts.fingerprint ?? null,
+      differing: shortened(facts.differing),
+    }),
+    onFailure: reportReadFailure("archive"),
+  },
+  plan: { modify: planArchive, needs: ({ planned }) => namedOwners(planned) },
+  apply: applyArchive,
+  delete: deleteArchive,
+  import: {
+    format: "PATH or PATH:NAME",
+    parse({ id }) {
+      const [, path = id, name] = /^(.*):([\w.-]+)$/.exec(id) ?? [];
+      return { path, name };
+    },
+  },
+  display: { details: ({ before, after }) => listRevertedDrift(before.differing, after.differing) },
+});
 
-function checkArchive(config: PlainObject): readonly Diagnostic[] {
-  if (sources.every((name) => config[name] === null))
+function validateArchive({ config, isSet }: ValidateRequest<ArchiveSettings>): Problems {
+  if (!sources.some(isSet))
     return [
       obstacle(
         "url",
@@ -70,7 +83,7 @@ function checkArchive(config: PlainObject): readonly Diagnostic[] {
         "An archive needs one of url, source and host_source.",
       ),
     ];
-  if (typeof config.checksum_url === "string" && config.url === null)
+  if (definite(config.checksum_url) !== undefined && !isSet("url"))
     return [
       obstacle(
         "checksum_url",
@@ -79,44 +92,51 @@ function checkArchive(config: PlainObject): readonly Diagnostic[] {
         "checksum_url goes with url. Use checksum instead.",
       ),
     ];
-  if (typeof config.path === "string" && config.path.includes("\n"))
+  if (definite(config.path)?.includes("\n"))
     return [
       obstacle("path", "newline-in-path", "Path has a line break", "Archives cannot be unpacked there."),
     ];
   return [];
 }
 
-/** An archive is known by its checksum, and only without one by where it comes from. */
-function fingerprintOf(object: PlainObject): string {
-  const digests = new Set([object.source_sha256, digestOf(object.checksum)].filter(Boolean));
+const fingerprintInputs = [...contentSettings, "source_sha256"] as const;
+
+type FingerprintInputs = Pick<Desired<ArchiveSettings>, (typeof fingerprintInputs)[number]>;
+
+/** Hashes the settings that decide what is unpacked. An archive is identified by its checksum, or by its location if it has none. */
+function computeFingerprint(settings: FingerprintInputs): string {
+  const digests = new Set([settings.source_sha256, digestOf(settings.checksum)].filter(Boolean));
   const parts = [
-    digests.size > 0 ? [...digests] : [object.url, object.checksum_url, object.host_source],
-    entriesOf(object.triggers),
-    object.strip ?? 0,
-    stringsOf(object.include).toSorted(),
-    stringsOf(object.exclude).toSorted(),
-    object.owner,
-    object.group,
+    digests.size > 0 ? [...digests] : [settings.url, settings.checksum_url, settings.host_source],
+    entriesOf(settings.triggers),
+    settings.strip ?? 0,
+    settings.include?.toSorted() ?? [],
+    settings.exclude?.toSorted() ?? [],
+    settings.owner,
+    settings.group,
   ];
   return createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 32);
 }
 
-function planArchive(diff: ResourceDiff, local: LocalFiles): void {
-  const source = diff.get("source");
-  const file = typeof source === "string" ? local.get(source) : undefined;
+function planArchive({ diff, localFiles }: ModifyRequest<ArchiveSettings>): void {
+  const source = definite(diff.get("source"));
+  const file = source === undefined ? undefined : localFiles.get(source);
   if (file?.state === "unreadable")
     diff.veto(
       "source",
       "local-file-read-failed",
       "Local file cannot be read",
-      `${String(source)} on this machine: ${file.why}.`,
+      `${source} on this machine: ${file.why}.`,
     );
   if (diff.isKnown("source")) diff.setNew("source_sha256", file?.state === "file" ? file.sha256 : null);
   else diff.setNewComputed("source_sha256");
 
-  const names = [...contentSettings, "source_sha256"];
-  if (names.every((name) => diff.isKnown(name))) {
-    const fingerprint = fingerprintOf(Object.fromEntries(names.map((name) => [name, diff.get(name)])));
+  if (fingerprintInputs.every((name) => diff.isKnown(name))) {
+    // Object.fromEntries loses the types of the entries, and all of them are known here.
+    const inputs = Object.fromEntries(
+      fingerprintInputs.map((name) => [name, diff.get(name)]),
+    ) as FingerprintInputs;
+    const fingerprint = computeFingerprint(inputs);
     if (fingerprint === diff.lastApplied("fingerprint") && sources.some((name) => diff.isTheirs(name)))
       return;
     diff.setNew("fingerprint", fingerprint);
@@ -124,29 +144,32 @@ function planArchive(diff: ResourceDiff, local: LocalFiles): void {
   diff.setNew("differing", []);
 }
 
-function operateArchive(want: PlainObject, facts: ArchiveFacts): readonly Operation[] {
+function applyArchive({ desired, facts }: ApplyRequest<ArchiveSettings, ArchiveFacts>): readonly Operation[] {
   const { manifest, fingerprint, differing } = facts;
-  const wanted = fingerprintOf(want);
-  if (fingerprint === wanted && (differing.length === 0 || want.differing === null)) return [];
+  const wanted = computeFingerprint(desired);
+  if (fingerprint === wanted && (differing.length === 0 || desired.differing === null)) return [];
   const unpack: Operation = {
     do: "script",
-    script: installArchive(want, manifest, wanted),
-    purpose: `unpack the archive into ${String(want.path)}`,
+    script: installArchive(desired, manifest, wanted),
+    purpose: `unpack the archive into ${desired.path}`,
     own: true,
-    timeout: timeoutOf(want),
+    timeout: timeoutOf(desired),
     work: manifest,
-    ...fetchAdvice(want),
+    ...fetchAdvice(desired.authorization),
   };
-  if (typeof want.source !== "string") return [unpack];
-  const content = { localPath: want.source, sha256: String(want.source_sha256) };
+  if (desired.source === null) return [unpack];
+  // The plan sets source_sha256 whenever source is set.
+  const content = { localPath: desired.source, sha256: desired.source_sha256! };
   return [
     { do: "put", path: uploadPath(manifest), content, mode: 0o600, follow: false, parents: true },
     unpack,
   ];
 }
 
-function removeArchive(prior: PlainObject, facts: ArchiveFacts): readonly Operation[] {
-  const path = String(prior.path);
+function deleteArchive({
+  prior: { path },
+  facts,
+}: DeleteRequest<ArchiveSettings, ArchiveFacts>): readonly Operation[] {
   if (facts.fingerprint === undefined) return [];
   const { manifest } = facts;
   return [

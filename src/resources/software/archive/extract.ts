@@ -5,8 +5,8 @@
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
+import type { ArchiveSettings } from "./schema.ts";
 
 /** The programs that decompress, by the first bytes of their formats in hexadecimal. */
 const decompressors = {
@@ -126,13 +126,13 @@ export const refuseExternalLinks: Script = script`find tree -type l | while IFS=
 done || exit`;
 
 /** Leaves in `./tree` what the settings select, or ends the script. After `failures`. */
-export function extract(want: PlainObject): Script {
-  const include = stringsOf(want.include);
+export function extract(desired: Desired<ArchiveSettings>): Script {
+  const include = desired.include ?? [];
   return lines([
     unpackAll,
-    strip(Number(want.strip ?? 0)),
+    strip(desired.strip ?? 0),
     ...(include.length === 0 ? [] : [keepOnly(include)]),
-    ...stringsOf(want.exclude).map(
+    ...(desired.exclude ?? []).map(
       (pattern) => script`find tree -path ${`tree/${pattern}`} -prune -exec rm -rf {} + || exit`,
     ),
     raw(`[ -n "$(ls -A tree)" ] || c3x_fail 'nothing is left of the archive to unpack'`),

@@ -9,18 +9,17 @@ import { renameOver } from "../../../host/shell/rename-over.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { held } from "../../../host/shell/walk/held.ts";
 import { squattedReason, squattedTest } from "../../../host/shell/walk/squatted-test.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { printHeld } from "../../framework/paths/held.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { requireTrustedContent } from "../../framework/paths/trusted.ts";
 import { trustChecks } from "../../framework/paths/trusted-tree.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
 import { failures } from "../../framework/programs.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
 import { fetchTo, verifyChecksum } from "../download/fetch.ts";
 import { enterOrCreate } from "../shared/as-owner.ts";
 import { extract, refuseExternalLinks } from "./extract.ts";
 import { awkEntry, removeListed, statFormat, statListed } from "./manifest.ts";
+import type { ArchiveSettings } from "./schema.ts";
 
 /** Where an archive from the controller waits to be unpacked. */
 export const uploadPath = (manifest: string): string => `${manifest}.upload`;
@@ -108,22 +107,22 @@ c3x_merge() (
 )`;
 
 /** Brings the archive to `./archive`, verified. */
-function obtain(want: PlainObject, manifest: string): Script {
+function obtain(desired: Desired<ArchiveSettings>, manifest: string): Script {
   const file = raw("archive");
-  if (typeof want.url === "string") return fetchTo(want, file);
-  const path = setting(want, "host_source");
+  const { url, checksum, host_source: path } = desired;
+  if (url !== null) return fetchTo({ ...desired, url }, file);
   const copy =
-    path === undefined
+    path === null
       ? script`mv -- ${uploadPath(manifest)} archive || exit`
       : script`${printHeld(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist, or is no file that may be read`}`;
-  if (path !== undefined && setting(want, "checksum") === undefined)
+  if (path !== null && checksum === null)
     return script`if [ "$c3x_euid" = 0 ]; then
 ${requireTrustedContent(path, "can be changed by other users, who would decide what root unpacks: set checksum, or keep it where only root can write")}
 else (${trustChecks}
 c3x_require_trusted ${path}) || c3x_fail 'To unpack a file that another user can modify, set checksum.'; fi
 ${copy}`;
   return script`${copy}
-${verifyChecksum(want, file)}`;
+${verifyChecksum(checksum, file)}`;
 }
 
 /** Directories that an earlier archive has made get a new owner, too; each from inside, and only from the former owner. */
@@ -153,19 +152,23 @@ const keepChangedExclusions = (patterns: readonly string[]): Script =>
     printf '%s\n' "$line"
   done <obsolete >removable && mv -f removable obsolete || exit`;
 
-export function installArchive(want: PlainObject, manifest: string, fingerprint: string): Script {
-  const [owner, group] = [setting(want, "owner"), setting(want, "group")];
+export function installArchive(
+  desired: Desired<ArchiveSettings>,
+  manifest: string,
+  fingerprint: string,
+): Script {
+  const { path, owner, group } = desired;
   return script`${failures}
 trap ${script`rm -f -- ${uploadPath(manifest)}`.text} EXIT
 (
-${enterOrCreate(String(want.path), owner)}
+${enterOrCreate(path, owner)}
 ${held}
 ${statListed}
 ${removeListed}
 ${staging(manifest)}
 ${merge}
 export c3x_root="$PWD"
-owners=${`${owner ?? ""}${group === undefined ? "" : `:${group}`}`} stage="$prefix"${randomBytes(8).toString("hex")}
+owners=${`${owner ?? ""}${group === null ? "" : `:${group}`}`} stage="$prefix"${randomBytes(8).toString("hex")}
 trap 'c3x_clean; c3x_remove_created' EXIT
 c3x_clean
 umask 022
@@ -176,16 +179,16 @@ c3x_mkdir 077 "$stage" || exit
   exec 8<.
   staged=/proc/self/fd/8
   touch .conn3x-staging obsolete previous || exit
-${obtain(want, manifest)}
-${extract(want)}
+${obtain(desired, manifest)}
+${extract(desired)}
   [ -z "$owners" ] || chown -hR -- "$owners" tree || exit
   wanted=$(c3x_stat %u:%g tree)
-  ${want.allow_external_links === true ? raw("") : script`if c3x_is_trusted "\${wanted%:*}"; then ${refuseExternalLinks}; fi`}
+  ${desired.allow_external_links === true ? raw("") : script`if c3x_is_trusted "\${wanted%:*}"; then ${refuseExternalLinks}; fi`}
   find tree -mindepth 1 -exec stat -c ${statFormat} {} + | awk '{ print $1 " " ENVIRON["c3x_root"] substr($0, index($0, "/")) }' >entries || exit
   [ ! -f "$manifest" ] || cat "$manifest" >previous || exit
   c3x_stat_listed entries | awk ${reconcile} made="$c3x_created" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||
     c3x_fail 'Nothing was changed: remove it, or leave it out with exclude.'
-  ${keepChangedExclusions(stringsOf(want.exclude))}
+  ${keepChangedExclusions(desired.exclude ?? [])}
   cd -P /proc/self/fd/7 && [ "$PWD" = "$c3x_root" ] || c3x_refuse 'was changed by somebody else meanwhile'
   mkdir -p -- "\${manifest%/*}" && umask 077 && cat "$staged/next" >"$manifest.new" && rm -f -- "$manifest.done" || exit
   [ ! -s "$staged/obsolete" ] || c3x_remove_listed <"$staged/obsolete" || exit
@@ -195,7 +198,7 @@ ${extract(want)}
 c3x_clean
 [ "$c3x_created" -eq 0 ] || [ -z "$owners" ] || chown -- "$owners" . || exit
 trap - EXIT
-source=${setting(want, "host_source") ?? ""}
+source=${desired.host_source ?? ""}
 # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
 if [ "$source" -nt "$manifest" ]; then touch -r "$source" "$manifest"; fi
 echo ${fingerprint} >"$manifest.done"

@@ -11,13 +11,14 @@ import { createHash } from "node:crypto";
 import { lines, type Script, script } from "../../../host/shell/script.ts";
 import { reportSlowRead } from "../../../host/shell/slowly.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { toEach } from "../../framework/directories/one-by-one.ts";
-import { setting, simplePath } from "../../framework/paths/settings.ts";
+import { simplePath } from "../../framework/paths/settings.ts";
 import type { FactQuery } from "../../framework/reading.ts";
 import { askRecords, parseRecords } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { reportLocation, unsafeLocation } from "../shared/unsafe-location.ts";
+import type { ArchiveSettings } from "./schema.ts";
 
 export interface ArchiveFacts {
   /** Path of the manifest, whether it exists or not. */
@@ -32,8 +33,9 @@ export interface ArchiveFacts {
 
 export type ArchiveSubject = readonly [manifestName: string, path: string, hostSource: string, name: string];
 
-export const archiveId = ({ path, name }: PlainObject): string =>
-  typeof name === "string" ? `${simplePath(String(path))}:${name}` : simplePath(String(path));
+/** Returns `PATH`, or `PATH:NAME` for an archive with a name. */
+export const archiveId = ({ path, name }: Pick<Planned<ArchiveSettings>, "path" | "name">): string =>
+  definite(name) === undefined ? simplePath(path) : `${simplePath(path)}:${name}`;
 
 export const statFormat = "%f:%u:%g:%s:%Y %n";
 
@@ -67,12 +69,12 @@ c3x_archive() {
 }
 set --`;
 
-export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject> = {
-  subject: (object) => [
-    createHash("sha256").update(archiveId(object)).digest("hex").slice(0, 24),
-    String(object.path),
-    object.checksum === null ? (setting(object, "host_source") ?? "") : "",
-    setting(object, "name") ?? "",
+export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<ArchiveSettings>> = {
+  subject: (settings) => [
+    createHash("sha256").update(archiveId(settings)).digest("hex").slice(0, 24),
+    settings.path,
+    settings.checksum === null ? (definite(settings.host_source) ?? "") : "",
+    definite(settings.name) ?? "",
   ],
   ask: (subjects) =>
     askRecords(

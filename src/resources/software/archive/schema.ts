@@ -7,7 +7,7 @@ import { each, matching, wholeNumber } from "../../framework/checks.ts";
 import { driftList } from "../../framework/drift-list.ts";
 import { hostPath } from "../../framework/paths/checks.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { stepTriggers } from "../../framework/triggers.ts";
 import { checkUrl, fetchSettings } from "../download/fetch.ts";
 
@@ -24,98 +24,98 @@ export const contentSettings = [
   "exclude",
   "owner",
   "group",
-];
+] as const;
 
 /** They count through `fingerprint`: another mirror of the same archive changes nothing. */
-const content = { optional: true, hostEffect: false } as const;
+const content = { optional: true, hostEffect: false, inheritsHostValue: true } as const;
 
 const patterns = each(
   matching(/^(?!\.?\/).*[^/\n]$/, 'a relative pattern such as "doc" or "*.md", without a slash at its end'),
 );
 const principal = matching(/^[^:\n]+$/, "a name or a number");
 
-export const archiveSchema = hostResource(
-  "The files of a tar or zip archive, unpacked into a directory that may hold other files, too. The format is recognised by the content: zip, or tar, plain or compressed with gzip, bzip2, xz, lzma, zstd, lz4, lzip or compress. A manifest in `/var/lib/conn3x/archives` (without root: `~/.local/state/conn3x/archives`) records what was unpacked: a file whose size, time, mode or owner changes is drift, and files that a new archive no longer has are removed. Archives with absolute names, `..`, devices, or entries below a link are refused; set-id bits and write permission for group and others are dropped.",
-  {
-    path: {
-      ...absolutePath(() => ({ what: "directory", followsLinks: true, fills: true })),
-      describe:
-        "Absolute path of the directory to unpack into, created if need be. Directories that exist keep their owner and mode.",
-    },
-    name: string({
-      optional: true,
-      identity: true,
-      describe:
-        "Tells apart archives that are unpacked into the same directory: each needs a name of its own.",
-      check: matching(/^[\w.-]+$/, "letters, digits, dots, dashes and underscores"),
-    }),
-    url: string({
-      ...content,
-      oneOf: "source",
-      describe:
-        "Where the host downloads the archive. Exactly one of `url`, `source` and `host_source` is needed.",
-      check: checkUrl,
-    }),
-    source: string({
-      ...content,
-      oneOf: "source",
-      describe: "Path of the archive on the controller. It is sent only when something is to be unpacked.",
-      check: matching(/./, "the path of a file"),
-    }),
-    host_source: string({
-      ...content,
-      oneOf: "source",
-      describe:
-        "Path of the archive on the host. If an earlier step writes it, set `checksum = step.NAME.sha256`, so that a new one is unpacked in the same run. Without `checksum`, the step refuses a file that anyone but root and the effective user can modify.",
-      check: hostPath,
-    }),
-    ...fetchSettings,
-    triggers: { ...stepTriggers, ...content },
-    strip: number({
-      ...content,
-      describe:
-        "Leading directories to drop: with 1, `app-1.2/bin` becomes `bin`. The archive must have exactly one directory at each of these levels. Default 0.",
-      check: wholeNumber(0),
-    }),
-    include: stringList({
-      ...content,
-      describe:
-        "Shell patterns of the only paths to unpack, after `strip`. `*` matches slashes, too; a directory stands for all in it. A pattern that matches nothing is an error.",
-      check: patterns,
-    }),
-    exclude: stringList({
-      ...content,
-      describe:
-        "Patterns of paths to leave out, such as files that other steps write. A new pattern removes the unpacked files that it matches, unless their size or time has changed on the host.",
-      check: patterns,
-    }),
-    owner: string({
-      ...content,
-      describe:
-        "Owner of what is unpacked, and of `path` if it is created. Default: the acting user, never the owner that the archive names.",
-      check: principal,
-    }),
-    group: string({ ...content, describe: "Group, as with `owner`.", check: principal }),
-    allow_external_links: bool({
-      optional: true,
-      hostEffect: false,
-      describe:
-        "Accepts symbolic links that are absolute or lead out of `path`. Default false: they are refused where they would belong to root or the acting user, whose links later steps follow.",
-    }),
-    source_sha256: string({
-      computed: true,
-      hostEffect: false,
-      reveals: ["source"],
-      describe: "SHA-256 of `source`; null without one.",
-    }),
-    fingerprint: string({
-      computed: true,
-      observed: true,
-      follows: contentSettings,
-      describe:
-        "A hash of the settings that decide what is unpacked; `incomplete` after an interrupted apply.",
-    }),
-    differing: driftList(sources, "Unpacked files that were changed or removed on the host."),
-    on_remove: onRemove,
+export const archiveSettings = {
+  path: {
+    ...absolutePath(() => ({ what: "directory", followsLinks: true, fills: true })),
+    describe:
+      "Absolute path of the directory to unpack into, created if need be. Directories that exist keep their owner and mode.",
   },
-);
+  name: string({
+    optional: true,
+    identity: true,
+    describe: "Tells apart archives that are unpacked into the same directory: each needs a name of its own.",
+    check: matching(/^[\w.-]+$/, "letters, digits, dots, dashes and underscores"),
+  }),
+  url: string({
+    ...content,
+    oneOf: "source",
+    describe:
+      "Where the host downloads the archive. Exactly one of `url`, `source` and `host_source` is needed.",
+    check: checkUrl,
+  }),
+  source: string({
+    ...content,
+    oneOf: "source",
+    localFile: true,
+    describe: "Path of the archive on the controller. It is sent only when something is to be unpacked.",
+    check: matching(/./, "the path of a file"),
+  }),
+  host_source: string({
+    ...content,
+    oneOf: "source",
+    describe:
+      "Path of the archive on the host. If an earlier step writes it, set `checksum = step.NAME.sha256`, so that a new one is unpacked in the same run. Without `checksum`, the step refuses a file that anyone but root and the effective user can modify.",
+    check: hostPath,
+  }),
+  ...fetchSettings,
+  checksum: { ...fetchSettings.checksum, inheritsHostValue: true } as const,
+  checksum_url: { ...fetchSettings.checksum_url, inheritsHostValue: true } as const,
+  triggers: { ...stepTriggers, ...content },
+  strip: number({
+    ...content,
+    describe:
+      "Leading directories to drop: with 1, `app-1.2/bin` becomes `bin`. The archive must have exactly one directory at each of these levels. Default 0.",
+    check: wholeNumber(0),
+  }),
+  include: stringList({
+    ...content,
+    describe:
+      "Shell patterns of the only paths to unpack, after `strip`. `*` matches slashes, too; a directory stands for all in it. A pattern that matches nothing is an error.",
+    check: patterns,
+  }),
+  exclude: stringList({
+    ...content,
+    describe:
+      "Patterns of paths to leave out, such as files that other steps write. A new pattern removes the unpacked files that it matches, unless their size or time has changed on the host.",
+    check: patterns,
+  }),
+  owner: string({
+    ...content,
+    describe:
+      "Owner of what is unpacked, and of `path` if it is created. Default: the acting user, never the owner that the archive names.",
+    check: principal,
+  }),
+  group: string({ ...content, describe: "Group, as with `owner`.", check: principal }),
+  allow_external_links: bool({
+    optional: true,
+    hostEffect: false,
+    describe:
+      "Accepts symbolic links that are absolute or lead out of `path`. Default false: they are refused where they would belong to root or the acting user, whose links later steps follow.",
+  }),
+  source_sha256: string({
+    computed: true,
+    hostEffect: false,
+    reveals: ["source"],
+    describe: "SHA-256 of `source`; null without one.",
+  }),
+  fingerprint: string({
+    computed: true,
+    observed: true,
+    follows: contentSettings,
+    describe: "A hash of the settings that decide what is unpacked; `incomplete` after an interrupted apply.",
+  }),
+  differing: driftList(sources, "Unpacked files that were changed or removed on the host."),
+  on_remove: onRemove,
+};
+
+export type ArchiveSettings = typeof archiveSettings;

@@ -10,42 +10,39 @@
 
 import { produceFile } from "../../../host/shell/put-script.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import { defineStep } from "../../framework/define-step.ts";
 import { changesAny } from "../../framework/drift-list.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import type { Operation } from "../../framework/operation.ts";
+import type { Operation, Refusal } from "../../framework/operation.ts";
 import { printHeld } from "../../framework/paths/held.ts";
 import { refusedFor } from "../../framework/paths/in-the-way.ts";
 import {
   adjustMetadata,
-  exactPrincipals,
-  importPath,
   namedOwners,
   observeMetadata,
   pathId,
+  pathImport,
+  pathLock,
 } from "../../framework/paths/settings.ts";
 import { refuseSquattedFile } from "../../framework/paths/squatted.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
 import {
-  checkFilePlan,
+  checkWholeFile,
+  deleteWholeFile,
   describeNonFile,
   type FileFacts,
-  fileFacts,
-  isFile,
-  removeFile,
+  wholeFileRead,
 } from "../../framework/paths/whole-file.ts";
 import { failures } from "../../framework/programs.ts";
-import type { Found } from "../../framework/reading.ts";
-import { putRequest, writeOptionsOf } from "../../framework/text/write.ts";
+import type { ApplyRequest, ModifyRequest } from "../../framework/step-definition.ts";
+import { putRequest, toWriteOptions } from "../../framework/text/write.ts";
+import { type Desired, definite } from "../../framework/typed-settings.ts";
 import { timeoutOf } from "../shared/settings.ts";
 import { digestOf, fetchAdvice, fetchTo, verifyChecksum } from "./fetch.ts";
-import { downloadSchema } from "./schema.ts";
+import { type DownloadSettings, downloadSettings } from "./schema.ts";
 
-export const downloadKind: StepKind<FileFacts, PathSubject> = {
-  role: "step",
+export const downloadKind = defineStep({
   name: "download",
-  type: "conn3x_download",
+  description:
+    "A file that the host downloads, with curl or wget. It is verified before it replaces the old one. A plan never contacts the server: the file is downloaded again when it has changed on the host, or when the checksum changes; without a checksum, when `url` or `triggers` do.",
   example: `step "agent" {
   download {
     url          = "https://example.com/v1.4.2/agent"
@@ -54,34 +51,29 @@ export const downloadKind: StepKind<FileFacts, PathSubject> = {
     mode         = "0755"
   }
 }`,
-  schema: downloadSchema,
-  id: pathId,
-  imported: importPath,
-  facts: fileFacts,
-  isOurs: isFile,
-  observe: (facts, object) =>
-    facts.kind === "dangling"
-      ? object
-      : {
-          ...object,
-          // An import cannot know where the file came from.
-          url: object.url ?? "",
-          ...observeMetadata(facts, object),
-          sha256: facts.sha256 ?? null,
-        },
-  exact: (facts, observed) => (facts.kind === "dangling" ? {} : exactPrincipals(facts, observed)),
-  plan: planDownload,
-  planCheck: checkFilePlan,
-  needs: namedOwners,
-  asFound: ["url", "checksum", "sha256"],
-  exclusive: pathId.of,
-  operate: operateDownload,
-  remove: removeFile,
-};
+  settings: downloadSettings,
+  occupies: { id: pathId, lock: pathLock },
+  read: {
+    ...wholeFileRead(refuse),
+    values: ({ facts, settings }) =>
+      facts.kind === "dangling"
+        ? {}
+        : {
+            // An import cannot determine where the file came from.
+            url: settings.url ?? "",
+            ...observeMetadata(facts, settings),
+            sha256: facts.sha256 ?? null,
+          },
+  },
+  plan: { modify: planDownload, check: checkWholeFile, needs: ({ planned }) => namedOwners(planned) },
+  apply: applyDownload,
+  delete: deleteWholeFile,
+  import: pathImport,
+});
 
-/** An unknown `sha256` is what makes an apply download. */
-function planDownload(diff: ResourceDiff): void {
-  const digest = digestOf(diff.get("checksum"));
+/** Plans `sha256`. The apply downloads the file if that value is unknown or differs from the host's. */
+function planDownload({ diff }: ModifyRequest<DownloadSettings>): void {
+  const digest = digestOf(definite(diff.get("checksum")));
   const isEdited = changesAny(
     diff,
     digest === undefined ? ["url", "checksum", "checksum_url", "triggers"] : ["checksum"],
@@ -91,45 +83,47 @@ function planDownload(diff: ResourceDiff): void {
   else if (isEdited || diff.prior("sha256") !== diff.lastApplied("sha256")) diff.setNewComputed("sha256");
 }
 
-function operateDownload(want: PlainObject, found: Found<FileFacts>): readonly Operation[] {
-  const path = String(want.path);
-  if (found.state === "unreadable") return [refuse(`${path} ${found.why}`)];
-  const download = { ...write(want, `download ${path}`, fetchTo(want, newFile)), ...fetchAdvice(want) };
-  if (found.state === "absent") return [download];
-  const { facts } = found;
-  const other = describeNonFile(path, want, facts);
+function applyDownload({
+  desired,
+  facts,
+}: ApplyRequest<DownloadSettings, FileFacts | null>): readonly Operation[] {
+  const { path } = desired;
+  const download = {
+    ...write(desired, `download ${path}`, fetchTo(desired, newFile)),
+    ...fetchAdvice(desired.authorization),
+  };
+  if (facts === null) return [download];
+  const other = describeNonFile(path, desired, facts);
   if (other !== undefined) return [refuse(other)];
-  if (facts.kind !== "file" || facts.sha256 !== want.sha256) return [download];
-  const squatted = refuseSquattedFile(path, facts, want);
+  if (facts.kind !== "file" || facts.sha256 !== desired.sha256) return [download];
+  const squatted = refuseSquattedFile(path, facts, desired);
   if (squatted) return [squatted];
-  const adjust = adjustMetadata(path, want, facts);
+  const adjust = adjustMetadata(path, desired, facts);
   if (adjust.length === 0 || !facts.shared) return adjust;
   // Where others can swap the file meanwhile, only a new file gets an owner and a mode.
   if (facts.hidden) return [download];
   const copy = script`${printHeld(path, false, "")} >${newFile} || exit`;
   return [
-    write(
-      want,
-      `set owner and mode of ${path}`,
-      lines([copy, verifyChecksum({ checksum: String(facts.sha256) }, newFile)]),
-    ),
+    write(desired, `set owner and mode of ${path}`, lines([copy, verifyChecksum(desired.sha256, newFile)])),
   ];
 }
 
-const refuse = (problem: string): Operation => ({
-  do: "refuse",
-  code: "download-blocked",
-  summary: "Cannot download the file",
-  detail: refusedFor(problem),
-});
+function refuse(problem: string): Refusal {
+  return {
+    do: "refuse",
+    code: "download-blocked",
+    summary: "Cannot download the file",
+    detail: refusedFor(problem),
+  };
+}
 
 const newFile = raw('"$held"');
 
-const write = (want: PlainObject, purpose: string, produce: Script): Operation => ({
+const write = (desired: Desired<DownloadSettings>, purpose: string, produce: Script): Operation => ({
   do: "script",
-  script: lines([failures, produceFile({ ...putRequest(writeOptionsOf(want)), parents: true }, produce)]),
+  script: lines([failures, produceFile({ ...putRequest(toWriteOptions(desired)), parents: true }, produce)]),
   purpose,
   own: true,
-  timeout: timeoutOf(want),
-  work: `download ${String(want.path)}`,
+  timeout: timeoutOf(desired),
+  work: `download ${desired.path}`,
 });

@@ -4,13 +4,12 @@
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { bool, number, type Show, string, stringMap } from "../../../values/schema/schema.ts";
 import { entries, matching, oneLine, wholeNumber, withoutPassword } from "../../framework/checks.ts";
 import { hostPath } from "../../framework/paths/checks.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
+import type { Settings } from "../../framework/typed-settings.ts";
 import { timeout } from "../shared/settings.ts";
 import { lookUp } from "./checksum-list.ts";
 
@@ -32,8 +31,8 @@ const algorithms: Readonly<Record<number, string>> = {
 };
 
 /** The digits of `ALGORITHM:HEX` or `HEX`, in lower case; undefined for anything else. */
-export function digestOf(checksum: unknown): string | undefined {
-  if (typeof checksum !== "string") return undefined;
+export function digestOf(checksum: string | null | undefined): string | undefined {
+  if (!checksum) return undefined;
   const [, named, digits = ""] = /^(?:(\w+):)?([0-9a-f]+)$/.exec(checksum.toLowerCase()) ?? [];
   const algorithm = algorithms[digits.length];
   return algorithm !== undefined && (named ?? algorithm) === algorithm ? digits : undefined;
@@ -106,9 +105,12 @@ export const fetchSettings = {
   timeout,
 };
 
+/** The URL to fetch, and the settings of the transfer. A missing setting counts as unset. */
+type FetchRequest = { readonly url: string } & Partial<Settings<typeof fetchSettings>>;
+
 /** Output is not shown where a setting is sensitive: the status then has to say what happened. */
-export const fetchAdvice = (settings: PlainObject): { readonly advice?: string } =>
-  typeof settings.authorization === "string"
+export const fetchAdvice = (authorization: string | null): { readonly advice?: string } =>
+  authorization !== null
     ? {
         advice:
           "Status 22 is an HTTP error such as 401 or 404, 6 and 7 a server that cannot be reached, 60 an untrusted certificate, 65 a wrong checksum, 77 a ca_file that is unreadable or that another user can modify.",
@@ -123,26 +125,30 @@ const unusableAuthorities = 77;
  *
  * @param file a shell word: the path to write to
  */
-export function fetchTo(settings: PlainObject, file: Script): Script {
-  const url = String(settings.url);
-  const list = setting(settings, "checksum_url");
-  const authorities = setting(settings, "ca_file");
+export function fetchTo(settings: FetchRequest, file: Script): Script {
+  const {
+    url,
+    checksum = null,
+    checksum_url: list = null,
+    ca_file: authorities = null,
+    authorization = null,
+  } = settings;
   // A checksum protects the content, but not the credentials of the request.
-  const needsTrust = digestOf(settings.checksum) === undefined || typeof settings.authorization === "string";
+  const needsTrust = digestOf(checksum) === undefined || authorization !== null;
   return lines([
-    ...(authorities !== undefined && needsTrust
+    ...(authorities !== null && needsTrust
       ? [script`( ${requireTrustedTrees([authorities])} ) || exit ${unusableAuthorities}`]
       : []),
     functions(settings),
-    ...(list === undefined
-      ? [get(settings, url, file), verifyChecksum(settings, file)]
+    ...(list === null
+      ? [get(settings, url, file), verifyChecksum(checksum, file)]
       : [get(settings, list, file), lookUp(url, file), get(settings, url, file), verify(file)]),
   ]);
 }
 
-/** Ends the script unless the file has `settings.checksum`, if that is set. */
-export function verifyChecksum(settings: PlainObject, file: Script): Script {
-  const digest = digestOf(settings.checksum);
+/** Ends the script unless the file has the checksum, if there is one. */
+export function verifyChecksum(checksum: string | null, file: Script): Script {
+  const digest = digestOf(checksum);
   return digest === undefined ? raw("") : lines([script`c3x_digest=${digest}`, verify(file)]);
 }
 
@@ -159,13 +165,13 @@ fi`;
 const originOf = (url: string): string => url.split("/", 3).join("/");
 
 /** URL and headers reach curl as a configuration on its standard input, where `ps` does not show them. */
-function get(settings: PlainObject, url: string, file: Script): Script {
-  const authorization = setting(settings, "authorization");
+function get(settings: FetchRequest, url: string, file: Script): Script {
+  const { authorization = null } = settings;
   const all = [
     ...entriesOf(settings.headers),
-    ...(authorization === undefined ? [] : [["Authorization", authorization]]),
+    ...(authorization === null ? [] : [["Authorization", authorization]]),
   ];
-  const headers = originOf(url) === originOf(String(settings.url)) ? all : [];
+  const headers = originOf(url) === originOf(settings.url) ? all : [];
   const configuration = headers.map((header) => `header = "${header.join(": ").replace(/["\\]/g, "\\$&")}"`);
   return lines([
     ...(headers.length > 0 ? [raw("c3x_need curl")] : []),
@@ -200,10 +206,10 @@ const withWget = script`c3x_wget() {
   esac
 }`;
 
-function functions(settings: PlainObject): Script {
-  const proxy = setting(settings, "proxy");
-  return script`${proxy === undefined ? raw("") : script`export http_proxy=${proxy} https_proxy=${proxy} ftp_proxy=${proxy}`}
-c3x_ca=${setting(settings, "ca_file") ?? ""} c3x_pinned=${digestOf(settings.checksum) ?? ""}
+function functions(settings: FetchRequest): Script {
+  const { proxy = null } = settings;
+  return script`${proxy === null ? raw("") : script`export http_proxy=${proxy} https_proxy=${proxy} ftp_proxy=${proxy}`}
+c3x_ca=${settings.ca_file ?? ""} c3x_pinned=${digestOf(settings.checksum) ?? ""}
 ${withCurl}
 ${withWget}
 c3x_get_once() {
@@ -223,7 +229,7 @@ c3x_get() {
     c3x_output=$(export LC_ALL=C; c3x_get_once "$@" 2>&1) && return
     c3x_status=$?
     case $c3x_output in *' 40'[01345] | *' 40'[01345][:\ ][!0-9a-z]* | *certificate* | *'curl: (23)'*) break ;; esac
-    [ $c3x_attempt -lt ${Number(settings.attempts ?? defaultAttempts)} ] || break
+    [ $c3x_attempt -lt ${settings.attempts ?? defaultAttempts} ] || break
     sleep $c3x_attempt
     c3x_attempt=$((c3x_attempt + 1))
   done

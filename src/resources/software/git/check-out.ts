@@ -4,34 +4,32 @@
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
 import { gitEnvironment, trustRootsRepository } from "./facts.ts";
-import { isCommit, isPgpKey } from "./schema.ts";
+import { type GitSettings, isCommit, isPgpKey } from "./schema.ts";
 import { prepareSwitch, updateSubmodules } from "./switch-tree.ts";
 import { gitTrustChecks } from "./trust.ts";
 
 /** Runs inside the directory, as its owner. */
-export function checkOut(want: PlainObject): Script {
-  const keys = stringsOf(want.signed_by);
-  const policy = want.local_changes ?? "refuse";
+export function checkOut(desired: Desired<GitSettings>): Script {
+  const keys = desired.signed_by ?? [];
+  const policy = desired.local_changes ?? "refuse";
   return lines([
-    gitEnvironment(want),
+    gitEnvironment(desired.ssh_key_file ?? undefined),
     gitTrustChecks,
-    script`c3x_require_trusted_checkout . && c3x_require_trusted_url ${String(want.url)} || exit`,
-    trustRootsRepository(String(want.url)),
-    script`url=${String(want.url)} ref=${setting(want, "ref") ?? "HEAD"} commit=${setting(want, "commit") ?? ""} branch=${setting(want, "branch") ?? ""}
-depth=${String(want.depth ?? "")} discard=${policy === "discard" ? "--force" : ""}`,
+    script`c3x_require_trusted_checkout . && c3x_require_trusted_url ${desired.url} || exit`,
+    trustRootsRepository(desired.url),
+    script`url=${desired.url} ref=${desired.ref ?? "HEAD"} commit=${desired.commit ?? ""} branch=${desired.branch ?? ""}
+depth=${desired.depth ?? ""} discard=${policy === "discard" ? "--force" : ""}`,
     begin,
     ...(policy === "refuse" ? [refuseEdits] : []),
-    isCommit(want.ref) ? raw('commit=$ref branch="" source=') : resolve,
+    isCommit(desired.ref) ? raw('commit=$ref branch="" source=') : resolve,
     ...(policy === "discard" ? [] : [findLocalCommits]),
     fetch,
     ...(keys.length === 0 ? [] : [verify(keys)]),
     prepareSwitch,
     switchTree,
-    ...(want.submodules === false ? [] : [updateSubmodules]),
+    ...(desired.submodules ? [updateSubmodules] : []),
   ]);
 }
 

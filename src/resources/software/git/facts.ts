@@ -6,23 +6,18 @@
 import { lines, quote, raw, type Script, script } from "../../../host/shell/script.ts";
 import { reportSlowRead } from "../../../host/shell/slowly.ts";
 import { plainPath } from "../../../values/host-path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { checkOwnedPath } from "../../framework/paths/owned-inputs.ts";
-import { type ResolvedDirectory, setting } from "../../framework/paths/settings.ts";
+import type { ResolvedDirectory } from "../../framework/paths/settings.ts";
 import { parseSquatter, reportSquatter, type Squatter } from "../../framework/paths/squatted.ts";
-import {
-  AnswerError,
-  type FactQuery,
-  type FollowUpQuery,
-  type Found,
-  isOfPlan,
-} from "../../framework/reading.ts";
+import { AnswerError, type FactQuery, type Found, isOfPlan } from "../../framework/reading.ts";
 import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { asOwner, reportOwner } from "../shared/as-owner.ts";
 import { reportLocation, unsafeLocation } from "../shared/unsafe-location.ts";
-import { isCommit } from "./schema.ts";
+import { type GitSettings, isCommit } from "./schema.ts";
 import { gitTrustChecks } from "./trust.ts";
 
 export interface GitFacts extends ResolvedDirectory {
@@ -50,9 +45,12 @@ export interface Checkout {
   readonly staleSubmodules: readonly string[];
 }
 
-/** Git asks nobody, writes nothing when it only reads, and never takes a repository further up for this one. */
-export function gitEnvironment(object: PlainObject): Script {
-  const key = setting(object, "ssh_key_file");
+/**
+ * Sets up the environment so that git never prompts, takes no optional locks, and ignores repositories in parent directories.
+ *
+ * @param key the path of the private SSH key on the host
+ */
+export function gitEnvironment(key?: string): Script {
   const ssh = `ssh -o BatchMode=yes -o IdentitiesOnly=yes -i ${quote(key ?? "")}`;
   return script`unset GIT_DIR GIT_WORK_TREE LANGUAGE XDG_CONFIG_HOME
 export LC_ALL=C GIT_TERMINAL_PROMPT=0 GIT_OPTIONAL_LOCKS=0 GIT_CEILING_DIRECTORIES="\${PWD%/*}" SSH_ASKPASS_REQUIRE=force SSH_ASKPASS=false
@@ -77,7 +75,7 @@ export function trustRootsRepository(url: string): Script {
 [ "$(stat -Lc %u -- ${path} ${`${path}/.git`} 2>/dev/null | uniq)" != 0 ] || c3x_upload='--upload-pack=git -c "safe.directory=*" upload-pack'`;
 }
 
-const status = script`${gitEnvironment({})}
+const status = script`${gitEnvironment()}
 ${gitTrustChecks}
 c3x_require_trusted_checkout . || exit
 git -c core.fsmonitor= -c core.quotePath=false status --porcelain=v2 --branch --untracked-files=no --no-renames || exit
@@ -110,8 +108,8 @@ c3x_checkout() (
   else c3x_section status "$(c3x_as_user "$c3x_status" 2>&1 | $c3x_limit head -c 4000000)"; fi
 )`;
 
-export const gitFacts: FactQuery<GitFacts, GitSubject> = {
-  subject: (object) => [plainPath(String(object.path)), setting(object, "owner") ?? ""],
+export const gitFacts: FactQuery<GitFacts, GitSubject, Planned<GitSettings>> = {
+  subject: ({ path, owner }) => [plainPath(path), definite(owner) ?? ""],
   ask: (subjects) =>
     askRecords(
       subjects.map((subject) => script`c3x_checkout ${subject}`),
@@ -161,10 +159,12 @@ function parseCheckout(printed: readonly string[]): Checkout | undefined {
 const listTimeout = 60;
 
 /** A refresh asks for the followed branch. A plan asks for all names, to check `ref`; an earlier step may yet have to grant access. */
-export const remoteReferences: FollowUpQuery<GitFacts> = {
-  ask({ hasGit, checkout }, object, look) {
-    const { url, ref, branch } = object;
-    if (!hasGit || typeof url !== "string") return undefined;
+export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
+  ask({ facts: { hasGit, checkout }, settings, purpose }) {
+    const url = definite(settings.url);
+    const ref = definite(settings.ref);
+    const branch = definite(settings.branch);
+    if (!hasGit || url === undefined) return undefined;
     const requireTrust = script`${gitTrustChecks}
 ${checkout === undefined ? raw("") : raw("c3x_require_trusted_checkout . || exit")}
 c3x_require_trusted_url ${url} || exit`;
@@ -172,14 +172,14 @@ c3x_require_trusted_url ${url} || exit`;
       lines([
         checkout === undefined
           ? script`${asOwner}
-cd / && c3x_user=${setting(object, "owner") ?? ""}
+cd / && c3x_user=${definite(settings.owner) ?? ""}
 [ "$(id -u)" = 0 ] || c3x_user=`
-          : lines([enter(String(object.path), true), asOwner, raw("c3x_find_owner")]),
-        script`c3x_as_user ${lines([gitEnvironment(object), requireTrust, trustRootsRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
+          : lines([enter(settings.path, true), asOwner, raw("c3x_find_owner")]),
+        script`c3x_as_user ${lines([gitEnvironment(definite(settings.ssh_key_file)), requireTrust, trustRootsRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
       ]);
-    if (look === "refresh" && checkout !== undefined && typeof branch === "string" && object.update !== false)
+    if (purpose === "refresh" && checkout !== undefined && branch !== undefined && settings.update !== false)
       return { ask: "slow", script: list([`refs/heads/${branch}`]), timeout: listTimeout };
-    if (isOfPlan(look) && typeof ref === "string" && !isCommit(object.commit))
+    if (isOfPlan(purpose) && ref !== undefined && !isCommit(settings.commit))
       return {
         ask: "slow",
         script: script`(${list(["refs/heads/*", "refs/tags/*", ref])}) || :`,
@@ -187,7 +187,7 @@ cd / && c3x_user=${setting(object, "owner") ?? ""}
       };
     return undefined;
   },
-  parse({ status: exit, stdout, stderr }, facts) {
+  parse({ response: { status: exit, stdout, stderr }, facts }) {
     if (exit !== 0)
       throw new AnswerError(
         `cannot be compared with its repository: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`,

@@ -10,31 +10,45 @@
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
 import { script } from "../../../host/shell/script.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { enter } from "../../framework/directories/enter.ts";
 import { removeWithContents } from "../../framework/directories/remove-tree.ts";
-import { changesAny, driftDetails, shortened } from "../../framework/drift-list.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { guarded, lastingObstacle } from "../../framework/obstacles.ts";
+import { changesAny, listRevertedDrift, shortened } from "../../framework/drift-list.ts";
+import { lastingObstacle } from "../../framework/obstacles.ts";
 import { type Operation, reportKept } from "../../framework/operation.ts";
 import { inTheWay } from "../../framework/paths/in-the-way.ts";
-import { importPath, namedOwners, pathId, resolvedPathId, setting } from "../../framework/paths/settings.ts";
+import { namedOwners, pathImport, pathLock, realPathId } from "../../framework/paths/settings.ts";
 import { refuseSquatted } from "../../framework/paths/squatted.ts";
 import { missingProgram } from "../../framework/programs.ts";
 import type { Detail } from "../../framework/shown.ts";
-import { asOwner, otherOwner, otherOwnerWarning, runAsOwner } from "../shared/as-owner.ts";
+import type {
+  ApplyRequest,
+  DeleteRequest,
+  ModifyRequest,
+  PreconditionRequest,
+  Problems,
+  ReadRequest,
+} from "../../framework/step-definition.ts";
+import type { SomeValues } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  type Displayed,
+  definite,
+  type Planned,
+  type Stored,
+} from "../../framework/typed-settings.ts";
+import { asOwner, describeOtherOwner, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
 import { isEdited, timeoutOf } from "../shared/settings.ts";
 import { checkOut } from "./check-out.ts";
-import { type Checkout, type GitFacts, type GitSubject, gitFacts, remoteReferences } from "./facts.ts";
+import { type Checkout, type GitFacts, gitFacts, remoteReferences } from "./facts.ts";
 import { isDisposable } from "./is-disposable.ts";
-import { gitSchema, isCommit } from "./schema.ts";
+import { type GitSettings, gitSettings, isCommit } from "./schema.ts";
 
-export const gitKind: StepKind<GitFacts, GitSubject> = {
-  role: "step",
+export const gitKind = defineStep({
   name: "git",
-  type: "conn3x_git",
+  description:
+    "A checkout of a Git repository. When the branch has moved, a plan shows the new commit, and the apply checks out exactly that one. Untracked and ignored files are never overwritten: the step fails if a commit needs their path. Removing the step keeps a checkout that has changed, untracked or ignored files, local commits, stashes or linked worktrees, also in a submodule, unless `on_remove` is `delete`. Git runs only if nobody but root and the owner can modify the directory, `.git` and the submodules. Other directories in the checkout may belong to other users, as long as an update does not write to them; discarding edits counts as writing to every tracked directory.",
   example: `step "code" {
   git {
     url   = "https://example.com/shop.git"
@@ -44,62 +58,74 @@ export const gitKind: StepKind<GitFacts, GitSubject> = {
     owner = "www-data"
   }
 }`,
-  schema: gitSchema,
-  id: resolvedPathId,
-  dataLoss: { location: "the checkout" },
-  shown: {
-    details: checkoutDetails,
-    drift: ({ upstream }) => (upstream === null ? undefined : "its branch has moved"),
-    removal: ({ on_remove: asked }) =>
-      asked === "delete" ? undefined : "is removed if it has no local files or commits",
+  settings: gitSettings,
+  occupies: { id: realPathId, lock: pathLock },
+  read: {
+    query: gitFacts,
+    followUp: remoteReferences,
+    exists: ({ facts }) => facts.checkout !== undefined,
+    values: readValues,
+    onFailure: reportReadFailure("checkout"),
   },
-  imported: importPath,
-  facts: gitFacts,
-  closer: remoteReferences,
-  isOurs: ({ checkout }) => checkout !== undefined,
-  observe: observeGit,
-  plan: planGit,
-  needs: namedOwners,
-  asFound: ["path", "url"],
-  exclusive: pathId.of,
-  ...guarded<GitFacts>({
-    noun: "checkout",
-    obstacles,
-    planCheck: (want, facts) => [
-      ...unknownRef(want, facts),
-      ...editedFiles(want, facts),
-      ...otherOwnerWarning(want, facts.checkout?.owner),
-    ],
-    operate: operateGit,
-    remove: removeGit,
-  }),
-};
+  preconditions: checkPathAndGit,
+  plan: {
+    modify: planGit,
+    check: ({ planned, facts, meetsPreconditions }) =>
+      meetsPreconditions
+        ? [
+            ...checkRef(definite(planned.ref), facts),
+            ...warnAboutEdits(planned, facts),
+            ...warnAboutOwner(planned, facts.checkout?.owner),
+          ]
+        : [],
+    needs: ({ planned }) => namedOwners(planned),
+  },
+  apply: applyCheckout,
+  delete: deleteCheckout,
+  removal: { dataLoss: { location: "the checkout" } },
+  import: pathImport,
+  display: {
+    details: ({ before, after }) => describeChanges(before, after),
+    drift: ({ settings }) => (settings.upstream === null ? undefined : "its branch has moved"),
+    removal: ({ settings }) =>
+      settings.on_remove === "delete" ? undefined : "is removed if it has no local files or commits",
+  },
+});
 
-function checkoutDetails(before: PlainObject, after: PlainObject): readonly Detail[] {
-  const short = (value: unknown) => (isCommit(value) ? value.slice(0, 12) : String(value ?? "none"));
-  const moved = ["branch", "commit"].filter((name) => name in before && before[name] !== after[name]);
+function describeChanges(before: Displayed<GitSettings>, after: Displayed<GitSettings>): readonly Detail[] {
+  const short = (value: string | null | undefined) =>
+    isCommit(value) ? value.slice(0, 12) : (value ?? "none");
+  const moved = (["branch", "commit"] as const).filter(
+    (name) => name in before && before[name] !== after[name],
+  );
   return [
     ...moved.map((name): Detail => ["~", `${name} ${short(before[name])} -> ${short(after[name])}`]),
-    ...driftDetails("modified")(before, after),
+    ...listRevertedDrift(before.modified, after.modified),
   ];
 }
 
-const modifiedIn = (checkout: Checkout, object: PlainObject): readonly string[] => [
-  ...otherOwner(object, checkout.owner),
-  ...(object.local_changes === "keep"
+const listDrift = (
+  checkout: Checkout,
+  settings: Pick<Stored<GitSettings>, "owner" | "local_changes" | "submodules">,
+): readonly string[] => [
+  ...describeOtherOwner(settings.owner, checkout.owner),
+  ...(settings.local_changes === "keep"
     ? []
-    : [...checkout.editedFiles, ...(object.submodules === false ? [] : checkout.staleSubmodules)]),
+    : [...checkout.editedFiles, ...(settings.submodules ? checkout.staleSubmodules : [])]),
 ];
 
-function observeGit({ checkout, remote }: GitFacts, object: PlainObject): PlainObject {
-  if (checkout === undefined) return object;
+function readValues({
+  facts: { checkout, remote },
+  settings,
+}: ReadRequest<GitSettings, GitFacts>): SomeValues<GitSettings> {
+  if (checkout === undefined) return {};
   const { url, commit, branch } = checkout;
-  const latest = remote?.get(`refs/heads/${String(object.branch)}`) ?? null;
-  const upstream = latest === object.commit ? null : latest;
-  return { ...object, url, commit, branch, upstream, modified: shortened(modifiedIn(checkout, object)) };
+  const latest = remote?.get(`refs/heads/${settings.branch}`) ?? null;
+  const upstream = latest === settings.commit ? null : latest;
+  return { url, commit, branch, upstream, modified: shortened(listDrift(checkout, settings)) };
 }
 
-function planGit(diff: ResourceDiff): void {
+function planGit({ diff }: ModifyRequest<GitSettings>): void {
   const ref = diff.get("ref");
   const isRetargeted = changesAny(diff, ["url", "ref"]);
   if (!isRetargeted && diff.isTheirs("path")) return;
@@ -119,13 +145,16 @@ function planGit(diff: ResourceDiff): void {
   }
 }
 
-function obstacles(object: PlainObject, { hasGit, isOccupied }: GitFacts): readonly Diagnostic[] {
-  if (isOccupied) return [inTheWay(`${String(object.path)} is neither a checkout nor an empty directory`)];
+function checkPathAndGit({
+  planned,
+  facts: { hasGit, isOccupied },
+}: PreconditionRequest<GitSettings, GitFacts>): Problems {
+  if (isOccupied) return [inTheWay(`${planned.path} is neither a checkout nor an empty directory`)];
   return hasGit ? [] : [missingProgram("url", "git")];
 }
 
-function unknownRef({ ref }: PlainObject, { remote }: GitFacts): readonly Diagnostic[] {
-  if (remote === undefined || typeof ref !== "string" || remote.has(ref)) return [];
+function checkRef(ref: string | undefined, { remote }: GitFacts): readonly Diagnostic[] {
+  if (remote === undefined || ref === undefined || remote.has(ref)) return [];
   const names = [...remote.keys()].map((name) => name.replace(/^refs\/(heads|tags)\//, ""));
   if (names.includes(ref)) return [];
   const hint = /^[0-9a-f]{7,}$/i.test(ref)
@@ -142,10 +171,10 @@ function unknownRef({ ref }: PlainObject, { remote }: GitFacts): readonly Diagno
 }
 
 /** A warning: an edit on one host must not keep a whole fleet from being planned. */
-function editedFiles(object: PlainObject, { checkout }: GitFacts): readonly Diagnostic[] {
+function warnAboutEdits(planned: Planned<GitSettings>, { checkout }: GitFacts): readonly Diagnostic[] {
   const files = checkout?.editedFiles ?? [];
-  if (files.length === 0 || (object.local_changes ?? "refuse") !== "refuse") return [];
-  const detail = `Edited in ${String(object.path)}: ${shortened(files).join(", ")}. The step fails rather than overwrite them, unless local_changes is "discard" or "keep".`;
+  if (files.length === 0 || (planned.local_changes ?? "refuse") !== "refuse") return [];
+  const detail = `Edited in ${planned.path}: ${shortened(files).join(", ")}. The step fails rather than overwrite them, unless local_changes is "discard" or "keep".`;
   return [
     warningDiagnostic("git-local-changes", "Checkout has local changes", detail, {
       attribute: at("local_changes"),
@@ -153,41 +182,42 @@ function editedFiles(object: PlainObject, { checkout }: GitFacts): readonly Diag
   ];
 }
 
-function operateGit(want: PlainObject, facts: GitFacts, prior?: PlainObject): readonly Operation[] {
-  const path = String(want.path);
+function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly Operation[] {
+  const { desired, facts } = request;
+  const { path } = desired;
   const { checkout } = facts;
-  const squatted = refuseSquatted(path, checkout?.squatter, setting(want, "owner"));
+  const squatted = refuseSquatted(path, checkout?.squatter, definite(desired.owner));
   if (squatted !== undefined) return [squatted];
-  const staysOnTarget = checkout?.url === want.url && !isEdited(want, prior, ["ref"]);
+  const staysOnTarget = checkout?.url === desired.url && !isEdited(request, ["ref"]);
   // With drift mode "warn" the commit is left as it is found.
   const target =
-    staysOnTarget && want.modified === null
-      ? { ...want, commit: checkout!.commit, branch: checkout!.branch }
-      : want;
+    staysOnTarget && desired.modified === null
+      ? { ...desired, commit: checkout!.commit, branch: checkout!.branch }
+      : desired;
   if (
     checkout !== undefined &&
-    isAsWanted(checkout, target) &&
-    !isEdited(want, prior, ["signed_by", "owner", "submodules"])
+    isUpToDate(checkout, target) &&
+    !isEdited(request, ["signed_by", "owner", "submodules"])
   )
     return [];
   return [
     {
       do: "script",
-      script: runAsOwner(want, checkOut(target)),
+      script: runAsOwner(desired, checkOut(target)),
       purpose: `check out ${path}`,
       own: true,
-      timeout: timeoutOf(want),
+      timeout: timeoutOf(desired),
       work: `git ${path}`,
     },
   ];
 }
 
-const isAsWanted = (checkout: Checkout, want: PlainObject): boolean =>
-  (["url", "commit", "branch"] as const).every((name) => checkout[name] === want[name]) &&
-  (want.modified === null || modifiedIn(checkout, want).length === 0);
+const isUpToDate = (checkout: Checkout, desired: Desired<GitSettings>): boolean =>
+  (["url", "commit", "branch"] as const).every((name) => checkout[name] === desired[name]) &&
+  (desired.modified === null || listDrift(checkout, desired).length === 0);
 
-function removeGit(prior: PlainObject, facts: GitFacts): readonly Operation[] {
-  const path = String(prior.path);
+function deleteCheckout({ prior, facts }: DeleteRequest<GitSettings, GitFacts>): readonly Operation[] {
+  const { path } = prior;
   if (facts.checkout === undefined) return [];
   const ifDisposable = script`(${enter(path, true)}
 ${asOwner}

@@ -37,7 +37,7 @@ const files = script`c3x_has_no_local_files() {
  * Succeeds if the checkout in the working directory has nothing that its remotes lack. It covers every repository below it:
  * submodules at any depth, repositories created in tracked directories, and submodules that only remain in `.git/modules`.
  */
-export const isDisposable: Script = script`${gitEnvironment({})}
+export const isDisposable: Script = script`${gitEnvironment()}
 ${gitTrustChecks}
 ${history}
 ${files}

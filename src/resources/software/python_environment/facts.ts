@@ -5,13 +5,14 @@
 
 import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
 import { script } from "../../../host/shell/script.ts";
-import { type ResolvedDirectory, setting } from "../../framework/paths/settings.ts";
+import type { ResolvedDirectory } from "../../framework/paths/settings.ts";
 import type { FactQuery, Found } from "../../framework/reading.ts";
 import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { reportOwner } from "../shared/as-owner.ts";
 import { reportLocation, unsafeLocation } from "../shared/unsafe-location.ts";
 import { newestRequirements } from "./newest-requirements.ts";
-import { projectOf } from "./schema.ts";
+import { type EnvironmentSettings, environmentSettings, projectOf } from "./schema.ts";
 
 export interface EnvironmentFacts extends ResolvedDirectory {
   /** `broken`: its interpreter is gone, or is of another version by now. `occupied`: something else is at the path. */
@@ -62,12 +63,16 @@ c3x_environment() {
   for f in "$1"/lib/*/site-packages/*.dist-info "$1"/lib/*/site-packages/*.egg-info; do c3x_section project "\${f##*/}"; done
 }`;
 
-export const environmentFacts: FactQuery<EnvironmentFacts, EnvironmentSubject> = {
-  subject: (object) => [
-    String(object.path),
-    setting(object, "python") ?? "python3",
-    setting(object, "requirements_file") ?? "",
-    setting(object, "owner") ?? "",
+export const environmentFacts: FactQuery<
+  EnvironmentFacts,
+  EnvironmentSubject,
+  Planned<EnvironmentSettings>
+> = {
+  subject: (settings) => [
+    settings.path,
+    definite(settings.python) ?? environmentSettings.python.standard,
+    definite(settings.requirements_file) ?? "",
+    definite(settings.owner) ?? "",
   ],
   ask: (subjects) =>
     askRecords(

@@ -3,10 +3,9 @@
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
 import { newestRequirements } from "./newest-requirements.ts";
+import type { EnvironmentSettings } from "./schema.ts";
 import {
   listRecordedFiles,
   requireTrustedEnvironment,
@@ -57,9 +56,9 @@ Builder(symlinks=True).create(sys.argv[1])`;
  * pip is installed separately. `venv` would run `python -m ensurepip` inside the environment (CPython gh-98251), which imports
  * from the working directory: another user's data directory named `html` would replace the standard module.
  */
-function venv(want: PlainObject, how: EnvironmentChange["venv"]): Script {
-  const options = want.system_site_packages === true ? ["--system-site-packages"] : [];
-  const python = setting(want, "python") ?? "python3";
+function venv(desired: Desired<EnvironmentSettings>, how: EnvironmentChange["venv"]): Script {
+  const options = desired.system_site_packages ? ["--system-site-packages"] : [];
+  const { python } = desired;
   const configure = script`${python} -I -m venv --without-pip ${options} "$environment" >&2`;
   const make = script`( cd / && ${python} -I -c ${createBare} "$environment" &&
 "$environment/bin/python" -I -m ensurepip --upgrade --default-pip >/dev/null && ${configure} )`;
@@ -75,43 +74,40 @@ function venv(want: PlainObject, how: EnvironmentChange["venv"]): Script {
 ${make} || { rm -rf bin include lib lib64 share .gitignore pyvenv.cfg; exit 1; }`;
     case "switch":
       return script`# shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
-if [ bin/python -ef "$(command -v ${python})" ]; then ${venv(want, "configure")}; else ${venv(want, "rebuild")}; fi`;
+if [ bin/python -ef "$(command -v ${python})" ]; then ${venv(desired, "configure")}; else ${venv(desired, "rebuild")}; fi`;
     case "rebuild":
       return script`${requireEnsurepip}
 rm -rf bin/python bin/python3 bin/python3.* bin/activate lib/python3.* && ${make} || exit`;
   }
 }
 
-export function installEnvironment(want: PlainObject, change: EnvironmentChange): Script {
-  const [file, index, links] = [
-    setting(want, "requirements_file"),
-    setting(want, "index_url"),
-    stringsOf(want.find_links),
-  ];
-  const packages = stringsOf(want.packages);
+export function installEnvironment(desired: Desired<EnvironmentSettings>, change: EnvironmentChange): Script {
+  const { requirements_file: file, index_url: index } = desired;
+  const links = desired.find_links ?? [];
+  const packages = desired.packages ?? [];
   const options = [
-    ...(index === undefined ? [] : ["--index-url", index]),
-    ...(index === undefined && links.length > 0 ? ["--no-index"] : []),
+    ...(index === null ? [] : ["--index-url", index]),
+    ...(index === null && links.length > 0 ? ["--no-index"] : []),
     ...links.flatMap((link) => ["--find-links", link]),
-    ...(file === undefined ? [] : ["-r", file]),
+    ...(file === null ? [] : ["-r", file]),
   ];
   // Paths in a requirements file are relative to its directory. pip must not run in one such as /tmp: it tries each URL as a
   // relative path first, so any user could supply packages in /tmp/https:/pypi.org/simple.
   const inDirectory = (body: Script) =>
-    script`( ${file === undefined ? raw("cd /") : script`cd -- "$(dirname -- ${file})" && { c3x_require_trusted . 2>/dev/null || cd /; }`} || exit
+    script`( ${file === null ? raw("cd /") : script`cd -- "$(dirname -- ${file})" && { c3x_require_trusted . 2>/dev/null || cd /; }`} || exit
 ${body} ) || exit`;
   // By pipes: the URL of a requirement may hold a token.
   const install = inDirectory(
     script`printf '%s\n' ${change.constraints} | { printf '%s\n' ${packages} | c3x_pip install ${options} -c /dev/fd/3 -r /dev/stdin; } 3<&0`,
   );
-  const installs = packages.length > 0 || file !== undefined ? [install] : [];
+  const installs = packages.length > 0 || file !== null ? [install] : [];
   const runsPip = installs.length > 0 || change.uninstall.length > 0;
   return lines([
     script`environment=$PWD
 c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-version-check --no-cache-dir "$@"; }`,
     requireTrustedEnvironment,
-    requireTrustedSettings(want),
-    venv(want, change.venv),
+    requireTrustedSettings(desired),
+    venv(desired, change.venv),
     ...(runsPip ? [inDirectory(requireTrustedReferences(file))] : []),
     // Nothing is uninstalled unless the new list can be installed; what another package still needs comes back after it.
     ...installs,

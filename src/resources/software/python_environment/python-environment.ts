@@ -8,155 +8,159 @@
  * Reported in ansible/ansible#76607.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { script } from "../../../host/shell/script.ts";
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { changesAny, driftDetails, shortened } from "../../framework/drift-list.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { guarded, obstacle } from "../../framework/obstacles.ts";
+import { Unknown } from "../../../values/value.ts";
+import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
+import { changesAny, listRevertedDrift, shortened } from "../../framework/drift-list.ts";
+import { obstacle } from "../../framework/obstacles.ts";
 import { type Operation, reportKept } from "../../framework/operation.ts";
 import { inTheWay } from "../../framework/paths/in-the-way.ts";
-import { importPath, namedOwners, pathId, resolvedPathId, setting } from "../../framework/paths/settings.ts";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
-import { otherOwner, otherOwnerWarning, runAsOwner } from "../shared/as-owner.ts";
+import { namedOwners, pathImport, pathLock, realPathId } from "../../framework/paths/settings.ts";
+import { entriesOf } from "../../framework/plain-settings.ts";
+import type {
+  ApplyRequest,
+  DeleteRequest,
+  ModifyRequest,
+  PreconditionRequest,
+  Problems,
+} from "../../framework/step-definition.ts";
+import type { Stored } from "../../framework/typed-settings.ts";
+import { describeOtherOwner, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
 import { isEdited, timeoutOf } from "../shared/settings.ts";
-import { type EnvironmentFacts, type EnvironmentSubject, environmentFacts } from "./facts.ts";
+import { type EnvironmentFacts, environmentFacts } from "./facts.ts";
 import { type EnvironmentChange, emptyEnvironment, installEnvironment } from "./install.ts";
-import { projectOf, pythonEnvironmentSchema } from "./schema.ts";
+import { type EnvironmentSettings, environmentSettings, projectOf } from "./schema.ts";
 
 const exists = ({ condition }: EnvironmentFacts): boolean =>
   condition === "working" || condition === "broken";
 
-export const pythonEnvironmentKind: StepKind<EnvironmentFacts, EnvironmentSubject> = {
-  role: "step",
+export const pythonEnvironmentKind = defineStep({
   name: "python_environment",
-  type: "conn3x_python_environment",
+  description:
+    "A virtual environment of Python with packages from pip. The installed versions are recorded: a package that is removed or replaced on the host is drift, and so is an interpreter that an upgrade of the system has taken away. Packages that others add are left alone. A plan starts no Python and needs no network. An apply fails if a user other than root and the owner can modify the environment, its interpreter, or a file or directory on the host that pip installs from.",
   example: `step "venv" {
   python_environment {
     path     = "/opt/shop/venv"
     packages = ["gunicorn==23.0.0", "django>=5,<6"]
   }
 }`,
-  schema: pythonEnvironmentSchema,
-  id: resolvedPathId,
-  shown: { details: driftDetails("differing") },
-  imported: importPath,
-  facts: environmentFacts,
-  isOurs: exists,
-  observe: (facts, object) => ({
-    ...object,
-    versions: object.versions ?? Object.fromEntries(facts.versions),
-    differing: shortened(differences(facts, object)),
-  }),
-  plan: planEnvironment,
-  needs: namedOwners,
-  asFound: ["path"],
-  exclusive: pathId.of,
-  ...guarded<EnvironmentFacts>({
-    noun: "environment",
-    obstacles,
-    planCheck: (want, { owner }) => otherOwnerWarning(want, owner),
-    operate: operateEnvironment,
-    remove: removeEnvironment,
-  }),
-};
+  settings: environmentSettings,
+  occupies: { id: realPathId, lock: pathLock },
+  read: {
+    query: environmentFacts,
+    exists: ({ facts }) => exists(facts),
+    values: ({ facts, settings }) => ({
+      versions: settings.versions ?? Object.fromEntries(facts.versions),
+      differing: shortened(listDrift(facts, settings)),
+    }),
+    onFailure: reportReadFailure("environment"),
+  },
+  preconditions: checkPathAndInterpreter,
+  plan: {
+    modify: planEnvironment,
+    check: ({ planned, facts, meetsPreconditions }) =>
+      meetsPreconditions ? warnAboutOwner(planned, facts.owner) : [],
+    needs: ({ planned }) => namedOwners(planned),
+  },
+  apply: applyEnvironment,
+  delete: deleteEnvironment,
+  import: pathImport,
+  display: { details: ({ before, after }) => listRevertedDrift(before.differing, after.differing) },
+});
 
-const differences = (
+const listDrift = (
   { condition, versions, hasNewerRequirements, owner }: EnvironmentFacts,
-  object: PlainObject,
+  settings: Pick<Stored<EnvironmentSettings>, "owner" | "versions">,
 ): readonly string[] => [
-  ...otherOwner(object, owner),
+  ...describeOtherOwner(settings.owner, owner),
   ...(condition === "broken" ? ["the interpreter is gone or of another version"] : []),
   ...(hasNewerRequirements ? ["the requirements file has changed"] : []),
-  ...entriesOf(object.versions)
+  ...entriesOf(settings.versions)
     .filter(([name, version]) => versions.get(name) !== version)
     .map(([name, version]) => `${name} is ${versions.get(name) ?? "missing"}, was ${version}`),
 ];
 
-const requirementSettings = ["packages", "requirements_file", "triggers"];
+const requirementSettings = ["packages", "requirements_file", "triggers"] as const;
 
-/** Unknown `versions` are what makes an apply run pip. */
-function planEnvironment(diff: ResourceDiff): void {
-  const hasDrifted = stringsOf(diff.prior("differing")).length > 0 && !diff.isTheirs("path");
+/** Plans `versions` as unknown if the apply has to run pip. */
+function planEnvironment({ diff }: ModifyRequest<EnvironmentSettings>): void {
+  const hasDrifted = (diff.prior("differing") ?? []).length > 0 && !diff.isTheirs("path");
   if (!hasDrifted && !changesAny(diff, [...requirementSettings, "python", "system_site_packages", "owner"]))
     return;
   diff.setNew("differing", []);
   diff.setNewComputed("versions");
 }
 
-const pythonOf = (object: PlainObject): string => setting(object, "python") ?? "python3";
-
-function obstacles(
-  object: PlainObject,
-  { condition, otherInterpreters }: EnvironmentFacts,
-): readonly Diagnostic[] {
+function checkPathAndInterpreter({
+  planned: { path, python },
+  facts: { condition, otherInterpreters },
+}: PreconditionRequest<EnvironmentSettings, EnvironmentFacts>): Problems {
   if (condition === "occupied")
-    return [inTheWay(`${String(object.path)} is neither a virtual environment nor an empty directory`)];
-  if (otherInterpreters === undefined || (object.python !== null && typeof object.python !== "string"))
-    return [];
+    return [inTheWay(`${path} is neither a virtual environment nor an empty directory`)];
+  if (otherInterpreters === undefined || python instanceof Unknown) return [];
   const others = otherInterpreters.length === 0 ? "" : `, but ${otherInterpreters.join(", ")}`;
   return [
     obstacle(
       "python",
       "interpreter-not-found",
       "No such interpreter",
-      `The host has no ${pythonOf(object)}${others}. Install it in an earlier step; on Debian the package is python3-venv.`,
+      `The host has no ${python}${others}. Install it in an earlier step; on Debian the package is python3-venv.`,
     ),
   ];
 }
 
-function venvChange(
-  want: PlainObject,
-  { condition }: EnvironmentFacts,
-  prior: PlainObject | undefined,
+function chooseVenvChange(
+  request: ApplyRequest<EnvironmentSettings, EnvironmentFacts>,
 ): EnvironmentChange["venv"] {
+  const {
+    desired,
+    prior,
+    facts: { condition },
+  } = request;
   if (condition === "absent") return "create";
   if (condition === "broken") return "rebuild";
-  if (prior !== undefined && pythonOf(prior) !== pythonOf(want)) return "switch";
-  return isEdited(want, prior, ["system_site_packages"]) ? "configure" : "keep";
+  if (prior !== undefined && prior.python !== desired.python) return "switch";
+  return isEdited(request, ["system_site_packages"]) ? "configure" : "keep";
 }
 
-function operateEnvironment(
-  want: PlainObject,
-  facts: EnvironmentFacts,
-  prior?: PlainObject,
+function applyEnvironment(
+  request: ApplyRequest<EnvironmentSettings, EnvironmentFacts>,
 ): readonly Operation[] {
-  const path = String(want.path);
+  const { desired, prior, facts } = request;
+  const { path } = desired;
   if (
     exists(facts) &&
-    want.versions !== null &&
-    (want.differing === null || differences(facts, want).length === 0)
+    desired.versions !== null &&
+    (desired.differing === null || listDrift(facts, desired).length === 0)
   )
     return [];
-  const venv = venvChange(want, facts, prior);
-  const wanted = new Set(["pip", ...stringsOf(want.packages).map(projectOf)]);
-  const isRepair =
-    venv === "keep" && !facts.hasNewerRequirements && !isEdited(want, prior, requirementSettings);
+  const venv = chooseVenvChange(request);
+  const wanted = new Set(["pip", ...(desired.packages ?? []).map(projectOf)]);
+  const isRepair = venv === "keep" && !facts.hasNewerRequirements && !isEdited(request, requirementSettings);
   const change = {
     venv,
-    uninstall: stringsOf(prior?.packages)
-      .map(projectOf)
-      .filter((name) => !wanted.has(name)),
+    uninstall: (prior?.packages ?? []).map(projectOf).filter((name) => !wanted.has(name)),
     constraints: isRepair ? entriesOf(prior?.versions).map(([name, version]) => `${name}==${version}`) : [],
   };
-  const install = runAsOwner(want, installEnvironment(want, change));
+  const install = runAsOwner(desired, installEnvironment(desired, change));
   return [
     {
       do: "script",
       script: install,
       purpose: `set up the environment ${path}`,
       own: true,
-      timeout: timeoutOf(want),
+      timeout: timeoutOf(desired),
       work: `pip ${path}`,
     },
   ];
 }
 
-function removeEnvironment(prior: PlainObject, facts: EnvironmentFacts): readonly Operation[] {
-  const path = String(prior.path);
+function deleteEnvironment({
+  prior: { path },
+  facts,
+}: DeleteRequest<EnvironmentSettings, EnvironmentFacts>): readonly Operation[] {
   if (!exists(facts)) return [];
-  const remove = script`${runAsOwner({ path }, emptyEnvironment)}
+  const remove = script`${runAsOwner({ path, owner: null }, emptyEnvironment)}
 name=\${PWD##*/}
 # shellcheck disable=SC2015 # The directory is kept if either command fails.
 cd -P .. && rmdir -- "./$name" 2>/dev/null || ${reportKept}`;

@@ -7,7 +7,7 @@ import { each, matching, withoutPassword } from "../../framework/checks.ts";
 import { driftList } from "../../framework/drift-list.ts";
 import { hostPath } from "../../framework/paths/checks.ts";
 import { absolutePath } from "../../framework/paths/settings.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
 import { stepTriggers } from "../../framework/triggers.ts";
 import { directoryOwner } from "../shared/as-owner.ts";
@@ -25,57 +25,59 @@ const location = (url: string, show: Show) =>
   withoutPassword(url, "put it into the owner's .netrc") ??
   matching(/^(\w+:\/)?\/\S+$/, "a URL or an absolute path")(url, show);
 
-export const pythonEnvironmentSchema = hostResource(
-  "A virtual environment of Python with packages from pip. The installed versions are recorded: a package that is removed or replaced on the host is drift, and so is an interpreter that an upgrade of the system has taken away. Packages that others add are left alone. A plan starts no Python and needs no network. An apply fails if a user other than root and the owner can modify the environment, its interpreter, or a file or directory on the host that pip installs from.",
-  {
-    path: absolutePath(() => ({ what: "directory", followsLinks: true, fills: true })),
-    packages: stringList({
-      optional: true,
-      describe:
-        "Requirements as pip takes them: `gunicorn`, `django>=5,<6`, `shop @ file:///srv/shop`. Each element is one PEP 508 requirement, optionally with `--hash`; other options of pip belong in `requirements_file`. What satisfies one is not upgraded. A package that is dropped from the list is uninstalled, unless another one needs it.",
-      check: each(checkRequirement),
-      equivalent: sameSet,
-    }),
-    requirements_file: string({
-      optional: true,
-      describe:
-        "Path on the host of a `requirements.txt`. A change of it, or of a file that it includes with `-r` or `-c`, is drift; if an earlier step writes it, put that step's `revision` into `triggers`, so that it is installed in the same run. The file, and the files and directories that it refers to, must be writable only by root and the environment's owner. In a shared directory such as `/tmp`, it must name projects and wheels by absolute paths.",
-      check: hostPath,
-    }),
-    triggers: stepTriggers,
-    python: string({
-      optional: true,
-      standard: "python3",
-      describe:
-        "The interpreter, by name or path. With another one the environment is built anew. Default `python3`.",
-      check: matching(/^(\/.+|\w[\w.-]*)$/, "the name or the absolute path of a program"),
-    }),
-    system_site_packages: bool({
-      optional: true,
-      standard: false,
-      describe: "Whether the system's packages can be imported, too. Default false.",
-    }),
-    index_url: string({
-      optional: true,
-      hostEffect: false,
-      describe: "The package index. Default: as pip is configured on the host.",
-      check: location,
-    }),
-    find_links: stringList({
-      optional: true,
-      hostEffect: false,
-      describe:
-        "Directories on the host, or URLs, with wheels. Unless `index_url` is set as well, no index is asked.",
-      check: each(location),
-    }),
-    owner: directoryOwner("pip"),
-    timeout,
-    versions: stringMap({
-      computed: true,
-      observed: true,
-      describe: "The versions of all packages after the last apply, by normalised name.",
-    }),
-    differing: driftList(["path"], "What has changed in the environment since then."),
-    on_remove: onRemove,
-  },
-);
+export const environmentSettings = {
+  path: {
+    ...absolutePath(() => ({ what: "directory", followsLinks: true, fills: true })),
+    inheritsHostValue: true,
+  } as const,
+  packages: stringList({
+    optional: true,
+    describe:
+      "Requirements as pip takes them: `gunicorn`, `django>=5,<6`, `shop @ file:///srv/shop`. Each element is one PEP 508 requirement, optionally with `--hash`; other options of pip belong in `requirements_file`. What satisfies one is not upgraded. A package that is dropped from the list is uninstalled, unless another one needs it.",
+    check: each(checkRequirement),
+    equivalent: sameSet,
+  }),
+  requirements_file: string({
+    optional: true,
+    describe:
+      "Path on the host of a `requirements.txt`. A change of it, or of a file that it includes with `-r` or `-c`, is drift; if an earlier step writes it, put that step's `revision` into `triggers`, so that it is installed in the same run. The file, and the files and directories that it refers to, must be writable only by root and the environment's owner. In a shared directory such as `/tmp`, it must name projects and wheels by absolute paths.",
+    check: hostPath,
+  }),
+  triggers: stepTriggers,
+  python: string({
+    optional: true,
+    standard: "python3",
+    describe:
+      "The interpreter, by name or path. With another one the environment is built anew. Default `python3`.",
+    check: matching(/^(\/.+|\w[\w.-]*)$/, "the name or the absolute path of a program"),
+  }),
+  system_site_packages: bool({
+    optional: true,
+    standard: false,
+    describe: "Whether the system's packages can be imported, too. Default false.",
+  }),
+  index_url: string({
+    optional: true,
+    hostEffect: false,
+    describe: "The package index. Default: as pip is configured on the host.",
+    check: location,
+  }),
+  find_links: stringList({
+    optional: true,
+    hostEffect: false,
+    describe:
+      "Directories on the host, or URLs, with wheels. Unless `index_url` is set as well, no index is asked.",
+    check: each(location),
+  }),
+  owner: directoryOwner("pip"),
+  timeout,
+  versions: stringMap({
+    computed: true,
+    observed: true,
+    describe: "The versions of all packages after the last apply, by normalised name.",
+  }),
+  differing: driftList(["path"], "What has changed in the environment since then."),
+  on_remove: onRemove,
+};
+
+export type EnvironmentSettings = typeof environmentSettings;

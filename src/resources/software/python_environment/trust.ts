@@ -2,13 +2,13 @@
  * @module Checks that no other user controls the code that Python and pip load or install. The scripts run inside the environment, as
  * its owner.
  */
+
 import { type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { trustChecks } from "../../framework/paths/trusted-tree.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
+import type { Desired } from "../../framework/typed-settings.ts";
 import { localPath } from "../shared/local-path.ts";
 import { requirementUrl } from "./requirement.ts";
+import type { EnvironmentSettings } from "./schema.ts";
 
 /** Prints the files that installed projects have outside site-packages, from their `RECORD`, as `./PATH`. */
 export const listRecordedFiles: Script = script`sed -n 's|^\.\./\.\./\.\./\([^,]*\),.*|./\1|p' lib*/*/site-packages/*.dist-info/RECORD 2>/dev/null`;
@@ -26,13 +26,13 @@ ${listRecordedFiles} | sed 's|/[^/]*$||' | sort -u | c3x_require_trusted_list c3
  * settings name are trusted. The libraries below `/usr/lib` are part of the system and are not scanned. pip installs the
  * data files of wheels, such as manual pages, in `share`, and follows symbolic links there.
  */
-export function requireTrustedSettings(want: PlainObject): Script {
+export function requireTrustedSettings(desired: Desired<EnvironmentSettings>): Script {
   const paths = [
-    ...["requirements_file", "index_url"].flatMap((name) => setting(want, name) ?? []),
-    ...stringsOf(want.find_links),
-    ...stringsOf(want.packages).flatMap((requirement) => requirementUrl(requirement) ?? []),
+    ...[desired.requirements_file, desired.index_url].flatMap((location) => location ?? []),
+    ...(desired.find_links ?? []),
+    ...(desired.packages ?? []).flatMap((requirement) => requirementUrl(requirement) ?? []),
   ].flatMap((location) => localPath(location) ?? []);
-  return script`interpreter=$(command -v ${setting(want, "python") ?? "python3"})
+  return script`interpreter=$(command -v ${desired.python})
 home=$(sed -n 's/^home *= *//p' pyvenv.cfg 2>/dev/null)
 c3x_require_trusted "\${home:-.}" && c3x_require_trusted_tree "\${interpreter:-bin}" share ${paths} || exit
 prefix=\${interpreter%/*/*}
@@ -130,6 +130,6 @@ for path in glob.glob(glob.escape(environment) + "/lib*/*/site-packages/*.pth"):
  * After {@link requireTrustedSettings}, in pip's working directory and with `environment` set: ends the script unless the paths that
  * pip finds in files are trusted. `-S` keeps Python from processing `.pth` files before they are checked.
  */
-export const requireTrustedReferences = (requirementsFile: string | undefined): Script =>
-  script`references=$("$environment/bin/python" -I -S -c ${listReferences} "$environment" ${requirementsFile === undefined ? [] : [requirementsFile]}) || exit
+export const requireTrustedReferences = (requirementsFile: string | null): Script =>
+  script`references=$("$environment/bin/python" -I -S -c ${listReferences} "$environment" ${requirementsFile === null ? [] : [requirementsFile]}) || exit
 printf '%s\n' "$references" | c3x_require_trusted_list c3x_require_trusted_tree || exit`;

@@ -6,14 +6,14 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
 import { string } from "../../../values/schema/schema.ts";
 import { asUser } from "../../framework/as-user.ts";
 import { matching } from "../../framework/checks.ts";
 import { goToHolder, into } from "../../framework/directories/enter.ts";
 import { warningAt } from "../../framework/obstacles.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { failures } from "../../framework/programs.ts";
+import { definite } from "../../framework/typed-settings.ts";
 
 /** @param tool what runs as the owner */
 export const directoryOwner = (tool: string) =>
@@ -33,25 +33,28 @@ export const reportOwner: Script = script`c3x_report_owner() {
   else c3x_section owner "$(stat -c '%U (%u)' -- "$1/.")"; fi
 }`;
 
-/** The line of a list of drift for a directory that is not its `owner`'s; none if it is. */
-export function otherOwner(object: PlainObject, found: string | undefined): readonly string[] {
-  const owner = setting(object, "owner");
-  return owner === undefined || found === undefined || found.replace(/ \(\d+\)$/, "") === owner
+/** Returns the entry of a drift list for a directory that does not belong to `owner`. The list is empty if `owner` is unset. */
+export function describeOtherOwner(owner: string | null, found: string | undefined): readonly string[] {
+  return owner === null || found === undefined || found.replace(/ \(\d+\)$/, "") === owner
     ? []
     : [`the directory belongs to ${found}, not to ${owner}`];
 }
 
 /**
- * It is not put back: whoever has had the directory may have left code in it, which would then run as `owner`, and files in it
- * may be root's on purpose. A warning, since an earlier step may give it away.
+ * Returns a warning if the directory does not belong to `owner`, since an earlier step may still change that. The step never
+ * reverts the owner itself: the current owner may have left code that would then run as `owner`, and some files may belong to root
+ * on purpose.
  */
-export const otherOwnerWarning = (object: PlainObject, found: string | undefined): readonly Diagnostic[] =>
-  otherOwner(object, found).map((problem) =>
+export const warnAboutOwner = (
+  { path, owner }: { readonly path: string; readonly owner: MaybeUnknown<string | null> },
+  found: string | undefined,
+): readonly Diagnostic[] =>
+  describeOtherOwner(definite(owner) ?? null, found).map((problem) =>
     warningAt(
       "owner",
       "directory-owner-mismatch",
       "Directory has another owner",
-      `${String(object.path)}: ${problem}. The step fails unless it is given to ${String(object.owner)} before: by hand, or by a directory step with recurse = true.`,
+      `${path}: ${problem}. The step fails unless it is given to ${owner} before: by hand, or by a directory step with recurse = true.`,
     ),
   );
 
@@ -96,13 +99,15 @@ c3x_limit=`;
  * directories that were created and are still empty are removed.
  * `body` must check the files that it executes: see `paths/trusted-tree.ts`.
  */
-export function runAsOwner(object: PlainObject, body: Script): Script {
-  const owner = setting(object, "owner");
+export function runAsOwner(
+  { path, owner }: { readonly path: string; readonly owner: string | null },
+  body: Script,
+): Script {
   return lines([
     failures,
-    enterOrCreate(String(object.path), owner),
+    enterOrCreate(path, owner),
     asOwner,
-    ...(owner === undefined ? [] : [giveIfEmpty(owner)]),
+    ...(owner === null ? [] : [giveIfEmpty(owner)]),
     script`c3x_find_owner
 c3x_as_user ${lines([failures, raw("umask 022"), body]).text} || exit
 trap - EXIT`,
@@ -116,7 +121,7 @@ trap - EXIT`,
  */
 export const enterOrCreate = (
   path: string,
-  owner: string | undefined,
+  owner: string | null,
 ): Script => script`${goToHolder(path, true, true)}
 ${into}
 trap c3x_remove_created EXIT
@@ -126,7 +131,7 @@ if [ -e "./$c3x_name" ]; then
   c3x_cd_entry
   c3x_check_ancestors "$PWD" || c3x_refuse "$c3x_reason"
 else c3x_cd_create "$c3x_reached/$c3x_name" || c3x_refuse "$c3x_reason"; fi
-${requireNoSquattedParent(owner)}`;
+${requireNoSquattedParent(owner ?? undefined)}`;
 
 const giveIfEmpty = (
   owner: string,

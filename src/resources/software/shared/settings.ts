@@ -1,10 +1,12 @@
 /**
  * @module Settings, checks and plan logic that the kinds which install software share.
  */
+
 import { isDeepStrictEqual } from "node:util";
-import type { PlainObject } from "../../../values/plain.ts";
 import { number } from "../../../values/schema/schema.ts";
 import { wholeNumber } from "../../framework/checks.ts";
+import type { ApplyRequest } from "../../framework/step-definition.ts";
+import type { SettingName } from "../../framework/typed-settings.ts";
 
 const defaultTimeout = 3600;
 
@@ -15,11 +17,19 @@ export const timeout = number({
   check: wholeNumber(1),
 });
 
-export const timeoutOf = (object: PlainObject): number => Number(object.timeout ?? defaultTimeout);
+/** Returns the time limit of a step's work on the host, in seconds. */
+export const timeoutOf = (settings: { readonly timeout: number | null }): number =>
+  settings.timeout ?? defaultTimeout;
 
-/** Whether one of these settings differs from the stored object's; without a stored object, whether one is set. */
-export const isEdited = (
-  want: PlainObject,
-  prior: PlainObject | undefined,
-  names: readonly string[],
-): boolean => names.some((name) => !isDeepStrictEqual(want[name], prior?.[name] ?? null));
+/**
+ * Returns whether one of the settings differs from the prior object, or is set if there is no prior object. Writing out a default
+ * counts as an edit.
+ */
+export const isEdited = <S>(
+  { desired, prior, isSet, wasSet }: Pick<ApplyRequest<S, unknown>, "desired" | "prior" | "isSet" | "wasSet">,
+  names: readonly SettingName<NoInfer<S>>[],
+): boolean =>
+  names.some(
+    (name) =>
+      isSet(name) !== wasSet(name) || (isSet(name) && !isDeepStrictEqual(desired[name], prior?.[name])),
+  );
