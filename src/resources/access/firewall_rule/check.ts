@@ -1,28 +1,37 @@
 /**
  * @module What is wrong with a firewall rule, and what a plan says about it.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
 import { wantsAbsent } from "../../framework/accounts/settings.ts";
 import type { PlanContext } from "../../framework/kind.ts";
-import { obstacle, warningAt } from "../../framework/obstacles.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { areKnown } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
+import { cannotRead, obstacle, warningAt } from "../../framework/obstacles.ts";
+import type { Refusal } from "../../framework/operation.ts";
+import { knownSettings } from "../../framework/plain-settings.ts";
+import type {
+  CheckRequest,
+  Problems,
+  ReadFailureRequest,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
+import { type Displayed, definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
 import { editFor } from "./edit.ts";
 import type { FirewallFacts } from "./facts.ts";
 import { decidingRule, hasRule, isCatchAll, matchText, type Rule, ruleOf, settingsOfText } from "./rule.ts";
+import type { FirewallRuleSettings } from "./schema.ts";
 
 export const firewallRuleType = "conn3x_firewall_rule";
 
-export const isDecided = (object: PlainObject): boolean =>
-  areKnown(object, ["port", "protocol", "source", "action", "state", "backend"]);
+/** Returns whether the settings that determine the rule are known. */
+export const isDecided = (
+  settings: Planned<FirewallRuleSettings> | Displayed<FirewallRuleSettings>,
+): boolean => knownSettings(settings, ["port", "protocol", "source", "action", "state", "backend"]) !== null;
 
-export function checkRule(object: PlainObject): readonly Diagnostic[] {
-  if (!isDecided(object)) return [];
-  const rule = ruleOf(object);
-  if (object.protocol !== null && object.port === null)
+export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSettings>): Problems {
+  if (!isDecided(config)) return [];
+  const rule = ruleOf(config);
+  if (isSet("protocol") && config.port === null)
     return [
       obstacle(
         "protocol",
@@ -40,15 +49,15 @@ export function checkRule(object: PlainObject): readonly Diagnostic[] {
         'Set port or source; or action = "deny" to refuse what no other rule allows.',
       ),
     ];
-  if (typeof object.zone === "string" && (object.backend ?? "firewalld") !== "firewalld")
+  if (definite(config.zone) !== undefined && (config.backend ?? "firewalld") !== "firewalld")
     return [
       obstacle("zone", "conflicting-settings", "Settings exclude each other", "Only firewalld has zones."),
     ];
   return [];
 }
 
-export function noFirewall(object: PlainObject): Diagnostic {
-  const backend = object.zone === null ? setting(object, "backend") : "firewalld";
+export function noFirewall(planned: Planned<FirewallRuleSettings>): Diagnostic {
+  const backend = planned.zone === null ? definite(planned.backend) : "firewalld";
   const detail =
     backend === "firewalld"
       ? "firewalld is not running on the host. Install and start it in earlier steps."
@@ -56,32 +65,35 @@ export function noFirewall(object: PlainObject): Diagnostic {
   return obstacle("backend", "firewall-not-found", "No firewall", detail);
 }
 
-export function checkRulePlan(
-  object: PlainObject,
-  found: Found<FirewallFacts>,
-  around?: PlanContext,
-): readonly Diagnostic[] {
-  if (!isDecided(object)) return [];
-  if (found.state === "unreadable")
-    return [
-      obstacle(
-        "zone",
-        "host-read-failed",
-        "Cannot be read on the host",
-        `The rule ${found.why}${found.why.endsWith("?") ? "" : "."}`,
-      ),
-    ];
-  const facts = found.state === "present" ? found.facts : undefined;
-  const lockout = around === undefined ? [] : ownPortWarning(object, facts, around);
-  if (wantsAbsent(object)) return [...stillOpen(ruleOf(object), facts), ...lockout];
-  return [
-    ...(facts === undefined ? [noFirewall(object)] : caveats(ruleOf(object), facts, around)),
-    ...lockout,
-  ];
+/** Returns the errors for a firewall that cannot be read. There are none if the step would not change it anyway. */
+export function reportUnreadableFirewall({
+  settings,
+  failure,
+  phase,
+}: ReadFailureRequest<FirewallRuleSettings>): readonly (Diagnostic | Refusal)[] {
+  if (phase !== "plan") {
+    const changesNothing = phase === "delete" ? wantsAbsent(settings) : settings.in_sync === false;
+    return changesNothing ? [] : [cannotRead("The rule", failure)];
+  }
+  if (!isDecided(settings) || failure.state !== "unreadable") return [];
+  const detail = `The rule ${failure.why}${failure.why.endsWith("?") ? "" : "."}`;
+  return [obstacle("zone", "host-read-failed", "Cannot be read on the host", detail)];
 }
 
-function stillOpen(rule: Rule, facts: FirewallFacts | undefined): readonly Diagnostic[] {
-  if (facts === undefined || !hasRule(facts.firewall.implied, { ...rule, action: "allow" })) return [];
+export function checkRulePlan({
+  planned,
+  facts,
+  prior,
+  context,
+}: CheckRequest<FirewallRuleSettings, FirewallFacts | null>): Problems {
+  if (!isDecided(planned)) return [];
+  const lockout = context === undefined ? [] : ownPortWarning(planned, facts, context, prior);
+  if (wantsAbsent(planned)) return [...stillOpen(ruleOf(planned), facts), ...lockout];
+  return [...(facts === null ? [noFirewall(planned)] : caveats(ruleOf(planned), facts, context)), ...lockout];
+}
+
+function stillOpen(rule: Rule, facts: FirewallFacts | null): readonly Diagnostic[] {
+  if (facts === null || !hasRule(facts.firewall.implied, { ...rule, action: "allow" })) return [];
   const detail = `${facts.backend} also allows ${matchText(rule)} by a service, a profile or a wider rule, which stays. To close it, set action = "deny".`;
   return [warningAt("state", "port-remains-open", "The port stays open", detail)];
 }
@@ -89,7 +101,7 @@ function stillOpen(rule: Rule, facts: FirewallFacts | undefined): readonly Diagn
 function caveats(
   rule: Rule,
   { backend, firewall, droppingTable }: FirewallFacts,
-  around?: PlanContext,
+  context?: PlanContext,
 ): readonly Diagnostic[] {
   const warn = (detail: string) => [
     warningAt("backend", "firewall-rule-ineffective", "The rule may have no effect", detail),
@@ -99,7 +111,7 @@ function caveats(
       `The host's nftables ${droppingTable} drops what it does not accept itself, whatever another table allows. Allow it there, or remove that table.`,
     );
   // Once for a host is enough.
-  const isFirst = (around?.provided?.(firewallRuleType).size ?? 0) <= 1;
+  const isFirst = (context?.provided?.(firewallRuleType).size ?? 0) <= 1;
   return firewall.caveat !== undefined && isFirst && !(backend === "ufw" && isCatchAll(rule))
     ? warn(firewall.caveat)
     : [];
@@ -107,9 +119,10 @@ function caveats(
 
 /** Counts on the host's rules, and on what the steps planned so far add and remove. */
 function ownPortWarning(
-  object: PlainObject,
-  facts: FirewallFacts | undefined,
-  { login, prior, going, provided }: PlanContext,
+  planned: Planned<FirewallRuleSettings>,
+  facts: FirewallFacts | null,
+  { login, going, provided }: PlanContext,
+  prior: Stored<FirewallRuleSettings> | undefined,
 ): readonly Diagnostic[] {
   if (login === undefined) return [];
   const { serverPort: present = login.port, clientAddress } = facts?.connection ?? {};
@@ -117,20 +130,20 @@ function ownPortWarning(
   const serverPort = coming.includes(present) ? present : (coming[0] ?? present);
   const isRefused = (rules: readonly Rule[]) =>
     (decidingRule(rules, serverPort, clientAddress)?.action ?? "allow") !== "allow";
-  const own = matchText(ruleOf(object));
-  const planned = [...(provided?.(firewallRuleType) ?? [])]
+  const own = matchText(ruleOf(planned));
+  const earlier = [...(provided?.(firewallRuleType) ?? [])]
     .map((text) => ruleOf(settingsOfText(text)))
     .filter((rule) => matchText(rule) !== own);
   const staying = (facts?.firewall.stored ?? []).filter(
     (rule) => matchText(rule) === own || !going.named.has(matchText(rule)),
   );
   const implied = facts?.firewall.implied ?? [];
-  const remove = facts === undefined ? [] : editFor(facts.firewall, object, prior).remove;
+  const remove = facts === null ? [] : editFor(facts.firewall, planned, prior).remove;
   const after = [
     ...staying.filter((rule) => !hasRule(remove, rule)),
-    ...(wantsAbsent(object) ? [] : [ruleOf(object)]),
+    ...(wantsAbsent(planned) ? [] : [ruleOf(planned)]),
   ];
-  if (isRefused([...staying, ...planned, ...implied]) || !isRefused([...after, ...planned, ...implied]))
+  if (isRefused([...staying, ...earlier, ...implied]) || !isRefused([...after, ...earlier, ...implied]))
     return [];
   const from = clientAddress === undefined ? "" : ` from ${clientAddress}`;
   return [

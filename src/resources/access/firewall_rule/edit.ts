@@ -1,16 +1,21 @@
 /**
  * @module What has to change in a firewall for one step, and the operations that do it.
  */
+
 import { lines, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { wantsAbsent } from "../../framework/accounts/settings.ts";
 import type { Operation } from "../../framework/operation.ts";
+import type { Planned, Stored } from "../../framework/typed-settings.ts";
 import type { Edit, Firewall } from "./firewall.ts";
 import { hasRule, matchText, type Rule, ruleOf, ruleText } from "./rule.ts";
+import type { FirewallRuleSettings } from "./schema.ts";
 
 /** The distinct rules, running or stored, that match what the object's does. */
-export function rulesFor({ running, stored }: Firewall, object: PlainObject): readonly Rule[] {
-  const match = matchText(ruleOf(object));
+export function rulesFor(
+  { running, stored }: Firewall,
+  settings: Planned<FirewallRuleSettings>,
+): readonly Rule[] {
+  const match = matchText(ruleOf(settings));
   return [
     ...new Map(
       [...running, ...stored].filter((rule) => matchText(rule) === match).map((rule) => [rule.action, rule]),
@@ -22,11 +27,15 @@ export const isInSync = ({ running, stored }: Firewall, rule: Rule): boolean =>
   hasRule(running, rule) && hasRule(stored, rule);
 
 /** @param prior the stored object: its rule goes in the same change, so that a port is never closed between the two */
-export function editFor(firewall: Firewall, want: PlainObject, prior?: PlainObject): Edit {
-  const wanted = wantsAbsent(want) ? undefined : ruleOf(want);
+export function editFor(
+  firewall: Firewall,
+  planned: Planned<FirewallRuleSettings>,
+  prior?: Stored<FirewallRuleSettings>,
+): Edit {
+  const wanted = wantsAbsent(planned) ? undefined : ruleOf(planned);
   const hasMoved =
-    prior !== undefined && !wantsAbsent(prior) && matchText(ruleOf(prior)) !== matchText(ruleOf(want));
-  const found = [...rulesFor(firewall, want), ...(hasMoved ? rulesFor(firewall, prior) : [])];
+    prior !== undefined && !wantsAbsent(prior) && matchText(ruleOf(prior)) !== matchText(ruleOf(planned));
+  const found = [...rulesFor(firewall, planned), ...(hasMoved ? rulesFor(firewall, prior) : [])];
   return {
     add: wanted === undefined || isInSync(firewall, wanted) ? undefined : wanted,
     remove: found.filter((rule) => wanted === undefined || ruleText(rule) !== ruleText(wanted)),

@@ -3,14 +3,21 @@
  */
 
 import { script } from "../../../host/shell/script.ts";
-import { askConnection, parseConnection, type SshConnection } from "../../framework/accounts/connection.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import { type FactQuery, type FollowUpQuery, type Found, isOfPlan } from "../../framework/reading.ts";
+import {
+  askConnection,
+  askTrial,
+  parseConnection,
+  parseTrial,
+  type SshConnection,
+} from "../../framework/accounts/connection.ts";
+import { type FactQuery, type Found, isOfPlan } from "../../framework/reading.ts";
 import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
-import { askTrial, parseTrial } from "../shared/ask-trial.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import type { Backend, Firewall } from "./firewall.ts";
 import { firewalld } from "./firewalld.ts";
 import { askChains, droppingTable, nftables } from "./nftables.ts";
+import type { FirewallRuleSettings } from "./schema.ts";
 import { ufw } from "./ufw.ts";
 
 /** In the order of preference: the first two are built on the last. */
@@ -32,10 +39,10 @@ const allowedBy = ([wanted]: FirewallSubject): readonly Backend[] =>
   backends.filter(({ name }) => wanted === null || name === wanted);
 
 /** A host without a firewall has no rule: `absent`. */
-export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject> = {
-  subject(object) {
-    const zone = setting(object, "zone");
-    return zone === undefined ? [setting(object, "backend") ?? null, ""] : ["firewalld", zone];
+export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject, Planned<FirewallRuleSettings>> = {
+  subject(settings) {
+    const zone = definite(settings.zone);
+    return zone === undefined ? [definite(settings.backend) ?? null, ""] : ["firewalld", zone];
   },
   ask: (subjects, acts) =>
     askSections(
@@ -66,12 +73,12 @@ function choose(sections: Sections, subject: FirewallSubject): Found<FirewallFac
   return facts === undefined ? { state: "absent" } : { state: "present", facts };
 }
 
-export const firewallCloser: FollowUpQuery<FirewallFacts> = {
-  ask: ({ backend }, _, look) =>
-    isOfPlan(look)
+export const firewallFollowUp: FollowUpHooks<FirewallRuleSettings, FirewallFacts> = {
+  ask: ({ facts: { backend }, purpose }) =>
+    isOfPlan(purpose)
       ? { ask: "script", script: askSections(askConnection, ...(backend === "nftables" ? [askChains] : [])) }
       : undefined,
-  parse({ stdout }, facts) {
+  parse({ response: { stdout }, facts }) {
     const sections = parseSections(stdout);
     return {
       ...facts,

@@ -9,28 +9,29 @@
  * - loading the rules flushes those of Docker and fail2ban.
  */
 
-import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import { isPlainObject, type PlainObject } from "../../../values/plain.ts";
+import { at } from "../../../values/path.ts";
+import { isPlainObject } from "../../../values/plain.ts";
 import { trialLock } from "../../framework/accounts/connection.ts";
 import { asAbsent, wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { SideEffects, StepKind } from "../../framework/kind.ts";
-import { asRefusal, cannotRead } from "../../framework/obstacles.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { asRefusal } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import type { Found } from "../../framework/reading.ts";
-import { checkRule, checkRulePlan, firewallRuleType, isDecided, noFirewall } from "./check.ts";
+import type { ModifyRequest, ReadRequest } from "../../framework/step-definition.ts";
+import type { Desired, Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
+import { checkRule, checkRulePlan, isDecided, noFirewall, reportUnreadableFirewall } from "./check.ts";
 import { editFor, isInSync, operationsFor, rulesFor } from "./edit.ts";
-import { type FirewallFacts, type FirewallSubject, firewallCloser, firewallFacts } from "./facts.ts";
+import { type FirewallFacts, firewallFacts, firewallFollowUp } from "./facts.ts";
 import { nftablesFiles } from "./nftables.ts";
-import { hasRule, matchText, ruleOf, ruleText, settingsOfText } from "./rule.ts";
-import { firewallRuleSchema } from "./schema.ts";
+import { hasRule, type MatchSettings, matchOf, matchText, ruleOf, ruleText, settingsOfText } from "./rule.ts";
+import { type FirewallRuleSettings, firewallRuleSettings } from "./schema.ts";
 
-const idOf = (object: PlainObject): string =>
-  `${matchText(ruleOf(object))}${typeof object.zone === "string" ? ` in ${object.zone}` : ""}`;
+const formatId = (settings: MatchSettings & { readonly zone?: string | null }): string =>
+  `${matchText(matchOf(settings))}${typeof settings.zone === "string" ? ` in ${settings.zone}` : ""}`;
 
-export const firewallRuleKind: StepKind<FirewallFacts, FirewallSubject> = {
-  role: "step",
+export const firewallRuleKind = defineStep({
   name: "firewall_rule",
-  type: firewallRuleType,
+  description:
+    'A rule for incoming connections, IPv4 and IPv6, in force now and after a reboot. The most specific rule decides, whatever the order of steps: the smaller `source` first, then the narrower `port`. A rule with nothing but `action = "deny"` refuses all the rest, and turns ufw on: put it last. A change that refuses more stays only if a second login succeeds; otherwise it is undone, by a timer on the host if need be. Ports that Docker or Podman publish are forwarded, and not subject to it.',
   example: `step "open" {
   for_each = toset(["22", "443"])
   firewall_rule {
@@ -43,43 +44,64 @@ step "close_the_rest" {
     action = "deny"
   }
 }`,
-  schema: {
-    ...firewallRuleSchema,
+  settings: firewallRuleSettings,
+  validate: checkRule,
+  occupies: {
+    id: { from: ["port", "protocol", "source", "zone"], format: ({ settings }) => formatId(settings) },
     paths: nftablesFiles.map((pattern) => ({ pattern, occupies: () => undefined })),
+    lock: trialLock,
+    provides: ({ settings }) =>
+      isDecided(settings) && !wantsAbsent(settings) ? [ruleText(ruleOf(settings))] : [],
+    removes: ({ settings }) => (wantsAbsent(settings) ? [matchText(ruleOf(settings))] : []),
   },
-  id: { from: ["port", "protocol", "source", "zone"], of: idOf },
-  title: (object) =>
-    isDecided(object) && !wantsAbsent(object) ? `${ruleOf(object).action} ${idOf(object)}` : idOf(object),
-  importForm: "PORT/PROTOCOL[ from SOURCE][ in ZONE][ with BACKEND]",
-  // As its id: `22/tcp from 10.0.0.0/8 in public`, and ` with firewalld` for a step that sets `backend`.
-  imported(identity) {
-    const [rule = "", backend] = identity.slice(1).split(" with ");
-    const [match = "", zone] = rule.split(" in ");
-    return { ...settingsOfText(match), ...(zone && { zone }), ...(backend && { backend }) };
+  read: {
+    query: firewallFacts,
+    absent: null,
+    followUp: firewallFollowUp,
+    exists: ({ settings, facts }) => wantsAbsent(settings) || rulesFor(facts.firewall, settings).length > 0,
+    isUnconfirmed: ({ facts }) => facts.isOnTrial === true,
+    values: readValues,
+    onFailure: reportUnreadableFirewall,
   },
-  check: checkRule,
-  plan: planInSync,
-  facts: firewallFacts,
-  closer: firewallCloser,
-  isOurs: ({ firewall }, object) => wantsAbsent(object) || rulesFor(firewall, object).length > 0,
-  isOnTrial: ({ isOnTrial = false }) => isOnTrial,
-  observe: observeRule,
-  provides: (object) => (isDecided(object) && !wantsAbsent(object) ? [ruleText(ruleOf(object))] : []),
-  takesAway: (object) => (wantsAbsent(object) ? [matchText(ruleOf(object))] : []),
-  planCheck: checkRulePlan,
-  besides: whatIsOutOfSync,
-  gone: asAbsent,
-  asFound: ["action", "state"],
-  exclusive: trialLock,
-  operate: (want, found, prior) => (want.in_sync === false ? [] : operateRule(want, found, prior)),
-  remove: (prior, found) =>
-    wantsAbsent(prior) || found.state === "absent" ? [] : operateRule(asAbsent(prior), found),
-};
+  plan: {
+    modify: planInSync,
+    check: checkRulePlan,
+    sideEffects: ({ planned, facts }) => ({ text: describeResync(planned, facts) }),
+  },
+  apply({ desired, facts, prior }) {
+    if (desired.in_sync === false) return [];
+    return facts === null ? [asRefusal(noFirewall(desired))] : applyRule(desired, facts, prior);
+  },
+  delete: ({ prior, facts }) =>
+    wantsAbsent(prior) || facts === null ? [] : applyRule(asAbsent(prior), facts),
+  removal: { asSettings: () => ({ state: "absent" as const }) },
+  import: { format: "PORT/PROTOCOL[ from SOURCE][ in ZONE][ with BACKEND]", parse: parseImportId },
+  display: {
+    title: ({ settings }) =>
+      isDecided(settings) && !wantsAbsent(settings)
+        ? `${settings.action} ${formatId(settings)}`
+        : formatId(settings),
+  },
+});
+
+/** Parses an id such as `22/tcp from 10.0.0.0/8 in public`. It ends with ` with firewalld` for a step that sets `backend`. */
+function parseImportId({ id }: { readonly id: string }): SomeValues<FirewallRuleSettings> {
+  const [rule = "", backend] = id.slice(1).split(" with ");
+  const [match = "", zone] = rule.split(" in ");
+  // The protocol and the backend may be any word here. The core validates imported values against the schema.
+  return {
+    ...settingsOfText(match),
+    zone: zone || undefined,
+    backend: backend || undefined,
+  } as SomeValues<FirewallRuleSettings>;
+}
 
 /** `in_sync` follows from no setting that has to be set, so the core cannot leave it alone for `mode = "warn"`. */
-function planInSync(diff: ResourceDiff): void {
-  const drift = diff.config("drift");
-  const isEdited = ["port", "protocol", "source", "action", "state"].some((name) => diff.hasChange(name));
+function planInSync({ diff }: ModifyRequest<FirewallRuleSettings>): void {
+  const drift = diff.config(at("drift"));
+  const isEdited = (["port", "protocol", "source", "action", "state"] as const).some((name) =>
+    diff.hasChange(name),
+  );
   if (diff.prior("in_sync") === false && !isEdited && isPlainObject(drift) && drift.mode === "warn")
     diff.warn(
       "in_sync",
@@ -90,36 +112,35 @@ function planInSync(diff: ResourceDiff): void {
   else diff.setNew("in_sync", true);
 }
 
-function observeRule({ firewall }: FirewallFacts, object: PlainObject): PlainObject {
-  const found = rulesFor(firewall, object);
-  if (wantsAbsent(object)) return found.length === 0 ? object : { ...object, state: "present" };
-  const wanted = ruleOf(object);
+function readValues({
+  settings,
+  facts: { firewall },
+}: ReadRequest<FirewallRuleSettings, FirewallFacts>): SomeValues<FirewallRuleSettings> {
+  const found = rulesFor(firewall, settings);
+  if (wantsAbsent(settings)) return found.length === 0 ? {} : { state: "present" };
+  const wanted = ruleOf(settings);
   const other = found.find(({ action }) => action !== wanted.action);
-  return { ...object, ...(other && { action: other.action }), in_sync: isInSync(firewall, other ?? wanted) };
+  return { action: other?.action, in_sync: isInSync(firewall, other ?? wanted) };
 }
 
-function whatIsOutOfSync({ firewall }: FirewallFacts, object: PlainObject): SideEffects | undefined {
+/** Describes the change to a rule that is either running or stored, but not both. */
+function describeResync(
+  planned: Planned<FirewallRuleSettings>,
+  { firewall }: FirewallFacts,
+): readonly string[] {
   const [isRunning, isStored] = [firewall.running, firewall.stored].map((rules) =>
-    hasRule(rules, ruleOf(object)),
+    hasRule(rules, ruleOf(planned)),
   );
-  if (!isDecided(object) || wantsAbsent(object) || isRunning === isStored) return undefined;
-  return {
-    text: [
-      isStored
-        ? "loads the rule, which does not run as it is stored"
-        : "stores the rule, which a reboot would lose",
-    ],
-    removes: [],
-  };
+  if (!isDecided(planned) || wantsAbsent(planned) || isRunning === isStored) return [];
+  return [
+    isStored
+      ? "loads the rule, which does not run as it is stored"
+      : "stores the rule, which a reboot would lose",
+  ];
 }
 
-function operateRule(
-  want: PlainObject,
-  found: Found<FirewallFacts>,
-  prior?: PlainObject,
-): readonly Operation[] {
-  if (found.state === "absent") return [asRefusal(noFirewall(want))];
-  if (found.state === "unreadable") return [cannotRead("The rule", found)];
-  const { firewall } = found.facts;
-  return operationsFor(firewall, editFor(firewall, want, prior));
-}
+const applyRule = (
+  desired: Desired<FirewallRuleSettings>,
+  { firewall }: FirewallFacts,
+  prior?: Stored<FirewallRuleSettings>,
+): readonly Operation[] => operationsFor(firewall, editFor(firewall, desired, prior));

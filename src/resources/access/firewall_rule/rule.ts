@@ -2,9 +2,10 @@
  * @module Rules for incoming connections, whatever firewall has them. The most specific rule that matches decides, so the result
  * does not depend on the order in which steps were added over the years.
  */
+
 import { addressText, parseAddress } from "../../../values/ip-address.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { setting } from "../../framework/paths/settings.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
+import { definite } from "../../framework/typed-settings.ts";
 
 export type Action = "allow" | "deny" | "reject";
 
@@ -18,31 +19,44 @@ export interface Rule {
   readonly source: string | undefined;
 }
 
-export function ruleOf(object: PlainObject): Rule {
-  const source = setting(object, "source");
+type Optional<T extends string> = MaybeUnknown<T> | null | undefined;
+
+/** The settings that select connections. An unknown one counts as unset. */
+export interface MatchSettings {
+  readonly port?: Optional<string>;
+  readonly protocol?: Optional<string>;
+  readonly source?: Optional<string>;
+}
+
+/** Returns the connections that the settings select. */
+export function matchOf(settings: MatchSettings): Omit<Rule, "action"> {
+  const source = definite(settings.source);
   return {
-    action: (setting(object, "action") ?? "allow") as Action,
-    port: setting(object, "port"),
-    protocol: setting(object, "protocol") ?? "tcp",
+    port: definite(settings.port),
+    protocol: definite(settings.protocol) ?? "tcp",
     source: source && networkText(source),
   };
 }
 
+/** Returns the rule that the settings describe. */
+export const ruleOf = (settings: MatchSettings & { readonly action?: Optional<Action> }): Rule => ({
+  action: definite(settings.action) ?? "allow",
+  ...matchOf(settings),
+});
+
 /** What the rule matches, which identifies it: `22/tcp from 10.0.0.0/8`, `all`. */
-export const matchText = ({ port, protocol, source }: Rule): string =>
+export const matchText = ({ port, protocol, source }: Omit<Rule, "action">): string =>
   `${port === undefined ? "all" : `${port}/${protocol}`}${source === undefined ? "" : ` from ${source}`}`;
 
 export const ruleText = (rule: Rule): string => `${rule.action} ${matchText(rule)}`;
 
 /** The settings that a {@link ruleText} or a {@link matchText} stands for; any other text becomes an invalid port. */
-export function settingsOfText(text: string): PlainObject {
+export function settingsOfText(text: string): Partial<Rule> {
   const groups =
     /^(?:(?<action>allow|deny|reject) )?(?:all|(?<port>[\d-]+)(?:\/tcp|\/(?<protocol>\w+))?)(?: from (?<source>\S+))?$/.exec(
       text,
     )?.groups;
-  return Object.fromEntries(
-    Object.entries(groups ?? { port: text }).filter(([, value]) => value !== undefined),
-  );
+  return groups === undefined ? { port: text } : { ...groups };
 }
 
 export const isCatchAll = ({ port, source }: Rule): boolean => port === undefined && source === undefined;

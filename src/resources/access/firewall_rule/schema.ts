@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_firewall_rule`.
  */
 import { bool, oneOf, type Show, string } from "../../../values/schema/schema.ts";
-import { hostResource, onRemove, presence } from "../../framework/settings.ts";
+import { onRemove, presence } from "../../framework/settings.ts";
 import { networkText, parseNetwork } from "./rule.ts";
 
 function badPort(text: string, show: Show): string | undefined {
@@ -24,49 +24,52 @@ function badSource(text: string, show: Show): string | undefined {
     : undefined;
 }
 
-export const firewallRuleSchema = hostResource(
-  'A rule for incoming connections, IPv4 and IPv6, in force now and after a reboot. The most specific rule decides, whatever the order of steps: the smaller `source` first, then the narrower `port`. A rule with nothing but `action = "deny"` refuses all the rest, and turns ufw on: put it last. A change that refuses more stays only if a second login succeeds; otherwise it is undone, by a timer on the host if need be. Ports that Docker or Podman publish are forwarded, and not subject to it.',
-  {
-    port: string({
-      optional: true,
-      describe: "A port of the host, or a range: `8000-8100`. Unset: all ports and protocols.",
-      check: badPort,
-    }),
-    protocol: oneOf(["tcp", "udp"], {
-      optional: true,
-      standard: "tcp",
-      describe: "Of the port: `tcp` (default) or `udp`.",
-    }),
-    source: string({
-      optional: true,
-      describe: "The address or network that connections come from. Unset: anywhere.",
-      check: badSource,
-      equivalent: (a, b) => networkText(a) === networkText(b),
-    }),
-    action: oneOf(["allow", "deny", "reject"], {
-      optional: true,
-      observed: true,
-      standard: "allow",
-      describe: "`allow` (default); `deny` drops packets; `reject` answers that the port is closed.",
-    }),
-    state: presence("the rule for this port and source is removed, whoever made it."),
-    backend: oneOf(["firewalld", "ufw", "nftables"], {
-      optional: true,
-      identity: true,
-      describe:
-        "Unset: the first of `firewalld`, `ufw` and `nftables` that is in use, else ufw if it is installed, else nftables. There the rules have a table of their own, `inet conn3x`.",
-    }),
-    zone: string({
-      identity: true,
-      optional: true,
-      describe: "firewalld's zone. Unset: its default zone.",
-      check: (zone) => (/^\w[\w/-]*$/.test(zone) ? undefined : "must be the name of a zone"),
-    }),
-    in_sync: bool({
-      computed: true,
-      observed: true,
-      describe: "Whether the rule is both running and stored for the next boot.",
-    }),
-    on_remove: onRemove,
-  },
-);
+export type FirewallRuleSettings = typeof firewallRuleSettings;
+
+export const firewallRuleSettings = {
+  port: string({
+    optional: true,
+    describe: "A port of the host, or a range: `8000-8100`. Unset: all ports and protocols.",
+    check: badPort,
+  }),
+  protocol: oneOf(["tcp", "udp"], {
+    optional: true,
+    standard: "tcp",
+    describe: "Of the port: `tcp` (default) or `udp`.",
+  }),
+  source: string({
+    optional: true,
+    describe: "The address or network that connections come from. Unset: anywhere.",
+    check: badSource,
+    equivalent: (a, b) => networkText(a) === networkText(b),
+  }),
+  action: oneOf(["allow", "deny", "reject"], {
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    standard: "allow",
+    describe: "`allow` (default); `deny` drops packets; `reject` answers that the port is closed.",
+  }),
+  state: {
+    ...presence("the rule for this port and source is removed, whoever made it."),
+    inheritsHostValue: true,
+  } as const,
+  backend: oneOf(["firewalld", "ufw", "nftables"], {
+    optional: true,
+    identity: true,
+    describe:
+      "Unset: the first of `firewalld`, `ufw` and `nftables` that is in use, else ufw if it is installed, else nftables. There the rules have a table of their own, `inet conn3x`.",
+  }),
+  zone: string({
+    identity: true,
+    optional: true,
+    describe: "firewalld's zone. Unset: its default zone.",
+    check: (zone) => (/^\w[\w/-]*$/.test(zone) ? undefined : "must be the name of a zone"),
+  }),
+  in_sync: bool({
+    computed: true,
+    observed: true,
+    describe: "Whether the rule is both running and stored for the next boot.",
+  }),
+  on_remove: onRemove,
+};

@@ -10,7 +10,6 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { tidy } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
 import {
   askDatabase,
@@ -21,84 +20,91 @@ import {
   usersWithGroup,
 } from "../../framework/accounts/database.ts";
 import { asAbsent, needsNamed, wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { PlanContext, SideEffects, StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
-import { asRefusal, cannotRead, lasting, obstacle } from "../../framework/obstacles.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { asRefusal, lasting, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { areKnown, stringsOf } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
+import type { FactQuery } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
+import type { CheckRequest, Problems, ReadRequest } from "../../framework/step-definition.ts";
 import { sameSet, without } from "../../framework/string-sets.ts";
-import { toolsFor } from "../shared/accounts/choose-tools.ts";
-import { planPicked } from "../shared/accounts/plan-presence.ts";
-import { accountOperations, accountsLock } from "../shared/accounts/tools.ts";
-import { groupSchema } from "./schema.ts";
+import { type Desired, definite, type Planned, type SomeValues } from "../../framework/typed-settings.ts";
+import { planHostChoices, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
+import { accountOperations, accountsLock, toolsFor } from "../shared/accounts/tools.ts";
+import { type GroupSettings, groupSettings } from "./schema.ts";
 
 export interface GroupFacts {
   readonly database: Database;
   readonly group: Group | undefined;
 }
 
-export const groupKind: StepKind<GroupFacts> = {
-  role: "step",
+const groupFacts: FactQuery<GroupFacts, string, Planned<GroupSettings>> = {
+  // Old systems have password hashes in passwd and group.
+  hidesAnswer: true,
+  subject: ({ name }) => name,
+  ask: (names) => tidy(askSections(askDatabase([], names))),
+  parse(stdout, names) {
+    const database = parseDatabase(parseSections(stdout));
+    return names.map((name) => ({ state: "present", facts: { database, group: database.groups.get(name) } }));
+  },
+};
+
+export const groupKind = defineStep({
   name: "group",
-  type: "conn3x_group",
+  description: "A local group, with shadow-utils or on BusyBox.",
   example: `step "operators" {
   group {
     name = "operators"
     gid  = 2000
   }
 }`,
-  schema: groupSchema,
-  id: nameId,
-  imported: importName,
-  plan: planPicked("gid"),
-  facts: {
-    // Old systems have passwords' hashes in passwd and group.
-    hidesAnswer: true,
-    subject: nameId.of,
-    ask: (names) => tidy(askSections(askDatabase([], names))),
-    parse(stdout, names) {
-      const database = parseDatabase(parseSections(stdout));
-      return names.map((name) => ({
-        state: "present",
-        facts: { database, group: database.groups.get(name) },
-      }));
-    },
+  settings: groupSettings,
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    lock: accountsLock,
+    provides: ({ settings }) => (wantsAbsent(settings) ? [] : [settings.name]),
   },
-  isOurs: ({ group }, object) => group !== undefined || wantsAbsent(object),
-  observe: observeGroup,
-  needs: (object) => needsNamed(object, "members", "user"),
-  provides: (object) => (wantsAbsent(object) ? [] : [nameId.of(object)]),
-  planCheck: checkGroupPlan,
-  besides: besidesGroup,
-  gone: asAbsent,
-  keepsUnlessAsked: true,
-  asFound: ["state"],
-  exclusive: accountsLock,
-  operate: operateGroup,
-  remove: (prior, found) => (wantsAbsent(prior) ? [] : operateGroup(asAbsent(prior), found)),
-};
+  read: {
+    query: groupFacts,
+    exists: ({ settings, facts }) => facts.group !== undefined || wantsAbsent(settings),
+    values: readValues,
+    onFailure: refuseUnreadableAccount("group"),
+  },
+  plan: {
+    modify: ({ diff }) => planHostChoices(diff, ["gid"]),
+    needs: ({ planned }) => needsNamed(planned, "members", "user"),
+    check: checkGroupPlan,
+    sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
+  },
+  apply: ({ desired, facts }) => applyGroup(desired, facts),
+  delete: ({ prior, facts }) => (wantsAbsent(prior) ? [] : applyGroup(asAbsent(prior), facts)),
+  removal: { keepsByDefault: true, asSettings: () => ({ state: "absent" as const }) },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+});
 
-function observeGroup({ group }: GroupFacts, object: PlainObject): PlainObject {
-  if (group === undefined) return object;
-  if (wantsAbsent(object)) return { ...object, state: "present" };
-  const differs = object.members !== null && !sameSet(stringsOf(object.members), group.members);
-  return { ...object, gid: group.gid, ...(differs && { members: [...group.members] }) };
+function readValues({
+  settings,
+  facts: { group },
+}: ReadRequest<GroupSettings, GroupFacts>): SomeValues<GroupSettings> {
+  if (group === undefined) return {};
+  if (wantsAbsent(settings)) return { state: "present" };
+  const differs = settings.members !== null && !sameSet(settings.members, group.members);
+  return { gid: group.gid, members: differs ? group.members : undefined };
 }
 
-const newGid = ({ gid }: PlainObject, group: Group | undefined): number | undefined =>
-  typeof gid === "number" && gid !== group?.gid ? gid : undefined;
+const newGid = ({ gid }: Planned<GroupSettings>, group: Group | undefined): number | undefined =>
+  gid === group?.gid ? undefined : definite(gid);
 
-function memberChanges(want: PlainObject, group: Group | undefined) {
+function memberChanges(planned: Planned<GroupSettings>, group: Group | undefined) {
   const now = group?.members ?? [];
-  const isSet = want.members !== null && areKnown(want, ["members"]);
-  const wanted = wantsAbsent(want) ? [] : isSet ? stringsOf(want.members) : now;
+  const wanted = wantsAbsent(planned) ? [] : (definite(planned.members) ?? now);
   return { joining: without(wanted, now), leaving: without(now, wanted) };
 }
 
-function gidTaken(want: PlainObject, { database, group }: GroupFacts): Diagnostic | undefined {
-  const gid = wantsAbsent(want) ? undefined : newGid(want, group);
+function checkGidIsFree(
+  planned: Planned<GroupSettings>,
+  { database, group }: GroupFacts,
+): Diagnostic | undefined {
+  const gid = wantsAbsent(planned) ? undefined : newGid(planned, group);
   const holder = gid === undefined ? undefined : groupWithId(database, gid);
   return (
     holder &&
@@ -111,31 +117,29 @@ function gidTaken(want: PlainObject, { database, group }: GroupFacts): Diagnosti
   );
 }
 
-function stillPrimary(want: PlainObject, { database, group }: GroupFacts): Diagnostic | undefined {
-  const [user] = group && wantsAbsent(want) ? usersWithGroup(database, group.gid) : [];
+function checkNotPrimary(
+  planned: Planned<GroupSettings>,
+  { database, group }: GroupFacts,
+): Diagnostic | undefined {
+  const [user] = group && wantsAbsent(planned) ? usersWithGroup(database, group.gid) : [];
   return (
     user &&
     obstacle(
       "name",
       "group-in-use",
       "The group is in use",
-      `${want.name} is the primary group of ${user.name}. Delete that user or give it another group first.`,
+      `${planned.name} is the primary group of ${user.name}. Delete that user or give it another group first.`,
     )
   );
 }
 
-function checkGroupPlan(
-  object: PlainObject,
-  found: Found<GroupFacts>,
-  around?: PlanContext,
-): readonly Diagnostic[] {
-  if (found.state !== "present") return [];
-  const user = around?.login?.user;
-  const leaves = user !== undefined && memberChanges(object, found.facts.group).leaving.includes(user);
+function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings, GroupFacts>): Problems {
+  const user = context?.login?.user;
+  const leaves = user !== undefined && memberChanges(planned, facts.group).leaving.includes(user);
   // When the step itself is removed, the step of its user is usually removed before it.
   const primary =
-    object.on_remove === "delete" || around?.others ? undefined : stillPrimary(object, found.facts);
-  const taken = gidTaken(object, found.facts);
+    planned.on_remove === "delete" || context?.others ? undefined : checkNotPrimary(planned, facts);
+  const taken = checkGidIsFree(planned, facts);
   return [
     ...(taken ? [lasting(taken)] : []),
     ...(primary ? [primary] : []),
@@ -143,40 +147,38 @@ function checkGroupPlan(
       ? [
           lockoutWarning(
             "members",
-            `This run logs in as ${user}, who leaves the group ${object.name}. What sudo or sshd allow that group no longer applies to the user.`,
+            `This run logs in as ${user}, who leaves the group ${planned.name}. What sudo or sshd allow that group no longer applies to the user.`,
           ),
         ]
       : []),
   ];
 }
 
-function besidesGroup({ group }: GroupFacts, object: PlainObject): SideEffects | undefined {
-  if (group === undefined || wantsAbsent(object)) return undefined;
-  const { leaving } = memberChanges(object, group);
-  const text = [
+function describeSideEffects(planned: Planned<GroupSettings>, { group }: GroupFacts): readonly string[] {
+  if (group === undefined || wantsAbsent(planned)) return [];
+  const { leaving } = memberChanges(planned, group);
+  return [
     ...(leaving.length === 0 ? [] : [`takes ${leaving.join(", ")} out of the group`]),
-    ...(newGid(object, group) === undefined ? [] : [`files keep the old gid ${group.gid}`]),
+    ...(newGid(planned, group) === undefined ? [] : [`files keep the old gid ${group.gid}`]),
   ];
-  return text.length === 0 ? undefined : { text, removes: [] };
 }
 
-function operateGroup(want: PlainObject, found: Found<GroupFacts>): readonly Operation[] {
-  const name = nameId.of(want);
-  if (found.state !== "present") return [cannotRead(`The group ${name}`, found)];
-  const problem = gidTaken(want, found.facts) ?? stillPrimary(want, found.facts);
+function applyGroup(desired: Desired<GroupSettings>, facts: GroupFacts): readonly Operation[] {
+  const { name } = desired;
+  const problem = checkGidIsFree(desired, facts) ?? checkNotPrimary(desired, facts);
   if (problem !== undefined) return [asRefusal(problem)];
-  const { database, group } = found.facts;
+  const { database, group } = facts;
   const tools = toolsFor(database);
-  const { joining, leaving } = memberChanges(want, group);
+  const { joining, leaving } = memberChanges(desired, group);
   const renewals = [...joining, ...leaving].map((user): Operation => ({ do: "renew_logins", user }));
-  if (wantsAbsent(want))
+  if (wantsAbsent(desired))
     return group
       ? [...accountOperations(tools, `delete the group ${name}`, [tools.deleteGroup(name)]), ...renewals]
       : [];
-  const gid = newGid(want, group);
+  const gid = newGid(desired, group);
   const isRenumbered = group !== undefined && gid !== undefined;
   const changes = accountOperations(tools, `${group ? "change" : "create"} the group ${name}`, [
-    ...(group ? [] : [tools.addGroup(name, gid, want.system === true, database)]),
+    ...(group ? [] : [tools.addGroup(name, gid, desired.system === true, database)]),
     ...(isRenumbered ? [tools.changeGroupId(group, gid, database)] : []),
     ...joining.map((user) => tools.setMember(name, user, true)),
     ...leaving.map((user) => tools.setMember(name, user, false)),

@@ -4,12 +4,17 @@
 import { bool, number, string, stringList } from "../../../values/schema/schema.ts";
 import { badAccountId, badAccountName } from "../../framework/accounts/settings.ts";
 import { each } from "../../framework/checks.ts";
-import { hostResource, onRemoveUnused, presence } from "../../framework/settings.ts";
+import { onRemoveUnused, presence } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
 
-export const groupSchema = hostResource("A local group, with shadow-utils or on BusyBox.", {
+export type GroupSettings = typeof groupSettings;
+
+export const groupSettings = {
   name: string({ required: true, identity: true, describe: "Name of the group.", check: badAccountName }),
-  state: presence("the group is deleted. A user's primary group cannot be."),
+  state: {
+    ...presence("the group is deleted. A user's primary group cannot be."),
+    inheritsHostValue: true,
+  } as const,
   gid: number({
     optional: true,
     computed: true,
@@ -31,4 +36,4 @@ export const groupSchema = hostResource("A local group, with shadow-utils or on 
     describe: "Whether a new group gets a number from the system's range. Default false.",
   }),
   on_remove: onRemoveUnused("the group is deleted"),
-});
+};

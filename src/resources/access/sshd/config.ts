@@ -1,31 +1,37 @@
 /**
  * @module sshd's configuration as it reads it (sshd_config(5)): the main file with its drop-ins, where the first value counts.
  */
+
 import { groupBy } from "../../../values/group-by.ts";
-import { isPlainObject, type PlainObject } from "../../../values/plain.ts";
+import { Unknown } from "../../../values/value.ts";
+import type { Planned, SomeValues } from "../../framework/typed-settings.ts";
 import { type Option, parseOption, valuesOf } from "../shared/openssh/config-line.ts";
+import type { SshdSettings } from "./schema.ts";
 
 export const mainFile = "/etc/ssh/sshd_config";
 const dropIns = "/etc/ssh/sshd_config.d/*.conf";
 
-export const fileOf = ({ name }: PlainObject): string => dropIns.replace("*", `00-${name}`);
+/** The settings that determine a step's file. */
+export type DropIn = Pick<Planned<SshdSettings>, "name" | "settings" | "match">;
+
+export const fileOf = ({ name }: DropIn): string => dropIns.replace("*", `00-${name}`);
 
 /** Lines by path. */
 export type ConfigFiles = ReadonlyMap<string, readonly string[]>;
 
-export const settingsOf = ({
-  settings = null,
-}: PlainObject): readonly (readonly [name: string, text: string])[] =>
-  isPlainObject(settings) ? Object.entries(settings).map(([name, text]) => [name, String(text)]) : [];
+const settingsOf = ({ settings }: DropIn): readonly (readonly [name: string, text: string])[] =>
+  settings === null || settings instanceof Unknown
+    ? []
+    : Object.entries(settings).map(([name, text]) => [name, String(text)]);
 
 /** The lines of a step's file; undefined for one without settings, which has no file. */
-export function renderConfig(object: PlainObject): readonly string[] | undefined {
-  const options = settingsOf(object).flatMap(([name, text]) =>
+export function renderConfig(dropIn: DropIn): readonly string[] | undefined {
+  const options = settingsOf(dropIn).flatMap(([name, text]) =>
     valuesOf(text).map((value) => `${name} ${value}`),
   );
   if (options.length === 0) return undefined;
-  return typeof object.match === "string"
-    ? [`Match ${object.match}`, ...options.map((line) => `    ${line}`)]
+  return typeof dropIn.match === "string"
+    ? [`Match ${dropIn.match}`, ...options.map((line) => `    ${line}`)]
     : options;
 }
 
@@ -68,13 +74,13 @@ export function globalOptions(files: ConfigFiles): ReadonlyMap<string, readonly 
 }
 
 /** The files once the object is applied. */
-export function filesWith(files: ConfigFiles, object: PlainObject): ConfigFiles {
+export function filesWith(files: ConfigFiles, dropIn: DropIn): ConfigFiles {
   const after = new Map(files);
-  const lines = renderConfig(object);
-  after.delete(fileOf(object));
+  const lines = renderConfig(dropIn);
+  after.delete(fileOf(dropIn));
   if (lines === undefined) return after;
   if (lacksInclude(files)) after.set(mainFile, [includeLine, ...files.get(mainFile)!]);
-  return after.set(fileOf(object), lines);
+  return after.set(fileOf(dropIn), lines);
 }
 
 /** Keywords whose lines add up. */
@@ -101,13 +107,13 @@ export function listeningPorts(files: ConfigFiles): readonly number[] {
 }
 
 /** `settings` and `match` as they are in effect, in the object's spelling where that means the same. */
-export function observeConfig(files: ConfigFiles, object: PlainObject): PlainObject {
-  const file = fileOf(object);
-  if (lacksInclude(files)) return { ...object, settings: {} };
+export function readConfig(files: ConfigFiles, dropIn: DropIn): SomeValues<SshdSettings> {
+  const file = fileOf(dropIn);
+  if (lacksInclude(files)) return { settings: {} };
   const options = optionsIn(files, file);
   const match = options[0]?.keyword === "match" ? options[0].value : null;
   const winners = new Map(overriding(files, file).map((option) => [option.keyword, [option]]));
-  const wanted = new Map(settingsOf(object).map((entry) => [entry[0].toLowerCase(), entry]));
+  const wanted = new Map(settingsOf(dropIn).map((entry) => [entry[0].toLowerCase(), entry]));
   const settings = [...groupBy(options.slice(match === null ? 0 : 1), ({ keyword }) => keyword)].map(
     ([keyword, own]) => {
       const found = (winners.get(keyword) ?? own).map(({ value }) => value).join("\n");
@@ -118,5 +124,5 @@ export function observeConfig(files: ConfigFiles, object: PlainObject): PlainObj
       return [name, valuesOf(text).join("\n") === found ? text : found];
     },
   );
-  return { ...object, match, settings: Object.fromEntries(settings) };
+  return { match, settings: Object.fromEntries(settings) };
 }

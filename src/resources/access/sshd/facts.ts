@@ -3,14 +3,22 @@
  */
 
 import { script } from "../../../host/shell/script.ts";
-import { askConnection, parseConnection, type SshConnection } from "../../framework/accounts/connection.ts";
+import {
+  askConnection,
+  askTrial,
+  parseConnection,
+  parseTrial,
+  type SshConnection,
+} from "../../framework/accounts/connection.ts";
 import { askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
-import { areKnown } from "../../framework/plain-settings.ts";
-import { type FactQuery, type FollowUpQuery, isOfPlan } from "../../framework/reading.ts";
+import { knownSettings } from "../../framework/plain-settings.ts";
+import { type FactQuery, isOfPlan } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
-import { askTrial, parseTrial } from "../shared/ask-trial.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
+import type { Planned } from "../../framework/typed-settings.ts";
 import { askVerdict, parseVerdict } from "../shared/openssh/config-line.ts";
 import { type ConfigFiles, mainFile, renderConfig } from "./config.ts";
+import type { SshdSettings } from "./schema.ts";
 
 export interface SshdFacts {
   readonly files: ConfigFiles;
@@ -37,7 +45,7 @@ for unit in ssh sshd; do
   if [ -L /etc/systemd/system/sockets.target.wants/$unit.socket ] && [ ! -e /usr/lib/systemd/system-generators/sshd-socket-generator ]; then c3x_section socket; fi
 done`;
 
-export const sshdFacts: FactQuery<SshdFacts> = {
+export const sshdFacts: FactQuery<SshdFacts, string, Planned<SshdSettings>> = {
   hidesAnswer: true,
   subject: () => "sshd",
   ask: (_, acts) => askSections(askTrial(acts), question),
@@ -55,17 +63,17 @@ export const sshdFacts: FactQuery<SshdFacts> = {
   },
 };
 
-export const sshdCloser: FollowUpQuery<SshdFacts> = {
-  ask(_, object, look) {
-    if (!isOfPlan(look) || !areKnown(object, ["settings", "match"])) return undefined;
-    const verdict = askVerdict(renderConfig(object)?.join("\n") ?? "", script`sshd -T -f /dev/stdin`);
+export const sshdFollowUp: FollowUpHooks<SshdSettings, SshdFacts> = {
+  ask({ settings, purpose }) {
+    if (!isOfPlan(purpose) || knownSettings(settings, ["settings", "match"]) === null) return undefined;
+    const verdict = askVerdict(renderConfig(settings)?.join("\n") ?? "", script`sshd -T -f /dev/stdin`);
     return {
       ask: "script",
       hidesAnswer: true,
       script: askSections(askDatabase([], []), askConnection, script`c3x_section verdict; ${verdict}`),
     };
   },
-  parse({ stdout }, facts) {
+  parse({ response: { stdout }, facts }) {
     const sections = parseSections(stdout);
     const objection = parseVerdict(sections.get("verdict") ?? "");
     return {

@@ -2,10 +2,9 @@
  * @module Settings of `conn3x_sshd`.
  */
 
-import { type ResourceSchema, type Show, string, stringMap } from "../../../values/schema/schema.ts";
-import { fileUnlessAbsent } from "../../framework/accounts/settings.ts";
+import { type Show, string, stringMap } from "../../../values/schema/schema.ts";
 import { hasLineBreak } from "../../framework/checks.ts";
-import { hostResource, onRemove } from "../../framework/settings.ts";
+import { onRemove } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
 import { badKeyword, badValue, valuesOf } from "../shared/openssh/config-line.ts";
 
@@ -25,39 +24,35 @@ function badSettings(settings: Readonly<Record<string, string>>, show: Show): st
 const meaningOf = (settings: Readonly<Record<string, string>>): readonly string[] =>
   Object.entries(settings).map(([name, text]) => [name.toLowerCase(), ...valuesOf(text)].join("\n"));
 
-const settings = hostResource(
-  "Settings of the SSH server, in a file of their own in `/etc/ssh/sshd_config.d` (OpenSSH 8.2 or newer). They are checked with `sshd -t`, sshd is restarted, and they stay only if a second login then succeeds; otherwise they are undone, by a timer on the host if need be. When `Port` moves, the run follows it.",
-  {
-    name: string({
-      required: true,
-      identity: true,
-      describe:
-        "The file is `00-NAME.conf`: sshd takes the first value of a keyword, so it wins over cloud-init's and the distribution's files.",
-      check: (name) =>
-        /^\w[\w.-]*$/.test(name) ? undefined : 'must have only letters, digits, "_", "." and "-"',
-    }),
-    settings: stringMap({
-      required: true,
-      observed: true,
-      describe:
-        'Keywords of sshd_config(5) with their arguments; a line for each where a keyword is repeated: `Port = "22\\n2222"`. `true` and `false` are `yes` and `no`. A value that an earlier line of another file overrides counts as drift.',
-      check: badSettings,
-      equivalent: (a, b) => sameSet(meaningOf(a), meaningOf(b)),
-    }),
-    match: string({
-      optional: true,
-      observed: true,
-      describe: "Criteria of a `Match` line, for settings that apply only to some connections: `Group sftp`.",
-      check: (text) =>
-        /^\S(\P{Cc}*\S)?$/u.test(text) && !hasLineBreak(text) && !/^match\b/i.test(text)
-          ? undefined
-          : 'must be one line of criteria without the word Match, such as "User backup"',
-    }),
-    on_remove: onRemove,
-  },
-);
+export type SshdSettings = typeof sshdSettings;
 
-export const sshdSchema: ResourceSchema = {
-  ...settings,
-  paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: fileUnlessAbsent({ whole: {} }) }],
+export const sshdSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe:
+      "The file is `00-NAME.conf`: sshd takes the first value of a keyword, so it wins over cloud-init's and the distribution's files.",
+    check: (name) =>
+      /^\w[\w.-]*$/.test(name) ? undefined : 'must have only letters, digits, "_", "." and "-"',
+  }),
+  settings: stringMap({
+    required: true,
+    observed: true,
+    inheritsHostValue: true,
+    describe:
+      'Keywords of sshd_config(5) with their arguments; a line for each where a keyword is repeated: `Port = "22\\n2222"`. `true` and `false` are `yes` and `no`. A value that an earlier line of another file overrides counts as drift.',
+    check: badSettings,
+    equivalent: (a, b) => sameSet(meaningOf(a), meaningOf(b)),
+  }),
+  match: string({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    describe: "Criteria of a `Match` line, for settings that apply only to some connections: `Group sftp`.",
+    check: (text) =>
+      /^\S(\P{Cc}*\S)?$/u.test(text) && !hasLineBreak(text) && !/^match\b/i.test(text)
+        ? undefined
+        : 'must be one line of criteria without the word Match, such as "User backup"',
+  }),
+  on_remove: onRemove,
 };

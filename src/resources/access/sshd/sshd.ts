@@ -1,26 +1,17 @@
-/**
- * @module `conn3x_sshd`: settings of the SSH server.
- *
- * Faults of its peers that it avoids:
- * - settings that are valid and refuse the run's own login lock everybody out;
- * - a line in sshd_config is overridden by `50-cloud-init.conf`, or falls into a `Match` block, and the run reports success;
- * - after a new `Port` the rest of the run fails; under `ssh.socket` the port is silently ignored
- *   (willshersystems/ansible-sshd#329, geerlingguy/ansible-role-security#111).
- */
-
 import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning, trialLock } from "../../framework/accounts/connection.ts";
 import { allGroupsOf } from "../../framework/accounts/database.ts";
-import type { PlanContext, RunLogin, StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
+import { fileUnlessAbsent } from "../../framework/accounts/settings.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import type { RunLogin } from "../../framework/kind.ts";
 import { asRefusal, cannotRead, lasting, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import type { Found } from "../../framework/reading.ts";
+import type { CheckRequest, Problems } from "../../framework/step-definition.ts";
 import { without } from "../../framework/string-sets.ts";
 import {
   type ConfigFiles,
+  type DropIn,
   fileOf,
   filesWith,
   globalOptions,
@@ -28,21 +19,19 @@ import {
   lacksInclude,
   listeningPorts,
   mainFile,
-  observeConfig,
   overriding,
+  readConfig,
   renderConfig,
 } from "./config.ts";
-import { type SshdFacts, sshdCloser, sshdFacts } from "./facts.ts";
+import { type SshdFacts, sshdFacts, sshdFollowUp } from "./facts.ts";
 import { refusingKeywords } from "./lockout.ts";
-import { sshdSchema } from "./schema.ts";
+import { type SshdSettings, sshdSettings } from "./schema.ts";
 import { sshdTrial } from "./trial.ts";
 
-const withoutSettings = (object: PlainObject): PlainObject => ({ ...object, settings: {} });
-
-export const sshdKind: StepKind<SshdFacts> = {
-  role: "step",
+export const sshdKind = defineStep({
   name: "sshd",
-  type: "conn3x_sshd",
+  description:
+    "Settings of the SSH server, in a file of their own in `/etc/ssh/sshd_config.d` (OpenSSH 8.2 or newer). They are checked with `sshd -t`, sshd is restarted, and they stay only if a second login then succeeds; otherwise they are undone, by a timer on the host if need be. When `Port` moves, the run follows it.",
   example: `step "keys_only" {
   sshd {
     name = "keys-only"
@@ -52,43 +41,53 @@ export const sshdKind: StepKind<SshdFacts> = {
     }
   }
 }`,
-  schema: sshdSchema,
-  id: nameId,
-  imported: importName,
-  facts: sshdFacts,
-  closer: sshdCloser,
-  isOurs: ({ files }, object) => files.has(fileOf(object)),
-  isOnTrial: ({ isOnTrial = false }) => isOnTrial,
-  observe: ({ files }, object) => observeConfig(files, object),
-  // The ports that it sets: a later firewall rule has to leave those open, not the present one.
-  provides: (object) =>
-    globalOptions(filesWith(new Map(), object))
-      .get("port")
-      ?.map(({ value }) => value) ?? [],
-  planCheck: checkSshdPlan,
-  besides: ({ files }, object) =>
-    lacksInclude(files) && renderConfig(object)
-      ? { text: [`adds "${includeLine}" at the top of ${mainFile}`], removes: [] }
-      : undefined,
-  gone: withoutSettings,
-  asFound: ["settings", "match"],
-  exclusive: trialLock,
-  operate: operateSshd,
-  remove: (prior, found) => operateSshd(withoutSettings(prior), found),
-};
+  settings: sshdSettings,
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: fileUnlessAbsent({ whole: {} }) }],
+    lock: trialLock,
+    // A later firewall rule has to leave the new ports open, instead of the current one.
+    provides: ({ settings }) =>
+      globalOptions(filesWith(new Map(), settings))
+        .get("port")
+        ?.map(({ value }) => value) ?? [],
+  },
+  read: {
+    query: sshdFacts,
+    followUp: sshdFollowUp,
+    exists: ({ settings, facts }) => facts.files.has(fileOf(settings)),
+    isUnconfirmed: ({ facts }) => facts.isOnTrial === true,
+    values: ({ settings, facts }) => readConfig(facts.files, settings),
+    onFailure: ({ settings, failure, phase }) =>
+      phase === "plan" ? [] : [cannotRead(fileOf(settings), failure)],
+  },
+  plan: {
+    check: checkSshdPlan,
+    sideEffects: ({ planned, facts }) =>
+      lacksInclude(facts.files) && renderConfig(planned)
+        ? { text: [`adds "${includeLine}" at the top of ${mainFile}`] }
+        : undefined,
+  },
+  apply: ({ desired, facts }) => applyDropIn(desired, facts),
+  delete: ({ prior, facts }) => applyDropIn({ ...prior, settings: {} }, facts),
+  removal: { asSettings: () => ({ settings: {} }) },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+});
 
-function operateSshd(want: PlainObject, found: Found<SshdFacts>): readonly Operation[] {
-  const file = fileOf(want);
-  if (found.state !== "present") return [cannotRead(file, found)];
-  const { files } = found.facts;
-  const after = filesWith(files, want);
-  const isAsWanted = after.has(file) ? isDeepStrictEqual(observeConfig(files, want), want) : !files.has(file);
-  if (isAsWanted) return [];
-  const problem = withoutEffect(file, found.facts, after);
+/** Returns the operation that writes the step's file, or that deletes it if there are no settings. */
+function applyDropIn(desired: DropIn, facts: SshdFacts): readonly Operation[] {
+  const file = fileOf(desired);
+  const { files } = facts;
+  const after = filesWith(files, desired);
+  const isUpToDate = after.has(file)
+    ? isDeepStrictEqual(readConfig(files, desired), { match: desired.match, settings: desired.settings })
+    : !files.has(file);
+  if (isUpToDate) return [];
+  const problem = checkTakesEffect(file, facts, after);
   return [problem ? asRefusal(problem) : sshdTrial(file, files, after)];
 }
 
-function withoutEffect(
+function checkTakesEffect(
   file: string,
   { files, hasFixedSocket }: SshdFacts,
   after: ConfigFiles,
@@ -107,17 +106,13 @@ function withoutEffect(
   return undefined;
 }
 
-function checkSshdPlan(
-  object: PlainObject,
-  found: Found<SshdFacts>,
-  around?: PlanContext,
-): readonly Diagnostic[] {
-  if (found.state !== "present" || found.facts.plan === undefined) return [];
-  const { files, plan } = found.facts;
-  const after = filesWith(files, object);
+function checkSshdPlan({ planned, facts, context }: CheckRequest<SshdSettings, SshdFacts>): Problems {
+  const { files, plan } = facts;
+  if (plan === undefined) return [];
+  const after = filesWith(files, planned);
   const problem =
     plan.objection === undefined
-      ? withoutEffect(fileOf(object), found.facts, after)
+      ? checkTakesEffect(fileOf(planned), facts, after)
       : obstacle(
           "settings",
           "sshd-settings-rejected",
@@ -125,11 +120,13 @@ function checkSshdPlan(
           plan.objection,
         );
   if (problem !== undefined) return [lasting(problem)];
-  if (around?.login === undefined) return [];
-  return lossesOf(around.login, plan, files, after).map((detail) => lockoutWarning("settings", detail));
+  if (context?.login === undefined) return [];
+  return describeLockouts(context.login, plan, files, after).map((detail) =>
+    lockoutWarning("settings", detail),
+  );
 }
 
-function lossesOf(
+function describeLockouts(
   login: RunLogin,
   { database, connection }: NonNullable<SshdFacts["plan"]>,
   before: ConfigFiles,

@@ -1,6 +1,15 @@
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
 import { accountsOfRule, renderSudoers } from "./rules.ts";
+
+const unset = {
+  users: null,
+  commands: null,
+  run_as: "root",
+  nopasswd: false,
+  setenv: false,
+  defaults: null,
+  content: null,
+};
 
 test.each([
   [{ users: ["a", "%b c"], commands: ["ALL"] }, "a,%b\\ c ALL=(root) ALL\n"],
@@ -11,13 +20,15 @@ test.each([
   [{ users: ["#x", "#1000", "!%#27"], commands: ["ALL"] }, "\\#x,#1000,!%#27 ALL=(root) ALL\n"],
   [{ defaults: ["use_pty"] }, "Defaults use_pty\n"],
   [{ content: "# no end" }, "# no end\n"],
-])("%j", (settings, text) => expect(renderSudoers(settings)).toBe(text));
+])("%j", (settings, text) => expect(renderSudoers({ ...unset, ...settings })).toBe(text));
 
-test.each<[PlainObject, string[]]>([
+test.each<[{ users?: string[]; run_as?: string }, string[]]>([
   [{ users: ["ann", "%domain users", "!bob"] }, ["user ann", "group domain users", "user bob"]],
   [{ users: ["ALL", "ADMINS", "#1000", "%#27", "+net", "%:other"] }, []],
   [{ run_as: "ann, %staff:adm" }, ["user ann", "group staff", "group adm"]],
   [{ run_as: "ALL:ALL" }, []],
 ])("%j names %j", (settings, accounts) =>
-  expect(accountsOfRule(settings).map(({ what, name }) => `${what} ${name}`)).toEqual(accounts),
+  expect(
+    accountsOfRule(settings.users ?? null, settings.run_as).map(({ what, name }) => `${what} ${name}`),
+  ).toEqual(accounts),
 );

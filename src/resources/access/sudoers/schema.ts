@@ -1,10 +1,9 @@
 /**
  * @module Settings of `conn3x_sudoers`.
  */
-import { bool, type ResourceSchema, type Show, string, stringList } from "../../../values/schema/schema.ts";
-import { fileUnlessAbsent } from "../../framework/accounts/settings.ts";
+import { bool, type Show, string, stringList } from "../../../values/schema/schema.ts";
 import { each, hasLineBreak } from "../../framework/checks.ts";
-import { hostResource, onRemove, presence } from "../../framework/settings.ts";
+import { onRemove, presence } from "../../framework/settings.ts";
 import { renderedText } from "../../framework/text/rendered.ts";
 import { renderedFrom } from "./rules.ts";
 
@@ -44,56 +43,50 @@ const nonEmptyList = (describe: string, check: typeof badCommand) =>
     check: (list, show) => (list.length === 0 ? "must not be empty" : each(check)(list, show)),
   });
 
-const settings = hostResource(
-  "A file in `/etc/sudoers.d`, with mode `0440`, that `visudo` checks before it takes effect: one rule made of the settings, or any `content`. A plan warns when the run's own right to sudo may be lost.",
-  {
-    name: string({
-      required: true,
-      identity: true,
-      describe:
-        "Name of the file. Files are read in the order of their names, and the last rule that matches counts.",
-      check: (name) =>
-        /^\w[\w@-]*$/.test(name)
-          ? undefined
-          : 'must have only letters, digits, "_" and "-": sudo skips files with a "." in their name',
-    }),
-    users: nonEmptyList("Who may run the commands: names of users, and `%name` for groups.", badLine),
-    commands: nonEmptyList(
-      "`ALL`, or programs by absolute path, with the arguments that are allowed. Commas, colons and the like are escaped; `*` is a wildcard.",
-      badCommand,
-    ),
-    run_as: string({
-      optional: true,
-      standard: "root",
-      describe: "As whom: `postgres`, `ALL`, or with a group `ALL:ALL`. Default `root`.",
-      check: (text) =>
-        /^[\w%#!.,:@$ -]+$/.test(text) ? undefined : 'must be users, or "USERS:GROUPS", without parentheses',
-    }),
-    nopasswd: bool({
-      optional: true,
-      standard: false,
-      describe: "Whether sudo asks for no password. Default false.",
-    }),
-    setenv: bool({
-      optional: true,
-      standard: false,
-      describe: "Whether the users may keep or set environment variables. Default false.",
-    }),
-    defaults: nonEmptyList(
-      "`Defaults` for the `users`, or without those for everybody, with one option in each element: `!requiretty`.",
-      badDefault,
-    ),
-    content: string({
-      optional: true,
-      describe: "The whole file in the syntax of sudoers(5), instead of the settings above.",
-    }),
-    state: presence("the file is removed, whoever wrote it."),
-    rendered: renderedText(renderedFrom),
-    on_remove: onRemove,
-  },
-);
+export type SudoersSettings = typeof sudoersSettings;
 
-export const sudoersSchema: ResourceSchema = {
-  ...settings,
-  paths: [{ pattern: "/etc/sudoers.d/{name}", occupies: fileUnlessAbsent({ whole: {} }) }],
+export const sudoersSettings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe:
+      "Name of the file. Files are read in the order of their names, and the last rule that matches counts.",
+    check: (name) =>
+      /^\w[\w@-]*$/.test(name)
+        ? undefined
+        : 'must have only letters, digits, "_" and "-": sudo skips files with a "." in their name',
+  }),
+  users: nonEmptyList("Who may run the commands: names of users, and `%name` for groups.", badLine),
+  commands: nonEmptyList(
+    "`ALL`, or programs by absolute path, with the arguments that are allowed. Commas, colons and the like are escaped; `*` is a wildcard.",
+    badCommand,
+  ),
+  run_as: string({
+    optional: true,
+    standard: "root",
+    describe: "As whom: `postgres`, `ALL`, or with a group `ALL:ALL`. Default `root`.",
+    check: (text) =>
+      /^[\w%#!.,:@$ -]+$/.test(text) ? undefined : 'must be users, or "USERS:GROUPS", without parentheses',
+  }),
+  nopasswd: bool({
+    optional: true,
+    standard: false,
+    describe: "Whether sudo asks for no password. Default false.",
+  }),
+  setenv: bool({
+    optional: true,
+    standard: false,
+    describe: "Whether the users may keep or set environment variables. Default false.",
+  }),
+  defaults: nonEmptyList(
+    "`Defaults` for the `users`, or without those for everybody, with one option in each element: `!requiretty`.",
+    badDefault,
+  ),
+  content: string({
+    optional: true,
+    describe: "The whole file in the syntax of sudoers(5), instead of the settings above.",
+  }),
+  state: { ...presence("the file is removed, whoever wrote it."), inheritsHostValue: true } as const,
+  rendered: renderedText(renderedFrom),
+  on_remove: onRemove,
 };

@@ -10,26 +10,33 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
 import { allGroupsOf, askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
-import { asAbsent, isLeftToOthers, wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { PlanContext, StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
+import { fileUnlessAbsent, wantsAbsent } from "../../framework/accounts/settings.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import type { PlanContext } from "../../framework/kind.ts";
 import { asOptional } from "../../framework/needs/need.ts";
 import { lastingObstacle, obstacle, warningAt } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
+import type { Operation, Refusal } from "../../framework/operation.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
-import { areKnown } from "../../framework/plain-settings.ts";
+import { knownSettings } from "../../framework/plain-settings.ts";
 import { missingProgram } from "../../framework/programs.ts";
-import { type FollowUpQuery, type Found, isOfPlan } from "../../framework/reading.ts";
+import { type FactQuery, isOfPlan } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
-import { renderedFile } from "../../framework/text/rendered.ts";
+import type {
+  CheckRequest,
+  FollowUpHooks,
+  Problems,
+  ReadFailureRequest,
+  ReadRequest,
+  ValidateRequest,
+} from "../../framework/step-definition.ts";
+import { planRenderedText, renderedFileHooks } from "../../framework/text/rendered.ts";
 import { type TextFile, textOf, withheldText } from "../../framework/text/text-file.ts";
+import { definite, type Planned, type SomeValues } from "../../framework/typed-settings.ts";
 import { findGrant } from "./grant.ts";
 import { accountsOfRule, renderedFrom, renderSudoers, ruleSettings } from "./rules.ts";
-import { sudoersSchema } from "./schema.ts";
+import { type SudoersSettings, sudoersSettings } from "./schema.ts";
 
 export interface SudoersFacts extends TextFile {
   /** Read only for a plan of a change. */
@@ -43,13 +50,12 @@ export interface SudoersFacts extends TextFile {
   };
 }
 
-const pathOf = ({ name }: PlainObject): string => `/etc/sudoers.d/${name}`;
+const pathOf = ({ name }: { readonly name: string }): string => `/etc/sudoers.d/${name}`;
 
-const file = renderedFile({
-  from: renderedFrom,
+const file = renderedFileHooks({
   render: renderSudoers,
-  target: (object) => ({
-    path: pathOf(object),
+  target: (settings: { readonly name: string }) => ({
+    path: pathOf(settings),
     follow: true,
     mode: "0440",
     owner: "0",
@@ -60,17 +66,19 @@ const file = renderedFile({
   }),
 });
 
-const closer: FollowUpQuery<SudoersFacts> = {
-  ask(_, object, look) {
-    if (!isOfPlan(look)) return undefined;
+const query: FactQuery<SudoersFacts, PathSubject, Planned<SudoersSettings>> = file.read.query;
+
+const followUp: FollowUpHooks<SudoersSettings, SudoersFacts> = {
+  ask({ settings, purpose }) {
+    if (!isOfPlan(purpose)) return undefined;
     const question = script`c3x_show_as main /etc/sudoers
 c3x_programs visudo
 if c3x_has visudo; then
-  verdict=$(printf %s ${setting(object, "rendered") ?? ""} | visudo -cf - 2>&1) || c3x_section objection "$verdict"
+  verdict=$(printf %s ${definite(settings.rendered) ?? ""} | visudo -cf - 2>&1) || c3x_section objection "$verdict"
 fi`;
     return { ask: "script", hidesAnswer: true, script: askSections(askDatabase([], []), question) };
   },
-  parse({ stdout }, facts) {
+  parse({ response: { stdout }, facts }) {
     const sections = parseSections(stdout);
     const main = sections.lines("main");
     const host = {
@@ -84,11 +92,10 @@ fi`;
   },
 };
 
-export const sudoersKind: StepKind<SudoersFacts, PathSubject> = {
-  ...file,
-  role: "step",
+export const sudoersKind = defineStep({
   name: "sudoers",
-  type: "conn3x_sudoers",
+  description:
+    "A file in `/etc/sudoers.d`, with mode `0440`, that `visudo` checks before it takes effect: one rule made of the settings, or any `content`. A plan warns when the run's own right to sudo may be lost.",
   example: `step "reload_web" {
   sudoers {
     name     = "reload-web"
@@ -97,42 +104,79 @@ export const sudoersKind: StepKind<SudoersFacts, PathSubject> = {
     nopasswd = true
   }
 }`,
-  schema: sudoersSchema,
-  id: nameId,
-  imported: importName,
-  check: checkSudoers,
-  closer,
-  isOurs: ({ content }, object) => content !== undefined || wantsAbsent(object),
-  observe: observeSudoers,
-  planCheck: checkSudoersPlan,
-  // sudo takes any name without a word, and one rule may serve hosts with different users.
-  needs: (object) => (wantsAbsent(object) ? [] : accountsOfRule(object).map(asOptional)),
-  gone: asAbsent,
-  operate(want, found, prior) {
-    if (isLeftToOthers(want, "rendered")) return [];
-    return renewing(wantsAbsent(want) ? file.remove(want, found) : file.operate(want, found, prior));
+  settings: sudoersSettings,
+  validate: checkSudoers,
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    paths: [{ pattern: "/etc/sudoers.d/{name}", occupies: fileUnlessAbsent({ whole: {} }) }],
+    lock: file.lock,
   },
-  asFound: ["state"],
-  remove: (prior, found) => (wantsAbsent(prior) ? [] : renewing(file.remove(prior, found))),
-};
+  read: {
+    query,
+    followUp,
+    exists: ({ settings, facts }) => facts.content !== undefined || wantsAbsent(settings),
+    values: readValues,
+    onFailure: refuseUnreadable,
+  },
+  plan: {
+    modify: ({ diff }) =>
+      planRenderedText(diff, { settings: sudoersSettings, from: renderedFrom, render: renderSudoers }),
+    check: checkSudoersPlan,
+    // sudo accepts unknown names, and one rule may serve hosts with different users.
+    needs: ({ planned, isSet }) =>
+      wantsAbsent(planned)
+        ? []
+        : accountsOfRule(planned.users, isSet("run_as") ? definite(planned.run_as) : undefined).map(
+            asOptional,
+          ),
+  },
+  apply({ desired, facts }) {
+    if (isExternallyManaged(desired)) return [];
+    return withLoginRenewal(
+      wantsAbsent(desired) ? file.delete({ prior: desired, facts }) : file.apply({ desired, facts }),
+    );
+  },
+  delete: (request) => (wantsAbsent(request.prior) ? [] : withLoginRenewal(file.delete(request))),
+  removal: { asSettings: () => ({ state: "absent" as const }) },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  execution: { batch: file.batch },
+});
 
-const renewing = (operations: readonly Operation[]): readonly Operation[] =>
+const withLoginRenewal = (operations: readonly Operation[]): readonly Operation[] =>
   operations.length === 0 ? [] : [...operations, { do: "renew_logins" }];
 
-/** sudo skips a file that another user than root can write, so that shows as drift although the text is right. */
-function observeSudoers(facts: SudoersFacts, object: PlainObject): PlainObject {
-  if (facts.file === undefined || isLeftToOthers(object, "rendered")) return object;
-  if (wantsAbsent(object)) return { ...object, state: "present" };
-  const isUnsafe = facts.file.uid !== 0 || (facts.file.mode & 0o022) !== 0;
-  const text = `${isUnsafe ? "# (others than root can write this file)\n" : ""}${textOf(facts)}`;
-  return { ...object, rendered: withheldText(facts, object.rendered) ?? text };
+/**
+ * Returns whether the file is present although the step has no text for it. This happens if `drift.ignore` names the text, or if
+ * it names `state` and a file that was meant to be absent has been created.
+ */
+const isExternallyManaged = (settings: Planned<SudoersSettings>): boolean =>
+  !settings.rendered && !wantsAbsent(settings);
+
+/** A failed read is no error if the step would not change the file anyway. */
+function refuseUnreadable(request: ReadFailureRequest<SudoersSettings>): readonly Refusal[] {
+  const { settings, phase } = request;
+  const changesNothing = phase === "delete" ? wantsAbsent(settings) : isExternallyManaged(settings);
+  return changesNothing ? [] : file.read.onFailure(request);
 }
 
-function checkSudoers(object: PlainObject): readonly Diagnostic[] {
-  if (wantsAbsent(object) || !areKnown(object, ["state", ...renderedFrom])) return [];
-  const set = ruleSettings.filter((name) => object[name] !== null);
-  if (object.content !== null)
-    return set
+/** sudo skips a file that a user other than root can write to, so that is reported as drift even if the text is right. */
+function readValues({
+  settings,
+  facts,
+  isImport,
+}: ReadRequest<SudoersSettings, SudoersFacts>): SomeValues<SudoersSettings> {
+  if (facts.file === undefined || (!isImport && isExternallyManaged(settings))) return {};
+  if (wantsAbsent(settings)) return { state: "present" };
+  const isUnsafe = facts.file.uid !== 0 || (facts.file.mode & 0o022) !== 0;
+  const text = `${isUnsafe ? "# (others than root can write this file)\n" : ""}${textOf(facts)}`;
+  return { rendered: withheldText(facts, settings.rendered) ?? text };
+}
+
+function checkSudoers({ config, isSet }: ValidateRequest<SudoersSettings>): Problems {
+  if (wantsAbsent(config) || knownSettings(config, ["state", ...renderedFrom]) === null) return [];
+  if (config.content !== null)
+    return ruleSettings
+      .filter(isSet)
       .slice(0, 1)
       .map((attribute) =>
         obstacle(
@@ -142,8 +186,8 @@ function checkSudoers(object: PlainObject): readonly Diagnostic[] {
           `Only one of content and ${attribute} may be set.`,
         ),
       );
-  if (object.commands === null ? object.defaults !== null : object.users !== null) return [];
-  const attribute = object.commands === null ? "commands" : "users";
+  if (config.commands === null ? config.defaults !== null : config.users !== null) return [];
+  const attribute = config.commands === null ? "commands" : "users";
   return [
     obstacle(
       attribute,
@@ -154,15 +198,15 @@ function checkSudoers(object: PlainObject): readonly Diagnostic[] {
   ];
 }
 
-function checkSudoersPlan(
-  object: PlainObject,
-  found: Found<SudoersFacts>,
-  around?: PlanContext,
-): readonly Diagnostic[] {
-  if (found.state !== "present" || found.facts.host === undefined) return [];
-  const { database, hasSudo, isIncluded, objections } = found.facts.host;
-  const ownRule = ownRuleWarning(object, textOf(found.facts), database, around);
-  if (wantsAbsent(object)) return ownRule;
+function checkSudoersPlan({
+  planned,
+  facts,
+  context,
+}: CheckRequest<SudoersSettings, SudoersFacts>): Problems {
+  if (facts.host === undefined) return [];
+  const { database, hasSudo, isIncluded, objections } = facts.host;
+  const ownRule = ownRuleWarning(planned, textOf(facts), database, context);
+  if (wantsAbsent(planned)) return ownRule;
 
   return [
     ...(hasSudo ? [] : [missingProgram("name", "visudo", "the package sudo")]),
@@ -181,7 +225,7 @@ function checkSudoersPlan(
         "name",
         "sudoers-rule-rejected",
         "visudo refuses the rule",
-        `${pathOf(object)}:${objection}`,
+        `${pathOf(planned)}:${objection}`,
       ),
     ),
     ...ownRule,
@@ -189,13 +233,13 @@ function checkSudoersPlan(
 }
 
 function ownRuleWarning(
-  object: PlainObject,
+  planned: Planned<SudoersSettings>,
   old: string,
   database: Database,
-  around?: PlanContext,
+  context?: PlanContext,
 ): readonly Diagnostic[] {
-  const login = around?.login;
-  const text = wantsAbsent(object) ? "" : setting(object, "rendered");
+  const login = context?.login;
+  const text = wantsAbsent(planned) ? "" : definite(planned.rendered);
   if (login?.sudo === undefined || text === undefined) return [];
   const names = [login.user, ...allGroupsOf(database, login.user).map((group) => `%${group}`)];
   const [before, after] = [findGrant(old, names, login.sudo.user), findGrant(text, names, login.sudo.user)];
@@ -214,7 +258,7 @@ function ownRuleWarning(
   return [
     lockoutWarning(
       "name",
-      `This run uses sudo as ${login.user}, and ${pathOf(object)} ${loss}, later steps and runs fail.`,
+      `This run uses sudo as ${login.user}, and ${pathOf(planned)} ${loss}, later steps and runs fail.`,
     ),
   ];
 }

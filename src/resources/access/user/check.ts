@@ -1,29 +1,30 @@
 /**
  * @module What stops the change of a user, and what a plan says about it.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { lockoutWarning } from "../../framework/accounts/connection.ts";
 import { userWithId } from "../../framework/accounts/database.ts";
 import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { PlanContext, SideEffects } from "../../framework/kind.ts";
+import type { PlanContext } from "../../framework/kind.ts";
 import { lasting, lastingAsWarnings, obstacle, warningAt } from "../../framework/obstacles.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
+import type { CheckRequest, Problems } from "../../framework/step-definition.ts";
+import { definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
 import { changedFields, changedGroups, hasAny, needsNoProcesses } from "./differences.ts";
-import { expiryDay, hasPassed } from "./expiry.ts";
 import type { UserFacts } from "./facts.ts";
+import { expiryDay, hasPassed, type UserSettings } from "./schema.ts";
 
-export function userProblem(want: PlainObject, facts: UserFacts): Diagnostic | undefined {
+export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts): Diagnostic | undefined {
   const { database, user, process } = facts;
-  const fields = changedFields(want, facts);
-  if (user?.isLocal === false && (wantsAbsent(want) || hasAny(fields))) {
+  const fields = changedFields(planned, facts);
+  if (user?.isLocal === false && (wantsAbsent(planned) || hasAny(fields))) {
     const detail = `${user.name} comes from a directory service, and is changed there. Only its local groups can be set here.`;
     return obstacle("name", "user-not-local", "The user is not local", detail);
   }
-  const holder = fields.uid === undefined || wantsAbsent(want) ? undefined : userWithId(database, fields.uid);
+  const holder =
+    fields.uid === undefined || wantsAbsent(planned) ? undefined : userWithId(database, fields.uid);
   if (holder !== undefined)
     return obstacle(
       "uid",
@@ -31,54 +32,63 @@ export function userProblem(want: PlainObject, facts: UserFacts): Diagnostic | u
       "The uid is taken",
       `On the host the user ${holder.name} has the uid ${holder.uid}. Choose another.`,
     );
-  if (process === undefined || !needsNoProcesses(want, facts)) return undefined;
-  const attribute = wantsAbsent(want) ? "name" : fields.uid === undefined ? "home" : "uid";
-  const change = wantsAbsent(want) ? "be deleted" : `get another ${attribute}`;
-  const detail = `${want.name} cannot ${change} while it has processes, such as ${process}. Stop them in an earlier step.`;
+  if (process === undefined || !needsNoProcesses(planned, facts)) return undefined;
+  const attribute = wantsAbsent(planned) ? "name" : fields.uid === undefined ? "home" : "uid";
+  const change = wantsAbsent(planned) ? "be deleted" : `get another ${attribute}`;
+  const detail = `${planned.name} cannot ${change} while it has processes, such as ${process}. Stop them in an earlier step.`;
   return obstacle(attribute, "user-in-use", "The user is in use", detail);
 }
 
-export function missingGroup(want: PlainObject, { database }: UserFacts): Diagnostic | undefined {
-  const missing = stringsOf([want.group ?? null, ...stringsOf(want.groups)]).find(
+export function findMissingGroup(
+  planned: Planned<UserSettings>,
+  { database }: UserFacts,
+): Diagnostic | undefined {
+  const missing = stringsOf([planned.group, ...stringsOf(planned.groups)]).find(
     (name) => !database.groups.has(name),
   );
-  if (missing === undefined || wantsAbsent(want)) return undefined;
+  if (missing === undefined || wantsAbsent(planned)) return undefined;
   const advice = didYouMean(missing, database.groups.keys()) || " Let an earlier step make it.";
   return obstacle("groups", "unknown-group", "No such group", `The host has no group ${missing}.${advice}`);
 }
 
-export function checkUserPlan(
-  object: PlainObject,
-  found: Found<UserFacts>,
-  around?: PlanContext,
-): readonly Diagnostic[] {
-  if (found.state !== "present") return [];
-  const { facts } = found;
+export function checkUserPlan({
+  planned,
+  facts,
+  prior,
+  context,
+}: CheckRequest<UserSettings, UserFacts>): Problems {
   // When the step is removed, so may be that of the service which runs as the user, and that goes first.
-  const isRemoval = wantsAbsent(object) && object.on_remove === "delete";
-  const problem = userProblem(object, facts);
+  const isRemoval = wantsAbsent(planned) && planned.on_remove === "delete";
+  const problem = findUserProblem(planned, facts);
   return [
-    ...(problem ? lastingAsWarnings([lasting(problem)], isRemoval || around?.others === true) : []),
-    ...missingShell(object, facts, around),
-    ...(around && around.login?.user === object.name ? ownLoginWarnings(object, facts, around) : []),
+    ...(problem ? lastingAsWarnings([lasting(problem)], isRemoval || context?.others === true) : []),
+    ...missingShell(planned, facts, context),
+    ...(context && context.login?.user === planned.name
+      ? ownLoginWarnings(planned, facts, context, prior)
+      : []),
   ];
 }
 
-function missingShell(object: PlainObject, facts: UserFacts, around?: PlanContext): readonly Diagnostic[] {
-  const { shell } = changedFields(object, facts);
-  if (!facts.lacksShell || shell === undefined || wantsAbsent(object) || around?.others) return [];
-  const detail = `The host has no program ${shell}, so nobody can log in as ${object.name}.${didYouMean(shell, facts.shells)}`;
+function missingShell(
+  planned: Planned<UserSettings>,
+  facts: UserFacts,
+  context?: PlanContext,
+): readonly Diagnostic[] {
+  const { shell } = changedFields(planned, facts);
+  if (!facts.lacksShell || shell === undefined || wantsAbsent(planned) || context?.others) return [];
+  const detail = `The host has no program ${shell}, so nobody can log in as ${planned.name}.${didYouMean(shell, facts.shells)}`;
   return [warningAt("shell", "login-shell-not-found", "No such shell", detail)];
 }
 
 function ownLoginWarnings(
-  object: PlainObject,
+  planned: Planned<UserSettings>,
   facts: UserFacts,
-  { login, prior }: PlanContext,
+  { login }: PlanContext,
+  prior: Stored<UserSettings> | undefined,
 ): readonly Diagnostic[] {
-  const { shell } = changedFields(object, facts);
-  const { leaving } = changedGroups(object, facts, prior);
-  const hash = setting(object, "password_hash");
+  const { shell } = changedFields(planned, facts);
+  const { leaving } = changedGroups(planned, facts, prior);
+  const hash = definite(planned.password_hash);
   const usesPassword = login?.key === null || login?.sudo?.hasPassword === true;
   const losses: readonly (readonly [attribute: string, applies: boolean, text: string])[] = [
     [
@@ -91,8 +101,8 @@ function ownLoginWarnings(
       shell !== undefined && (facts.lacksShell || /\/(nologin|false|true)$/.test(shell)),
       `and ${shell} runs no commands on the host as it is`,
     ],
-    ["expires", hasPassed(expiryDay(setting(object, "expires") ?? "never")), "whose account expires"],
-    ["locked", usesPassword && object.locked === true, "and uses the password that is locked"],
+    ["expires", hasPassed(expiryDay(definite(planned.expires) ?? "never")), "whose account expires"],
+    ["locked", usesPassword && planned.locked === true, "and uses the password that is locked"],
     [
       "locked",
       !usesPassword && facts.sshdLacksPam === true,
@@ -106,23 +116,20 @@ function ownLoginWarnings(
   ];
   return losses
     .filter(([, applies]) => applies)
-    .map(([attribute, , text]) => lockoutWarning(attribute, `This run logs in as ${object.name}, ${text}.`));
+    .map(([attribute, , text]) => lockoutWarning(attribute, `This run logs in as ${planned.name}, ${text}.`));
 }
 
-export function besidesUser(facts: UserFacts, object: PlainObject): SideEffects | undefined {
+export function describeSideEffects(planned: Planned<UserSettings>, facts: UserFacts): readonly string[] {
   const { user } = facts;
-  if (user === undefined) return undefined;
-  if (wantsAbsent(object))
-    return {
-      text: [
-        object.remove_home === true ? `removes ${user.home} with all that is in it` : `leaves ${user.home}`,
-      ],
-      removes: [],
-    };
-  const { uid, home } = changedFields(object, facts);
+  if (user === undefined) return [];
+  if (wantsAbsent(planned))
+    return [
+      planned.remove_home === true ? `removes ${user.home} with all that is in it` : `leaves ${user.home}`,
+    ];
+  const { uid, home } = changedFields(planned, facts);
   // A plan shows only the new list where the step had none before.
-  const { leaving } = changedGroups(object, facts);
-  const text = [
+  const { leaving } = changedGroups(planned, facts);
+  return [
     ...(leaving.length === 0 ? [] : [`takes the user out of ${leaving.join(", ")}`]),
     ...(uid === undefined
       ? []
@@ -130,10 +137,9 @@ export function besidesUser(facts: UserFacts, object: PlainObject): SideEffects 
     ...(home === undefined
       ? []
       : [
-          object.move_home === true
+          planned.move_home === true
             ? `moves ${user.home}`
             : `leaves ${user.home} where it is (see move_home)`,
         ]),
   ];
-  return text.length === 0 ? undefined : { text, removes: [] };
 }

@@ -1,13 +1,14 @@
 /**
  * @module What differs between a wanted user and the host's. Settings that are unset or not known yet make no difference.
  */
-import type { PlainObject } from "../../../values/plain.ts";
+
 import type { Database, User } from "../../framework/accounts/database.ts";
 import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import { setting, simplePath } from "../../framework/paths/settings.ts";
-import { areKnown, stringsOf } from "../../framework/plain-settings.ts";
+import { simplePath } from "../../framework/paths/settings.ts";
 import { without } from "../../framework/string-sets.ts";
+import { definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
 import type { UserFields } from "../shared/accounts/tools.ts";
+import type { UserSettings } from "./schema.ts";
 
 interface Account {
   readonly database: Database;
@@ -17,16 +18,16 @@ interface Account {
 const ifOther = <T>(wanted: T | undefined, found: T | undefined): T | undefined =>
   wanted === found ? undefined : wanted;
 
-export function changedFields(want: PlainObject, { database, user }: Account): UserFields {
-  const home = setting(want, "home");
+export function changedFields(planned: Planned<UserSettings>, { database, user }: Account): UserFields {
+  const home = definite(planned.home);
   // useradd refuses to create the user's own group where that exists.
-  const group = setting(want, "group") ?? (user ? undefined : String(want.name));
+  const group = definite(planned.group) ?? (user ? undefined : planned.name);
   return {
-    uid: ifOther(typeof want.uid === "number" ? want.uid : undefined, user?.uid),
+    uid: ifOther(definite(planned.uid), user?.uid),
     gid: ifOther(group === undefined ? undefined : database.groups.get(group)?.gid, user?.gid),
-    comment: ifOther(setting(want, "comment"), user?.comment),
+    comment: ifOther(definite(planned.comment), user?.comment),
     home: ifOther(home && simplePath(home), user && simplePath(user.home)),
-    shell: ifOther(setting(want, "shell"), user?.shell),
+    shell: ifOther(definite(planned.shell), user?.shell),
   };
 }
 
@@ -34,16 +35,21 @@ export const hasAny = (fields: UserFields): boolean =>
   Object.values(fields).some((value) => value !== undefined);
 
 /** @param prior the stored object: with `append`, the groups that only it names are left */
-export function changedGroups(want: PlainObject, { database }: Account, prior?: PlainObject) {
-  if (want.groups === null || !areKnown(want, ["groups", "append"])) return { joining: [], leaving: [] };
-  const [wanted, now] = [stringsOf(want.groups), database.groupsOf(String(want.name))];
-  const appended = prior?.append === true ? stringsOf(prior.groups) : [];
-  const managed = want.append === true ? now.filter((group) => appended.includes(group)) : now;
+export function changedGroups(
+  planned: Planned<UserSettings>,
+  { database }: Account,
+  prior?: Stored<UserSettings>,
+) {
+  const [wanted, append] = [definite(planned.groups), definite(planned.append)];
+  if (wanted === undefined || append === undefined) return { joining: [], leaving: [] };
+  const now = database.groupsOf(planned.name);
+  const appended = prior?.append ? (prior.groups ?? []) : [];
+  const managed = append ? now.filter((group) => appended.includes(group)) : now;
   return { joining: without(wanted, now), leaving: without(managed, wanted) };
 }
 
 /** See CAVEATS in usermod(8) and userdel(8). */
-export function needsNoProcesses(want: PlainObject, account: Account): boolean {
-  const { uid, home } = changedFields(want, account);
-  return wantsAbsent(want) || uid !== undefined || home !== undefined;
+export function needsNoProcesses(planned: Planned<UserSettings>, account: Account): boolean {
+  const { uid, home } = changedFields(planned, account);
+  return wantsAbsent(planned) || uid !== undefined || home !== undefined;
 }

@@ -3,13 +3,14 @@
  */
 
 import { lines, script, tidy } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { askDatabase, type Database, parseDatabase, type User } from "../../framework/accounts/database.ts";
-import { setting } from "../../framework/paths/settings.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
-import { type FactQuery, type FollowUpQuery, isOfPlan } from "../../framework/reading.ts";
+import { type FactQuery, isOfPlan } from "../../framework/reading.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
+import type { FollowUpHooks } from "../../framework/step-definition.ts";
+import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { needsNoProcesses } from "./differences.ts";
+import type { UserSettings } from "./schema.ts";
 
 export interface Shadow {
   /** Without the mark of a lock; empty where there is none, `x` for one that the step does not manage. */
@@ -42,10 +43,14 @@ export type UserSubject = {
   readonly shadow: "nothing" | "status" | "hash";
 };
 
-function shadowNeeded(object: PlainObject): UserSubject["shadow"] {
-  const isSet = (name: string): boolean => (object[name] ?? null) !== null;
-  if (isSet("password_hash") || isSet("password_intact")) return "hash";
-  return isSet("locked") || isSet("expires") ? "status" : "nothing";
+function shadowNeeded({
+  password_hash,
+  password_intact,
+  locked,
+  expires,
+}: Planned<UserSettings>): UserSubject["shadow"] {
+  if (password_hash !== null || password_intact !== null) return "hash";
+  return locked !== null || expires !== null ? "status" : "nothing";
 }
 
 /** `c3x_shadow ' NAME … ' ' NAME … '` prints the entries of the first names; hashes only of the second. */
@@ -59,13 +64,13 @@ const shadowFunction = script`c3x_shadow() {
   done </etc/shadow
 }`;
 
-export const userFacts: FactQuery<UserFacts, UserSubject> = {
+export const userFacts: FactQuery<UserFacts, UserSubject, Planned<UserSettings>> = {
   hidesAnswer: true,
-  subject: (object) => ({
-    name: String(object.name),
-    groups: stringsOf([object.group ?? null, ...stringsOf(object.groups)]),
-    shell: setting(object, "shell") ?? null,
-    shadow: shadowNeeded(object),
+  subject: (settings) => ({
+    name: settings.name,
+    groups: stringsOf([settings.group, ...stringsOf(settings.groups)]),
+    shell: definite(settings.shell) ?? null,
+    shadow: shadowNeeded(settings),
   }),
   ask(subjects) {
     const names = (some: readonly UserSubject[]) => some.map(({ name }) => name);
@@ -123,12 +128,12 @@ function parseShadow(line: string): readonly [string, Shadow] {
 }
 
 /** Like usermod(8), it passes over processes with another root: a container's user 1000 is not the host's. */
-const userProcesses: FollowUpQuery<UserFacts> = {
-  ask(facts, object, look) {
+const userProcesses: FollowUpHooks<UserSettings, UserFacts> = {
+  ask({ facts, settings, purpose }) {
     // Before an operation it is not known whether that is the removal.
-    const mayBeRemoved = look === "act" && object.on_remove === "delete";
-    if (facts.user === undefined || look === "refresh" || look === "verify") return undefined;
-    if (!mayBeRemoved && !needsNoProcesses(object, facts)) return undefined;
+    const mayBeRemoved = purpose === "act" && settings.on_remove === "delete";
+    if (facts.user === undefined || purpose === "refresh" || purpose === "verify") return undefined;
+    if (!mayBeRemoved && !needsNoProcesses(settings, facts)) return undefined;
     return {
       ask: "script",
       script: script`# shellcheck disable=SC2013 # Paths in /proc contain no white space.
@@ -139,7 +144,7 @@ for file in $(grep -ls ${`^Uid:[[:space:]]${facts.user.uid}[[:space:]]`} /proc/[
 done`,
     };
   },
-  parse: ({ stdout }, facts) =>
+  parse: ({ response: { stdout }, facts }) =>
     stdout.length === 0 ? facts : { ...facts, process: stdout.toString("utf8").replace(/\p{Cc}/gu, "?") },
 };
 
@@ -151,14 +156,15 @@ const askPam = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
 fi`;
 
 /** Queries the user's processes, and before the password is locked also whether sshd uses PAM. */
-export const userDetails: FollowUpQuery<UserFacts> = {
-  ask(facts, object, look) {
-    const locks = isOfPlan(look) && object.locked === true && facts.shadow?.isLocked === false;
+export const userDetails: FollowUpHooks<UserSettings, UserFacts> = {
+  ask(request) {
+    const { facts, settings, purpose } = request;
+    const locks = isOfPlan(purpose) && settings.locked === true && facts.shadow?.isLocked === false;
     // A change that needs the processes fails anyway for the run's user, which always has some.
-    return userProcesses.ask(facts, object, look) ?? (locks ? { ask: "script", script: askPam } : undefined);
+    return userProcesses.ask(request) ?? (locks ? { ask: "script", script: askPam } : undefined);
   },
-  parse: (answer, facts) =>
-    answer.stdout.toString("utf8") === noPam
+  parse: ({ response, facts }) =>
+    response.stdout.toString("utf8") === noPam
       ? { ...facts, sshdLacksPam: true }
-      : userProcesses.parse(answer, facts),
+      : userProcesses.parse({ response, facts }),
 };

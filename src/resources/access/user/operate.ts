@@ -3,34 +3,30 @@
  */
 
 import { type Script, script } from "../../../host/shell/script.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import { asRefusal, cannotRead } from "../../framework/obstacles.ts";
+import { asRefusal } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { setting } from "../../framework/paths/settings.ts";
-import type { Found } from "../../framework/reading.ts";
-import { toolsFor } from "../shared/accounts/choose-tools.ts";
-import { type AccountTools, accountOperations } from "../shared/accounts/tools.ts";
-import { missingGroup, userProblem } from "./check.ts";
+import type { Desired, Stored } from "../../framework/typed-settings.ts";
+import { type AccountTools, accountOperations, toolsFor } from "../shared/accounts/tools.ts";
+import { findMissingGroup, findUserProblem } from "./check.ts";
 import { changedFields, changedGroups, hasAny } from "./differences.ts";
-import { expiryDay } from "./expiry.ts";
 import type { Shadow, UserFacts } from "./facts.ts";
 import { requirePrivateHome, requireUnsharedHome } from "./home-check.ts";
+import { expiryDay, type UserSettings } from "./schema.ts";
 
-export function operateUser(
-  want: PlainObject,
-  found: Found<UserFacts>,
-  prior?: PlainObject,
+/** Returns the operations that create, change or delete the user. */
+export function applyUser(
+  desired: Desired<UserSettings>,
+  facts: UserFacts,
+  prior?: Stored<UserSettings>,
 ): readonly Operation[] {
-  const name = String(want.name);
-  if (found.state !== "present") return [cannotRead(`The user ${name}`, found)];
-  const { facts } = found;
-  const problem = userProblem(want, facts) ?? missingGroup(want, facts);
+  const { name } = desired;
+  const problem = findUserProblem(desired, facts) ?? findMissingGroup(desired, facts);
   if (problem !== undefined) return [asRefusal(problem)];
   const { database, user, shadow } = facts;
   const tools = toolsFor(database);
-  if (wantsAbsent(want)) {
-    const removesHome = want.remove_home === true;
+  if (wantsAbsent(desired)) {
+    const removesHome = desired.remove_home === true;
     return accountOperations(
       tools,
       `delete the user ${name}`,
@@ -43,13 +39,13 @@ export function operateUser(
       removesHome,
     );
   }
-  const { joining, leaving } = changedGroups(want, facts, prior);
+  const { joining, leaving } = changedGroups(desired, facts, prior);
   const operations = [
-    ...passwdOperations(tools, want, facts),
+    ...passwdOperations(tools, desired, facts),
     ...accountOperations(tools, `change the user ${name}`, [
       ...joining.map((group) => tools.setMember(group, name, true)),
       ...leaving.map((group) => tools.setMember(group, name, false)),
-      ...shadowCommands(tools, want, (user && shadow) ?? newShadow),
+      ...shadowCommands(tools, desired, (user && shadow) ?? newShadow),
     ]),
   ];
   return operations.length === 0 || user === undefined
@@ -57,24 +53,28 @@ export function operateUser(
     : [...operations, { do: "renew_logins", user: name }];
 }
 
-function passwdOperations(tools: AccountTools, want: PlainObject, facts: UserFacts): readonly Operation[] {
-  const name = String(want.name);
-  const fields = changedFields(want, facts);
+function passwdOperations(
+  tools: AccountTools,
+  desired: Desired<UserSettings>,
+  facts: UserFacts,
+): readonly Operation[] {
+  const { name } = desired;
+  const fields = changedFields(desired, facts);
   const home = fields.home ?? (facts.user === undefined ? script`${tools.homeBase}/${name}` : undefined);
   const checks =
-    home === undefined || want.allow_shared_home === true
+    home === undefined || desired.allow_shared_home === true
       ? []
       : [requirePrivateHome(home, fields.uid ?? facts.user?.uid)];
   if (facts.user === undefined) {
-    const isSystem = want.system === true;
-    const createsHome = (want.create_home ?? !isSystem) === true;
+    const isSystem = desired.system === true;
+    const createsHome = desired.create_home ?? !isSystem;
     return accountOperations(tools, `create the user ${name}`, [
       ...checks,
       tools.addUser({ ...fields, name, isSystem, createsHome }, facts.database),
     ]);
   }
   if (!hasAny(fields)) return [];
-  const movesHome = fields.home !== undefined && want.move_home === true;
+  const movesHome = fields.home !== undefined && desired.move_home === true;
   const walksHome = movesHome || fields.uid !== undefined || fields.gid !== undefined;
   return accountOperations(
     tools,
@@ -90,28 +90,33 @@ function passwdOperations(tools: AccountTools, want: PlainObject, facts: UserFac
 
 const newShadow: Shadow = { hash: "*", isLocked: false, expiry: null };
 
-function shadowCommands(tools: AccountTools, want: PlainObject, shadow: Shadow): readonly Script[] {
-  const expires = setting(want, "expires");
-  const day = expires === undefined ? shadow.expiry : expiryDay(expires);
+function shadowCommands(
+  tools: AccountTools,
+  desired: Desired<UserSettings>,
+  shadow: Shadow,
+): readonly Script[] {
+  const day = desired.expires === null ? shadow.expiry : expiryDay(desired.expires);
   return [
-    ...passwordCommands(tools, want, shadow),
-    ...(day === shadow.expiry ? [] : [tools.setExpiry(String(want.name), day)]),
+    ...passwordCommands(tools, desired, shadow),
+    ...(day === shadow.expiry ? [] : [tools.setExpiry(desired.name, day)]),
   ];
 }
 
 function passwordCommands(
   tools: AccountTools,
-  want: PlainObject,
+  desired: Desired<UserSettings>,
   { hash, isLocked }: Shadow,
 ): readonly Script[] {
-  const name = String(want.name);
-  const wanted = setting(want, "password_hash");
-  if (wanted !== undefined && wanted !== hash) {
+  const { name } = desired;
+  const wanted = desired.password_hash;
+  if (wanted !== null && wanted !== hash) {
     // A bare "!" is how useradd leaves an account without a password, not somebody's decision to lock it.
-    const staysLocked = want.locked ?? (isLocked && hash !== "");
+    const staysLocked = desired.locked ?? (isLocked && hash !== "");
     return [tools.setPassword(name, `${staysLocked ? "!" : ""}${wanted}`)];
   }
-  if (typeof want.locked !== "boolean" || want.locked === isLocked) return [];
+  if (desired.locked === null || desired.locked === isLocked) return [];
   // Without its "!" the field would be empty, which lets anybody in.
-  return [!want.locked && hash === "" ? tools.setPassword(name, "*") : tools.setLocked(name, want.locked)];
+  return [
+    !desired.locked && hash === "" ? tools.setPassword(name, "*") : tools.setLocked(name, desired.locked),
+  ];
 }

@@ -13,29 +13,26 @@
  */
 
 import { createHash } from "node:crypto";
-import type { PlainObject } from "../../../values/plain.ts";
 import { groupWithId } from "../../framework/accounts/database.ts";
 import { asAbsent, mayWantAbsent, needsNamed, wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { StepKind } from "../../framework/kind.ts";
-import { importName, nameId } from "../../framework/name-id.ts";
-import { setting, simplePath } from "../../framework/paths/settings.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
+import { defineStep } from "../../framework/define-step.ts";
+import { simplePath } from "../../framework/paths/settings.ts";
 import type { Found } from "../../framework/reading.ts";
-import type { DecidedStep, ReadStep } from "../../framework/series.ts";
+import type { BatchPredictRequest, ReadRequest } from "../../framework/step-definition.ts";
 import { without } from "../../framework/string-sets.ts";
-import { planPicked } from "../shared/accounts/plan-presence.ts";
+import type { SomeValues } from "../../framework/typed-settings.ts";
+import { planHostChoices, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
 import { accountsLock } from "../shared/accounts/tools.ts";
-import { besidesUser, checkUserPlan } from "./check.ts";
+import { checkUserPlan, describeSideEffects } from "./check.ts";
 import { changedGroups } from "./differences.ts";
-import { expiryText } from "./expiry.ts";
-import { type UserFacts, type UserSubject, userDetails, userFacts } from "./facts.ts";
-import { operateUser } from "./operate.ts";
-import { userSchema } from "./schema.ts";
+import { type UserFacts, userDetails, userFacts } from "./facts.ts";
+import { applyUser } from "./operate.ts";
+import { expiryText, type UserSettings, userSettings } from "./schema.ts";
 
-export const userKind: StepKind<UserFacts, UserSubject> = {
-  role: "step",
+export const userKind = defineStep({
   name: "user",
-  type: "conn3x_user",
+  description:
+    "A user account, with shadow-utils or on BusyBox. What is not set is left as the host has it. Of a user of a directory service only `groups` can be changed. When the user that the run logs in as changes, later steps get a new login.",
   example: `step "alice" {
   user {
     name   = "alice"
@@ -43,68 +40,81 @@ export const userKind: StepKind<UserFacts, UserSubject> = {
     groups = ["adm"]
   }
 }`,
-  schema: userSchema,
-  id: nameId,
-  imported: importName,
-  plan: planPicked("uid", "home"),
-  facts: userFacts,
-  closer: userDetails,
-  isOurs: ({ user }, object) => user !== undefined || wantsAbsent(object),
-  observe: observeUser,
-  fingerprint: ({ shadow }) => shadow && createHash("sha256").update(shadow.hash).digest("hex"),
-  needs: (object) => [...needsNamed(object, "group", "group"), ...needsNamed(object, "groups", "group")],
-  provides: (object) => (wantsAbsent(object) ? [] : [nameId.of(object)]),
-  planCheck: checkUserPlan,
-  besides: besidesUser,
-  dataLoss: {
-    location: "the home directory",
-    onRemoval: (prior) => prior.remove_home === true && !wantsAbsent(prior),
-    onApply: (want, facts) =>
-      Boolean(want.remove_home) && mayWantAbsent(want) && (facts === undefined || facts.user !== undefined),
+  settings: userSettings,
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    lock: accountsLock,
+    provides: ({ settings }) => (wantsAbsent(settings) ? [] : [settings.name]),
   },
-  gone: asAbsent,
-  keepsUnlessAsked: true,
-  asFound: ["state"],
-  exclusive: accountsLock,
-  series: { family: (object) => (wantsAbsent(object) ? undefined : "users"), predict },
-  operate: operateUser,
-  remove: (prior, found) => (wantsAbsent(prior) ? [] : operateUser(asAbsent(prior), found)),
-};
+  read: {
+    query: userFacts,
+    followUp: userDetails,
+    exists: ({ settings, facts }) => facts.user !== undefined || wantsAbsent(settings),
+    values: readValues,
+    fingerprint: ({ facts: { shadow } }) => shadow && createHash("sha256").update(shadow.hash).digest("hex"),
+    onFailure: refuseUnreadableAccount("user"),
+  },
+  plan: {
+    modify: ({ diff }) => planHostChoices(diff, ["uid", "home"]),
+    needs: ({ planned }) => [
+      ...needsNamed(planned, "group", "group"),
+      ...needsNamed(planned, "groups", "group"),
+    ],
+    check: checkUserPlan,
+    sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
+  },
+  apply: ({ desired, facts, prior }) => applyUser(desired, facts, prior),
+  delete: ({ prior, facts }) => (wantsAbsent(prior) ? [] : applyUser(asAbsent(prior), facts)),
+  removal: {
+    keepsByDefault: true,
+    asSettings: () => ({ state: "absent" as const }),
+    dataLoss: {
+      location: "the home directory",
+      onDelete: ({ prior }) => prior.remove_home === true && !wantsAbsent(prior),
+      // An unknown `remove_home` counts as true.
+      onApply: ({ config, facts }) =>
+        Boolean(config.remove_home) &&
+        mayWantAbsent(config) &&
+        (facts === undefined || facts.user !== undefined),
+    },
+  },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  execution: {
+    batch: { group: ({ config }) => (wantsAbsent(config) ? undefined : "users"), predict: predictFacts },
+  },
+});
 
-/** Without useradd(8) new ids are picked here, from those that were free when the host was read. */
-function predict(
-  { want, found }: ReadStep<UserFacts>,
-  earlier: readonly DecidedStep[],
-): Found<UserFacts> | undefined {
-  const picksIds = found.state === "present" && found.facts.database.hasShadowUtils;
-  return earlier.every((one) => picksIds && one.want.name !== want.name) ? found : undefined;
+/** Without useradd(8), Conn3x chooses new IDs from those that were free when the host was read, so it must read again. */
+function predictFacts({
+  step: { want, found },
+  earlierOfKind,
+}: BatchPredictRequest<UserSettings, UserFacts>): Found<UserFacts> | undefined {
+  const hostChoosesIds = found.state === "present" && found.facts.database.hasShadowUtils;
+  return earlierOfKind.every((other) => hostChoosesIds && other.want.name !== want.name) ? found : undefined;
 }
 
-function observeUser(facts: UserFacts, object: PlainObject): PlainObject {
+function readValues({ settings, facts }: ReadRequest<UserSettings, UserFacts>): SomeValues<UserSettings> {
   const { database, user, shadow } = facts;
-  if (user === undefined) return object;
-  if (wantsAbsent(object)) return { ...object, state: "present" };
-  const [home, group, hash] = ["home", "group", "password_hash"].map((name) => setting(object, name));
-  const { joining, leaving } = changedGroups(object, facts);
-  const found: PlainObject = {
+  if (user === undefined) return {};
+  if (wantsAbsent(settings)) return { state: "present" };
+  const { home, group, groups, password_hash } = settings;
+  const { joining, leaving } = changedGroups(settings, facts);
+  const ifManaged = <T>(wanted: T | null, actual: T) => (wanted === null ? undefined : actual);
+  return {
+    uid: user.uid,
+    home: home !== null && simplePath(home) === simplePath(user.home) ? home : user.home,
     group:
-      group === undefined || database.groups.get(group)?.gid === user.gid
-        ? object.group!
+      group === null || database.groups.get(group)?.gid === user.gid
+        ? group
         : (groupWithId(database, user.gid)?.name ?? String(user.gid)),
     groups:
-      joining.length + leaving.length === 0
-        ? object.groups!
-        : [...without(stringsOf(object.groups), joining), ...leaving],
-    comment: user.comment,
-    shell: user.shell,
-    locked: shadow?.isLocked ?? false,
-    expires: expiryText(shadow?.expiry ?? null),
-  };
-  return {
-    ...object,
-    ...Object.fromEntries(Object.entries(found).filter(([name]) => object[name] !== null)),
-    uid: user.uid,
-    home: home !== undefined && simplePath(home) === simplePath(user.home) ? home : user.home,
-    ...(hash !== undefined && { password_intact: hash === shadow?.hash }),
+      groups === null || joining.length + leaving.length === 0
+        ? groups
+        : [...without(groups, joining), ...leaving],
+    comment: ifManaged(settings.comment, user.comment),
+    shell: ifManaged(settings.shell, user.shell),
+    locked: ifManaged(settings.locked, shadow?.isLocked ?? false),
+    expires: ifManaged(settings.expires, expiryText(shadow?.expiry ?? null)),
+    password_intact: password_hash === null ? undefined : password_hash === shadow?.hash,
   };
 }

@@ -3,8 +3,8 @@
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { raw, type Script } from "../../../host/shell/script.ts";
-import { trialDirectory } from "../../../host/shell/trial.ts";
+import { raw, type Script, script } from "../../../host/shell/script.ts";
+import { abortLeftTrial, isOnTrial, trialDirectory } from "../../../host/shell/trial.ts";
 import { warningAt } from "../obstacles.ts";
 import type { Sections } from "../sections.ts";
 import connectionQuery from "./connection.sh";
@@ -23,6 +23,16 @@ export function parseConnection(sections: Sections): SshConnection | undefined {
     /^([\da-f.:]+)\S* \d+ \S+ (\d+)$/.exec(sections.get("connection") ?? "") ?? [];
   return clientAddress === undefined ? undefined : { clientAddress, serverPort: Number(port) };
 }
+
+/**
+ * Returns a part of `askSections` that handles an unconfirmed change which a killed run has left. It must precede the parts that
+ * read the changed objects. An apply rolls the change back, and other reads only report it.
+ */
+export const askTrial = (acts = false): Script =>
+  acts ? abortLeftTrial : script`if ${isOnTrial}; then c3x_section trial; fi`;
+
+/** Returns whether {@link askTrial} found an unconfirmed change. */
+export const parseTrial = (sections: Sections): boolean => sections.has("trial");
 
 /** The key under which trials take turns: a host has one at a time. */
 export const trialLock = (): string => trialDirectory;

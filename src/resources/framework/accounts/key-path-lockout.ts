@@ -1,11 +1,13 @@
 /**
  * @module Warns of an owner or a mode that makes sshd ignore the keys of the run's user.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
 import type { PathFacts } from "../paths/path-facts.ts";
-import { isPrincipal, parseMode, setting, simplePath } from "../paths/settings.ts";
+import { isPrincipal, parseMode, simplePath } from "../paths/settings.ts";
 import type { PlanContext } from "../plan-context.ts";
+import { definite } from "../typed-settings.ts";
 import { lockoutWarning } from "./connection.ts";
 import { conventionalHome } from "./settings.ts";
 
@@ -17,21 +19,25 @@ import { conventionalHome } from "./settings.ts";
  * @param bits the wanted permission bits, if `mode` is not an octal number
  */
 export function findKeyPathLockout(
-  want: PlainObject,
+  planned: {
+    readonly path: string;
+    readonly owner: MaybeUnknown<string> | null;
+    readonly mode: MaybeUnknown<string> | null;
+  },
   facts: Omit<PathFacts, "size" | "names">,
-  around?: PlanContext,
+  context?: PlanContext,
   bits?: number,
 ): readonly Diagnostic[] {
-  if (around?.login === undefined || around.login.key === null) return [];
-  const { user } = around.login;
-  const path = simplePath(String(want.path));
+  if (context?.login === undefined || context.login.key === null) return [];
+  const { user } = context.login;
+  const path = simplePath(planned.path);
   if (!["", "/.ssh", "/.ssh/authorized_keys"].some((end) => path === conventionalHome(user) + end)) return [];
   const warn = (attribute: string, problem: string) => [
     lockoutWarning(attribute, `This run logs in as ${user}. After this step, ${problem}.`),
   ];
-  const named = setting(want, "owner");
+  const named = definite(planned.owner);
   const owner = named === undefined || isPrincipal(named, facts.owner, facts.uid) ? facts.owner : named;
-  const octal = setting(want, "mode");
+  const octal = definite(planned.mode);
   const mode = bits ?? (octal === undefined ? facts.mode : parseMode(octal));
   const [isRoots, hasNewOwner] = [/^(?:root|0+)$/.test(owner), owner !== facts.owner];
   // A new number may be the user's own, unless the user owns the path now.

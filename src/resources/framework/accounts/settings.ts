@@ -2,26 +2,27 @@
  * @module Settings and small readers that the kinds about accounts and access share.
  */
 
-import type { PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
 import type { Occupant, Occupies, Show } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { NamedNeed } from "../kind.ts";
 import { stringsOf } from "../plain-settings.ts";
 
-/** Whether `state` is `absent`, or is only known after apply. */
-export const mayWantAbsent = (object: PlainObject): boolean =>
-  wantsAbsent(object) || object.state instanceof Unknown;
+/** The settings of a kind that has `state`. */
+interface Presence {
+  readonly state?: MaybeUnknown<string> | null;
+}
 
-export const wantsAbsent = ({ state }: PlainObject): boolean => state === "absent";
+/** Returns whether `state` is `absent`. */
+export const wantsAbsent = ({ state }: Presence): boolean => state === "absent";
 
-/**
- * Whether the object is to be present without the setting that says how. Only `drift.ignore = ["state"]` leads there, when
- * somebody has made what was to be absent: it is then theirs. An import, which has no `id` yet, takes what it finds.
- */
-export const isLeftToOthers = (object: PlainObject, name: string): boolean =>
-  !object[name] && !wantsAbsent(object) && object.id !== null;
+/** Returns whether `state` is `absent`, or is only known after apply. */
+export const mayWantAbsent = ({ state }: Presence): boolean => state === "absent" || state instanceof Unknown;
 
-export const asAbsent = (object: PlainObject): PlainObject => ({ ...object, state: "absent" });
+/** Returns the settings that stand for the deletion of the object. */
+export const asAbsent = <T extends Presence>(
+  settings: T,
+): Omit<T, "state"> & { readonly state: "absent" } => ({ ...settings, state: "absent" });
 
 /** For the path of a file that the object needs, unless it is to be absent. */
 export const fileUnlessAbsent =
@@ -43,15 +44,15 @@ export const badAccountId = (id: number): string | undefined =>
     ? undefined
     : "must be a whole number from 0 to 4294967294";
 
-/** The users or groups that a setting, a name or a list of names, needs on the host. */
-export const needsNamed = <O extends PlainObject>(
-  object: O,
-  attribute: keyof O & string,
+/** Returns the users or groups that a setting names. The setting is one name or a list of names. */
+export const needsNamed = <K extends string>(
+  settings: NoInfer<Presence & Readonly<Record<K, MaybeUnknown<string | readonly string[]> | null>>>,
+  attribute: K,
   what: NamedNeed["what"],
-): readonly NamedNeed[] =>
-  wantsAbsent(object)
-    ? []
-    : stringsOf([object[attribute] ?? null].flat()).map((name) => ({ what, name, attribute }));
+): readonly NamedNeed[] => {
+  const names: MaybeUnknown<string | readonly string[]> | null = settings[attribute];
+  return wantsAbsent(settings) ? [] : stringsOf([names].flat()).map((name) => ({ what, name, attribute }));
+};
 
 /** Returns the home that most hosts give to a user. It serves where the host's own entry is not read. */
 export const conventionalHome = (user: string): string => (user === "root" ? "/root" : `/home/${user}`);

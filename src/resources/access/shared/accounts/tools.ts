@@ -1,9 +1,12 @@
 /**
  * @module What changes users and groups on a host: shadow-utils where it has them, else edits of the files.
  */
+
 import { lines, type Script, script } from "../../../../host/shell/script.ts";
 import type { Database, Group, User } from "../../../framework/accounts/database.ts";
 import type { ScriptOperation } from "../../../framework/operation.ts";
+import { accountFiles } from "./account-files.ts";
+import { shadowUtils } from "./shadow-utils.ts";
 
 /** Fields of an account; undefined ones stay as they are, or get the host's default. */
 export interface UserFields {
@@ -41,6 +44,10 @@ export interface AccountTools {
   changeGroupId(group: Group, gid: number, database: Database): Script;
   deleteGroup(name: string): Script;
 }
+
+/** Returns the tools that change the accounts of a host. */
+export const toolsFor = ({ hasShadowUtils }: Database): AccountTools =>
+  hasShadowUtils ? shadowUtils : accountFiles;
 
 /** The key under which changes of users and groups take turns on a host: they share its files and locks. */
 export const accountsLock = (): string => "/etc/passwd";
