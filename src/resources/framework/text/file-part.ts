@@ -223,7 +223,7 @@ function checkPlan<L, V>(
 
 /** Returns the plan's diagnostics about the operations that would write the file at `path`. */
 export function checkWrite(
-  object: Parameters<typeof otherNames>[0],
+  settings: Pick<WriteSettings, "path" | "unsafe_write">,
   { file }: TextFile,
   [first]: readonly Operation[],
 ): readonly Diagnostic[] {
@@ -233,7 +233,7 @@ export function checkWrite(
     return [file === undefined ? error : lasting(error)];
   }
   if (first?.do !== "put" || file === undefined) return [];
-  return [...otherNames(object, file.names), ...noWritingInPlace(object, file)];
+  return [...otherNames(settings, file.names), ...noWritingInPlace(settings, file)];
 }
 
 function deletePart<L, V>(

@@ -24,7 +24,7 @@ describe.each(shells)("with %s", (program, ...args) => {
 
   test("files and a further question are answered together", () => {
     const facts = textFacts({
-      subject: ({ name }) => String(name),
+      subject: ({ name }: { readonly name: string }) => name,
       files: (name) => [
         [join(root, name), false],
         [join(root, "text"), true],

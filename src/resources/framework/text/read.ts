@@ -4,7 +4,7 @@
  *
  * ```ts
  * facts: textFacts({
- *   subject: ({ name }) => String(name),
+ *   subject: ({ name }) => name,
  *   files: () => [["/etc/fstab", true]],
  *   also: { ask: (names) => script`…`, parse: (stdout, names) => names.map(…) },
  *   combine: ([fstab], live, name) => ({ state: "present", facts: { fstab: fstab!, live } }),
@@ -14,7 +14,7 @@
 
 import { lines, raw, type Script } from "../../../host/shell/script.ts";
 import { sweepBeside } from "../../../host/shell/temporary-files.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain.ts";
 import { askContents, mostOfContents, parseContents } from "../paths/file-contents.ts";
 import { type PathSubject, pathOf } from "../paths/subject.ts";
 import { type FactQuery, type Found, foundAs, type Query, type SplitQuery } from "../reading.ts";
@@ -28,7 +28,7 @@ import { asTextFile, type TextFile } from "./text-file.ts";
  * @param subject the file's path, and whether a symbolic link there is followed; only links that nobody but root and the
  *   acting user can change ever are, so `true` suits files of the system
  */
-export const textFileFacts = <O = PlainObject>(
+export const textFileFacts = <O>(
   subject: (settings: O) => PathSubject,
 ): FactQuery<TextFile, PathSubject, O> => ({ ...filesQuery, subject, split: sharing(filesQuery) });
 
@@ -46,7 +46,7 @@ const filesQuery: Query<TextFile, PathSubject> = {
 };
 
 /** `F` are the facts about one object, `S` its subject, `A` its answer to the further question. */
-export interface TextQuery<F, S extends Plain, A, O = PlainObject> {
+export interface TextQuery<F, S extends Plain, A, O> {
   readonly subject: (settings: O) => S;
   /** The files of one object, none or several; one that many objects name is read once. */
   readonly files: (subject: S) => readonly PathSubject[];
@@ -67,7 +67,7 @@ export interface TextQuery<F, S extends Plain, A, O = PlainObject> {
 }
 
 /** Facts of a kind that reads several files for an object, or asks more than what is in them. */
-export function textFacts<F, S extends Plain, A = undefined, O = PlainObject>(
+export function textFacts<F, S extends Plain, A = undefined, O = unknown>(
   query: TextQuery<F, S, A, O>,
 ): FactQuery<F, S, O> {
   const filesOf = (subjects: readonly S[]) => [

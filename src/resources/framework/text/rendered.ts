@@ -18,19 +18,14 @@
  */
 
 import type { ResourceDiff } from "../../../revision/resource-diff.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { type Attribute, string } from "../../../values/schema/schema.ts";
-import type { StepKind } from "../kind.ts";
 import type { Operation } from "../operation.ts";
-import { affects, filesFamily, pathInSeries } from "../paths/series.ts";
-import { observeMetadata, setting } from "../paths/settings.ts";
-import type { PathSubject } from "../paths/subject.ts";
-import type { DecidedStep, ReadStep } from "../series.ts";
+import { pathBatch } from "../paths/series.ts";
 import type { ReadFailureRequest, SettingsDiff } from "../step-definition.ts";
 import type { SettingDeclarations, SettingName, Settings } from "../typed-settings.ts";
 import { textFileFacts } from "./read.ts";
 import { type TextFile, textOf, withheldText } from "./text-file.ts";
-import { cannotEdit, refuseUnreadableFile, removeText, type WriteOptions, writeText } from "./write.ts";
+import { refuseUnreadableFile, removeText, type WriteOptions, writeText } from "./write.ts";
 
 /** The attribute `rendered`. @param from the settings that it is rendered from: it is as sensitive as they are */
 export const renderedText = (from: readonly string[]) =>
@@ -98,69 +93,6 @@ export function renderedFileHooks<R, T>(file: {
       }),
     delete: ({ prior, facts }: { readonly prior: T; readonly facts: TextFile }): readonly Operation[] =>
       removeText(facts, target(prior)),
-    batch: {
-      group: ({ config }: { readonly config: Parameters<typeof filesFamily>[0] }) => filesFamily(config),
-      predict: <F>({
-        step,
-        earlier,
-      }: {
-        readonly step: ReadStep<F>;
-        readonly earlier: readonly DecidedStep[];
-      }) => (earlier.some((one) => affects(one, step)) ? undefined : step.found),
-    },
-  };
-}
-
-/** The rest of this module serves kinds that do not use `defineStep` yet. */
-export interface Rendering {
-  /** The settings that {@link render} gets; it is called once all of them are known. */
-  readonly from: readonly string[];
-  readonly render: (settings: PlainObject) => string;
-}
-
-/** For `plan`: sets `rendered`, unless the `drift` block leaves the text to the host. */
-export function planRendered(diff: ResourceDiff, { from, render }: Rendering): void {
-  if (!from.every((name) => diff.isKnown(name))) {
-    diff.setNewComputed("rendered");
-    return;
-  }
-  const text = render(Object.fromEntries(from.map((name) => [name, diff.get(name)])));
-  const isEdited = text !== diff.lastApplied("rendered");
-  if (isEdited || !from.some((name) => diff.isTheirs(name))) diff.setNew("rendered", text);
-}
-
-export interface RenderedFile extends Rendering {
-  /** Its path must follow from the identity of the object. Missing directories are created. */
-  readonly target: (object: PlainObject) => WriteOptions;
-}
-
-type FileParts = "facts" | "isOurs" | "observe" | "plan" | "exclusive" | "series" | "operate" | "remove";
-
-/** The parts of a kind whose object is such a file. `mode`, `owner` and `group` are observed where the schema has them. */
-export function renderedFile(
-  rendering: RenderedFile,
-): Required<Pick<StepKind<TextFile, PathSubject>, FileParts>> {
-  const { target } = rendering;
-  return {
-    facts: textFileFacts((object) => [target(object).path, target(object).follow]),
-    isOurs: ({ content }) => content !== undefined,
-    observe(found, object) {
-      const metadata = Object.entries(found.file ? observeMetadata(found.file, object) : {});
-      const declared = metadata.filter(([name]) => name in object);
-      const rendered = withheldText(found, object.rendered) ?? textOf(found);
-      return { ...object, ...Object.fromEntries(declared), rendered };
-    },
-    plan: (diff) => planRendered(diff, rendering),
-    exclusive: (object) => target(object).path,
-    series: pathInSeries(),
-    operate(want, found) {
-      if (found.state !== "present") return [cannotEdit(target(want).path, found)];
-      const content = setting(want, "rendered") ?? found.facts.content ?? rendering.render(want);
-      return writeText(found.facts, content, { parents: true, ...target(want) });
-    },
-    remove: (prior, found) =>
-      found.state === "present"
-        ? removeText(found.facts, target(prior))
-        : [cannotEdit(target(prior).path, found)],
+    batch: pathBatch,
   };
 }

@@ -2,14 +2,14 @@
  * @module Several steps of a series that edit one file: each edits what the one before it writes.
  */
 
-import { affects, filesFamily } from "../paths/series.ts";
+import { affects, pathBatch } from "../paths/series.ts";
 import type { Found } from "../reading.ts";
 import { type DecidedStep, type ReadStep, resolvedKey } from "../series.ts";
 import type { TextFile } from "./text-file.ts";
 
 /** The hooks `execution.batch` of kinds that edit a file and keep its mode and owner. */
 export const editBatch = {
-  group: ({ config }: { readonly config: Parameters<typeof filesFamily>[0] }) => filesFamily(config),
+  group: pathBatch.group,
   predict({ step, earlier }: EditPredictRequest): Found<TextFile> | undefined {
     const { found } = step;
     if (found.state !== "present") return undefined;

@@ -4,11 +4,10 @@
  */
 
 import type { PutRequest } from "../../../host/shell/put-request.ts";
-import type { MaybeUnknown, PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
-import { adjustMetadata, parseMode, setting } from "../paths/settings.ts";
-import { follows } from "../paths/subject.ts";
+import { adjustMetadata, parseMode } from "../paths/settings.ts";
 import type { Found } from "../reading.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definite, type Ignored } from "../typed-settings.ts";
@@ -61,19 +60,6 @@ export const toWriteOptions = (settings: WriteSettings): WriteOptions => ({
   validate: definite(settings.validate),
   backup: settings.backup === true,
   inPlace: settings.unsafe_write === true,
-});
-
-/** The untyped form of {@link toWriteOptions}, for kinds that do not use `defineStep` yet. */
-export const writeOptionsOf = (object: PlainObject): WriteOptions => ({
-  path: String(object.path),
-  follow: follows(object),
-  mode: setting(object, "mode"),
-  owner: setting(object, "owner"),
-  group: setting(object, "group"),
-  directoryOwner: setting(object, "create_owner"),
-  validate: setting(object, "validate"),
-  backup: object.backup === true,
-  inPlace: object.unsafe_write === true,
 });
 
 /** Writes the content, whatever is there. */
