@@ -19,37 +19,18 @@ import { fetchTo, verifyChecksum } from "../download/fetch.ts";
 import { enterOrCreate } from "../shared/as-owner.ts";
 import { extract, refuseExternalLinks } from "./extract.ts";
 import { awkEntry, removeListed, statFormat, statListed } from "./manifest.ts";
+import mergeLibrary from "./merge.sh";
 import type { ArchiveSettings } from "./schema.ts";
+import stagingLibrary from "./staging.sh";
 
 /** Where an archive from the controller waits to be unpacked. */
 export const uploadPath = (manifest: string): string => `${manifest}.upload`;
 
-/**
- * Whoever owns the destination can give any directory in it the name of a staging directory. A real one is private, and empty
- * or marked. `c3x_clean` also removes what a killed run has left.
- *
- * A default ACL overrides the umask, so the mode is set again from inside. `mkdir -m` is not safe for that: BusyBox calls
- * chmod(2) with the name, which may be a link by then.
- */
+/** Sets `manifest` and `prefix`, and defines the functions for staging directories. */
 const staging = (
   manifest: string,
 ): Script => script`manifest=${manifest} prefix=${`.conn3x-unpack-${posix.basename(manifest)}-`}
-c3x_enter_private() {
-  set -- "$PWD/$1" "./$1"
-  # shellcheck disable=SC2046 # Each field of the output is an argument.
-  cd -P -- "$2" && [ "$PWD" = "$1" ] && set -- $(c3x_stat "$c3x_f_uid_mode" .) && [ "$1" = "$c3x_euid" ] && [ $((0x$2 & 0x3f)) -eq 0 ]
-}
-c3x_enter_new_private() {
-  set -- "$PWD/$1" "./$1"
-  cd -P -- "$2" && [ "$PWD" = "$1" ] && [ "$(c3x_stat %u .)" = "$c3x_euid" ] && c3x_is_empty && chmod go-rwx . && c3x_is_empty
-}
-c3x_clean() {
-  for d in "$prefix"*; do
-    [ -d "$d" ] || continue
-    (c3x_enter_private "$d" && [ -f .conn3x-staging ] && chmod -R u+rwX . && rm -rf -- ./* .conn3x-staging)
-    rmdir -- "$d"
-  done 2>/dev/null
-}`;
+${raw(stagingLibrary)}`;
 
 /**
  * awk, over the old manifest, what is in the destination, and the new entries. Writes the next manifest and the old entries
@@ -76,35 +57,11 @@ END {
   exit failed
 }`;
 
-/**
- * `c3x_merge DIRECTORY` moves its entries into the working directory. It descends only into real directories, checked from
- * inside, and rename(2) replaces a link instead of following it. uutils cannot move a dangling link into a directory, so after a
- * failure the remaining entries are renamed one by one. In a directory such as `/tmp`, an existing directory must belong to a
- * trusted user or to the owner in `$wanted`.
- */
+/** Defines `c3x_merge DIRECTORY`, which moves the entries of a directory into the working directory. */
 const merge = script`${renameOver}
 ${squattedTest}
-c3x_move_here() {
-  mv -f -- "$@" . 2>/dev/null || for moved do
-    if [ -e "$moved" ] || [ -L "$moved" ]; then c3x_rename "$moved" "./\${moved##*/}" || return; fi
-  done
-}
-c3x_merge() (
-  from=$1 here=$PWD
-  set --
-  for entry in "$from"/* "$from"/.[!.]* "$from"/..?*; do
-    name=\${entry##*/}
-    if [ -d "$entry" ] && ! [ -L "$entry" ] && [ -d "./$name" ]; then
-      ( cd -P -- "./$name" && [ "$PWD" = "$here/$name" ] || c3x_fail "$here/$name was changed by somebody else meanwhile"
-        ! c3x_is_squatted .. . || [ "$(c3x_stat %u .)" = "\${wanted%:*}" ] ||
-          c3x_fail "$PWD (owner $(c3x_stat %U .)) "${squattedReason("owner")}
-        c3x_merge "$entry" ) || exit
-    elif [ -L "./$name" ] && { [ -e "$entry" ] || [ -L "$entry" ]; }; then c3x_rename "$entry" "./$name" || exit
-    elif [ -e "$entry" ] || [ -L "$entry" ]; then set -- "$@" "$entry"; fi
-    if [ $# -ge 200 ]; then c3x_move_here "$@" || exit; set --; fi
-  done
-  [ $# -eq 0 ] || c3x_move_here "$@"
-)`;
+c3x_squatted_reason=${squattedReason("owner")}
+${raw(mergeLibrary)}`;
 
 /** Brings the archive to `./archive`, verified. */
 function obtain(desired: Desired<ArchiveSettings>, manifest: string): Script {

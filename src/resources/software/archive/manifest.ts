@@ -8,7 +8,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { lines, type Script, script } from "../../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { reportSlowRead } from "../../../host/shell/slowly.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { toEach } from "../../framework/directories/one-by-one.ts";
@@ -17,7 +17,8 @@ import type { FactQuery } from "../../framework/reading.ts";
 import { askRecords, parseRecords } from "../../framework/sections.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 import { definite, type Planned } from "../../framework/typed-settings.ts";
-import { reportLocation, unsafeLocation } from "../shared/unsafe-location.ts";
+import { reportLocation, unsafeLocation } from "../shared/as-owner.ts";
+import factsLibrary from "./facts.sh";
 import type { ArchiveSettings } from "./schema.ts";
 
 export interface ArchiveFacts {
@@ -53,21 +54,7 @@ const compare = `${awkEntry}
 !listed { now[path] = $1; next }
 part[2] ~ /^4/ ? now[path] !~ /^4/ : now[path] != substr($1, 5) { name = FILENAME; sub(/.*\\//, "", name); print name " " path }`;
 
-const functions = script`${reportLocation}
-${statListed}
-if [ -O /var/lib ]; then c3x_manifests=/var/lib/conn3x/archives; else c3x_manifests=$HOME/.local/state/conn3x/archives; fi
-c3x_archive() {
-  m=$c3x_manifests/$1
-  c3x_section manifest "$m"
-  if cd -P -- "$2" 2>/dev/null; then c3x_section real "$PWD\${4:+:$4}"; cd /; fi
-  [ -f "$m" ] || c3x_report_location "$2"
-  [ -f "$m" ] && [ -d "$2" ] || return
-  [ -f "$m.done" ] && read -r fingerprint <"$m.done" || fingerprint=incomplete
-  c3x_section fingerprint "$fingerprint"
-  # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
-  if [ -n "$3" ] && [ "$3" -nt "$m" ]; then c3x_section newer "$3"; fi
-}
-set --`;
+const functions = lines([reportLocation, statListed, raw(factsLibrary), raw("set --")]);
 
 export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<ArchiveSettings>> = {
   subject: (settings) => [

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { raw, script } from "../../../host/shell/script.ts";
-import { lookUp } from "./checksum-list.ts";
+import { lookUp } from "./fetch.ts";
 
 test.for([
   ["tool", "bb  other\nAA  tool\r\n", "aa"],

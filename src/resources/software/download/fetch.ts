@@ -3,6 +3,7 @@
  * downloads.
  */
 
+import { unescape as percentDecode } from "node:querystring";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { bool, number, type Show, string, stringMap } from "../../../values/schema/schema.ts";
 import { entries, matching, oneLine, wholeNumber, withoutPassword } from "../../framework/checks.ts";
@@ -11,7 +12,7 @@ import { requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
 import type { Settings } from "../../framework/typed-settings.ts";
 import { timeout } from "../shared/settings.ts";
-import { lookUp } from "./checksum-list.ts";
+import fetchLibrary from "./fetch.sh";
 
 /** @param instead where credentials belong */
 export const checkUrl = (url: string, show: Show, instead = "use authorization"): string | undefined =>
@@ -179,61 +180,36 @@ function get(settings: FetchRequest, url: string, file: Script): Script {
   ]);
 }
 
-/**
- * `c3x_curl URL HEADERS FILE ORIGIN`. curl would send the headers on to wherever it is redirected, so it follows redirects by
- * itself only without them.
- */
-const withCurl = script`c3x_curl() {
-  case $1 in https:*) c3x_protocols="=https" ;; *) c3x_protocols="=https,http,ftp" ;; esac
-  c3x_url=$1 c3x_headers=$2 c3x_redirects=0
-  while [ $c3x_redirects -le 20 ]; do
-    c3x_url=$(printf 'url = %s\n%s\n' "$c3x_url" "\${c3x_headers:-location}" |
-      curl -q -K - -fsSg --proto "$c3x_protocols" --connect-timeout 30 --speed-time 60 \${c3x_ca:+--cacert "$c3x_ca"} -w '%{redirect_url}' -o "$3") || return
-    case $c3x_url in '') return 0 ;; "$4"/*) ;; *) c3x_headers= ;; esac
-    c3x_redirects=$((c3x_redirects + 1))
-    : >"$3"
-  done
-  c3x_fail 'the server redirects too often'
-}`;
-
-/** `c3x_wget URL FILE`. No option keeps GNU wget on HTTPS, so the responses' headers, which it indents, are checked afterwards. */
-const withWget = script`c3x_wget() {
-  c3x_log=$(printf '%s\n' "$1" | wget -nv -S -t 1 -T 60 \${c3x_ca:+--ca-certificate "$c3x_ca"} -i - -O "$2" 2>&1) ||
-    { c3x_status=$?; printf '%s\n' "$c3x_log" | grep -v '^  '; return $c3x_status; }
-  case $1 in https:*)
-    ! printf '%s\n' "$c3x_log" | grep -Eiq '^  location:([[:space:]]|\\[trn])*(http|ftps?):' ||
-      c3x_fail 'the server redirects from https to a protocol that verifies no certificate' ;;
-  esac
-}`;
-
 function functions(settings: FetchRequest): Script {
   const { proxy = null } = settings;
   return script`${proxy === null ? raw("") : script`export http_proxy=${proxy} https_proxy=${proxy} ftp_proxy=${proxy}`}
 c3x_ca=${settings.ca_file ?? ""} c3x_pinned=${digestOf(settings.checksum) ?? ""}
-${withCurl}
-${withWget}
-c3x_get_once() {
-  if c3x_has curl; then c3x_curl "$@"
-  elif wget --version >/dev/null 2>&1; then c3x_wget "$1" "$3"
-  else
-    case $1 in https:*)
-      [ -n "$c3x_pinned" ] || c3x_fail 'the wget of BusyBox may not verify a certificate: set checksum, or install curl' ;;
-    esac
-    wget -q -O "$3" "$1"
-  fi
+c3x_max_attempts=${settings.attempts ?? defaultAttempts}
+${raw(fetchLibrary)}`;
 }
-c3x_get() {
-  c3x_has curl || c3x_has wget || c3x_fail 'the host has neither curl nor wget: install one in an earlier step'
-  c3x_attempt=1
-  while :; do
-    c3x_output=$(export LC_ALL=C; c3x_get_once "$@" 2>&1) && return
-    c3x_status=$?
-    case $c3x_output in *' 40'[01345] | *' 40'[01345][:\ ][!0-9a-z]* | *certificate* | *'curl: (23)'*) break ;; esac
-    [ $c3x_attempt -lt ${settings.attempts ?? defaultAttempts} ] || break
-    sleep $c3x_attempt
-    c3x_attempt=$((c3x_attempt + 1))
-  done
-  printf '%s\n' "$c3x_output" >&2
-  exit "$c3x_status"
-}`;
+
+/**
+ * awk: finds the checksum of a URL in a list. Lines are those of sha256sum(1): `HEX  NAME`, `HEX *NAME`, with `--tag`
+ * `SHA256 (NAME) = HEX`; or of openssl-dgst(1): `SHA256(NAME)= HEX`. A first line without a name stands for any file. If a file
+ * name occurs in several directories, the line that matches the longest suffix of the URL's path wins.
+ */
+const bestLine = String.raw`BEGIN { depth = split(ENVIRON["c3x_path"], wanted, "/") }
+{ sub(/[ \t\r]+$/, ""); digest = $1; name = $0; sub(/^[ \t]*[^ \t]+[ \t]*\*?/, "", name) }
+/^[A-Za-z0-9-]+ ?\(.*\) ?= / { digest = $NF; name = $0; sub(/^[^(]*\(/, "", name); sub(/\) ?= [^ ]*$/, "", name) }
+digest !~ /^[0-9a-fA-F]+$/ { next }
+NR == 1 && (name == "" || name == "-") { found = digest }
+{
+  sub(/^\.\//, "", name); count = split(name, parts, "/"); same = 0
+  while (same < count && same < depth && parts[count - same] "" == wanted[depth - same] "") same++
+  rank = 2 * same + (same == count)
+  if (same > 0 && rank > best) { best = rank; found = digest }
 }
+END { print tolower(found) }`;
+
+/**
+ * Sets `c3x_digest`: empty if the list has no line for the URL.
+ *
+ * @param list a shell word: the path of the list
+ */
+export const lookUp = (url: string, list: Script): Script =>
+  script`c3x_digest=$(c3x_path=${percentDecode(url.replace(/[?#].*/, "")).replaceAll("\0", "")} awk ${bestLine} <${list})`;

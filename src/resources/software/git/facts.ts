@@ -10,15 +10,15 @@ import { enter } from "../../framework/directories/enter.ts";
 import { checkOwnedPath } from "../../framework/paths/owned-inputs.ts";
 import type { ResolvedDirectory } from "../../framework/paths/settings.ts";
 import { parseSquatter, reportSquatter, type Squatter } from "../../framework/paths/squatted.ts";
+import { trustChecks } from "../../framework/paths/trusted-tree.ts";
 import { AnswerError, type FactQuery, type Found, isOfPlan } from "../../framework/reading.ts";
 import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
 import type { FollowUpHooks } from "../../framework/step-definition.ts";
 import { rowsOf } from "../../framework/tool-output.ts";
 import { definite, type Planned } from "../../framework/typed-settings.ts";
-import { asOwner, reportOwner } from "../shared/as-owner.ts";
-import { reportLocation, unsafeLocation } from "../shared/unsafe-location.ts";
+import { asOwner, reportLocation, reportOwner, unsafeLocation } from "../shared/as-owner.ts";
 import { type GitSettings, isCommit } from "./schema.ts";
-import { gitTrustChecks } from "./trust.ts";
+import trustLibrary from "./trust.sh";
 
 export interface GitFacts extends ResolvedDirectory {
   readonly hasGit: boolean;
@@ -44,6 +44,9 @@ export interface Checkout {
   /** Submodules that are missing, edited, or at another commit. */
   readonly staleSubmodules: readonly string[];
 }
+
+/** Defines {@link trustChecks} and the checks of checkouts and repositories in `trust.sh`. */
+export const gitTrustChecks: Script = lines([trustChecks, raw(trustLibrary)]);
 
 /**
  * Sets up the environment so that git never prompts, takes no optional locks, and ignores repositories in parent directories.

@@ -9,7 +9,7 @@
 
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
-import { script } from "../../../host/shell/script.ts";
+import { lines, raw, script } from "../../../host/shell/script.ts";
 import { at } from "../../../values/path.ts";
 import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { enter } from "../../framework/directories/enter.ts";
@@ -41,8 +41,15 @@ import {
 import { asOwner, describeOtherOwner, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
 import { isEdited, timeoutOf } from "../shared/settings.ts";
 import { checkOut } from "./check-out.ts";
-import { type Checkout, type GitFacts, gitFacts, remoteReferences } from "./facts.ts";
-import { isDisposable } from "./is-disposable.ts";
+import {
+  type Checkout,
+  type GitFacts,
+  gitEnvironment,
+  gitFacts,
+  gitTrustChecks,
+  remoteReferences,
+} from "./facts.ts";
+import isDisposableScript from "./is-disposable.sh";
 import { type GitSettings, gitSettings, isCommit } from "./schema.ts";
 
 export const gitKind = defineStep({
@@ -219,6 +226,7 @@ const isUpToDate = (checkout: Checkout, desired: Desired<GitSettings>): boolean 
 function deleteCheckout({ prior, facts }: DeleteRequest<GitSettings, GitFacts>): readonly Operation[] {
   const { path } = prior;
   if (facts.checkout === undefined) return [];
+  const isDisposable = lines([gitEnvironment(), gitTrustChecks, raw(isDisposableScript)]);
   const ifDisposable = script`(${enter(path, true)}
 ${asOwner}
 c3x_find_owner

@@ -4,14 +4,10 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import type { Desired } from "../../framework/typed-settings.ts";
-import { newestRequirements } from "./newest-requirements.ts";
+import emptyEnvironmentScript from "./empty-environment.sh";
+import newestRequirementsLibrary from "./newest-requirements.sh";
 import type { EnvironmentSettings } from "./schema.ts";
-import {
-  listRecordedFiles,
-  requireTrustedEnvironment,
-  requireTrustedReferences,
-  requireTrustedSettings,
-} from "./trust.ts";
+import { requireTrustedEnvironment, requireTrustedReferences, requireTrustedSettings } from "./trust.ts";
 
 export interface EnvironmentChange {
   /** `configure` rewrites `pyvenv.cfg` and keeps the packages; `switch` rebuilds unless the interpreter is the same program. */
@@ -22,28 +18,8 @@ export interface EnvironmentChange {
   readonly constraints: readonly string[];
 }
 
-/**
- * Only what `venv` and pip make: people keep their application beside it, also in `bin` and `lib`. What a project has installed
- * outside site-packages is listed in its `RECORD`. `pyvenv.cfg` goes last, for a run that is killed.
- */
-export const emptyEnvironment: Script = script`${requireTrustedEnvironment}
-${listRecordedFiles} |
-  while IFS= read -r file; do
-    case $file in */../*) continue ;; esac
-    rm -f "$file" || exit
-    rmdir -p "\${file%/*}" 2>/dev/null || :
-  done || exit
-set --
-for file in bin/*; do
-  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
-  if [ "$file" != bin/python ] && [ "$file" -ef bin/python ]; then set -- "$@" "$file"; fi
-done
-rm -f "$@" bin/python bin/python3 bin/python3.[0-9]* bin/activate bin/activate.csh bin/activate.fish bin/Activate.ps1 || exit
-[ ! -L lib64 ] || rm lib64 || exit
-rm -rf lib/python3.* lib64/python3.* lib/pypy3.* || exit
-! grep -qs '^# Created by venv' .gitignore || rm .gitignore || exit
-rmdir include/python3.* bin include lib lib64 share 2>/dev/null
-rm -f pyvenv.cfg`;
+/** Deletes the files that `venv` and pip have created, and keeps all others. */
+export const emptyEnvironment: Script = lines([requireTrustedEnvironment, raw(emptyEnvironmentScript)]);
 
 /** Python: creates an environment without pip and without `bin/activate`, whose absence marks it as incomplete. */
 const createBare = `import sys, venv
@@ -115,7 +91,7 @@ c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-vers
       ? []
       : [script`c3x_pip uninstall -y ${change.uninstall} || exit`, ...installs]),
     // The time of the last installation; no earlier than that of the requirements, whose clock may have been ahead.
-    script`${newestRequirements}
+    script`${raw(newestRequirementsLibrary)}
 newest=$(c3x_newest_requirements ${file ?? ""})
 # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
 if touch pyvenv.cfg && [ "$newest" -nt pyvenv.cfg ]; then touch -r "$newest" pyvenv.cfg; fi`,

@@ -6,12 +6,12 @@
 import { type Script, script } from "../../../host/shell/script.ts";
 import { trustChecks } from "../../framework/paths/trusted-tree.ts";
 import type { Desired } from "../../framework/typed-settings.ts";
-import { localPath } from "../shared/local-path.ts";
+import { localPath } from "../shared/settings.ts";
 import { requirementUrl } from "./requirement.ts";
 import type { EnvironmentSettings } from "./schema.ts";
 
 /** Prints the files that installed projects have outside site-packages, from their `RECORD`, as `./PATH`. */
-export const listRecordedFiles: Script = script`sed -n 's|^\.\./\.\./\.\./\([^,]*\),.*|./\1|p' lib*/*/site-packages/*.dist-info/RECORD 2>/dev/null`;
+const listRecordedFiles: Script = script`sed -n 's|^\.\./\.\./\.\./\([^,]*\),.*|./\1|p' lib*/*/site-packages/*.dist-info/RECORD 2>/dev/null`;
 
 /**
  * Defines {@link trustChecks}, and ends the script unless the parts of the environment are trusted. Other entries of the directory,

@@ -12,7 +12,7 @@ import { failures } from "../../framework/programs.ts";
 import type { Desired, Stored } from "../../framework/typed-settings.ts";
 import { fetchTo } from "../download/fetch.ts";
 import { withTool } from "../package/transaction.ts";
-import { localPath } from "../shared/local-path.ts";
+import { localPath } from "../shared/settings.ts";
 import armorKeyScript from "./armor-key.sh";
 import type { RepositoryFacts } from "./facts.ts";
 import type { Definition } from "./formats.ts";

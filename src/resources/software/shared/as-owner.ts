@@ -1,10 +1,12 @@
 /**
- * @module Runs a tool in a directory with the rights of that directory's owner. git and pip execute what they find there (hooks,
+ * @module Checks the location and owner of a directory, and runs a tool there as that owner. git and pip execute its files (hooks,
  * filters, `.pth` files), so root must not run them in a directory that a user can change.
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { isUnsafePath } from "../../../host/shell/failure-reasons.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import { walk } from "../../../host/shell/walk/go.ts";
 import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
 import { string } from "../../../values/schema/schema.ts";
@@ -13,7 +15,12 @@ import { matching } from "../../framework/checks.ts";
 import { goToHolder, into } from "../../framework/directories/enter.ts";
 import { warningAt } from "../../framework/obstacles.ts";
 import { failures } from "../../framework/programs.ts";
+import type { Found } from "../../framework/reading.ts";
+import type { Sections } from "../../framework/sections.ts";
 import { definite } from "../../framework/typed-settings.ts";
+import findOwnerLibrary from "./find-owner.sh";
+import reportLocationLibrary from "./report-location.sh";
+import reportOwnerLibrary from "./report-owner.sh";
 
 /** @param tool what runs as the owner */
 export const directoryOwner = (tool: string) =>
@@ -23,15 +30,8 @@ export const directoryOwner = (tool: string) =>
     check: matching(/^[A-Za-z_][\w.@-]*\$?$/, "the name of a user"),
   });
 
-/**
- * `c3x_report_owner DIR USER` writes the section `owner`: who owns the directory, as USER where that is a name of the same
- * account. Nothing for an empty USER.
- */
-export const reportOwner: Script = script`c3x_report_owner() {
-  [ -n "$2" ] || return 0
-  if [ -n "$(find "$1/." -prune -user "$2" 2>/dev/null)" ]; then c3x_section owner "$2"
-  else c3x_section owner "$(stat -c '%U (%u)' -- "$1/.")"; fi
-}`;
+/** Defines `c3x_report_owner DIR USER`, which writes the section `owner`. */
+export const reportOwner: Script = raw(reportOwnerLibrary);
 
 /** Returns the entry of a drift list for a directory that does not belong to `owner`. The list is empty if `owner` is unset. */
 export function describeOtherOwner(owner: string | null, found: string | undefined): readonly string[] {
@@ -74,19 +74,7 @@ const runScript = asUser({
  * - `c3x_as_user SCRIPT` runs it as that user. The script travels by a pipe, and inherits neither our terminal nor another
  *   descriptor.
  */
-export const asOwner: Script = script`# shellcheck disable=SC2154 # Only scripts that include go.sh call this function.
-c3x_find_owner() {
-  c3x_check_ancestors "$PWD" || c3x_refuse "$c3x_reason"
-  c3x_user=
-  if [ "$c3x_owner" = "$c3x_euid" ]; then
-    [ -z "$c3x_shared" ] || [ "$c3x_euid" != 0 ] ||
-      c3x_refuse 'belongs to root, but other users can change it or a directory above it, and so run code as root. Choose a path in a directory that only root can write to, or set owner to the user who controls this one'
-  else
-    [ "$c3x_euid" = 0 ] || c3x_refuse "belongs to user $c3x_owner, and only root can act for another user: set become in the ssh block"
-    c3x_user=$(c3x_stat %U .)
-    [ "\${c3x_user:-UNKNOWN}" != UNKNOWN ] || c3x_refuse "belongs to user $c3x_owner, who has no account"
-  fi
-}
+export const asOwner: Script = script`${raw(findOwnerLibrary)}
 c3x_as_user() {
   if [ -z "$c3x_user" ]; then (eval "$1") </dev/null; return; fi
   c3x_script=$1
@@ -140,3 +128,12 @@ if [ "$uid" != "$c3x_owner" ]; then
   c3x_is_empty || c3x_refuse "belongs to $(c3x_stat %U .) and is not empty: "${`give it to ${owner} first, with a directory step and recurse = true`}
   chown -- "$uid:$(id -g -- ${owner})" . || exit
 fi`;
+
+/** Defines `walk` and `c3x_report_location DIR`, whose output {@link unsafeLocation} parses. */
+export const reportLocation: Script = lines([walk, raw(reportLocationLibrary)]);
+
+/** Returns a failed read if the path is unsafe, and undefined if it is safe or was not checked. */
+export function unsafeLocation(record: Sections): Found<never> | undefined {
+  const why = record.get("refused");
+  return why !== undefined && isUnsafePath(why) ? { state: "unreadable", why } : undefined;
+}

@@ -2,6 +2,7 @@
  * @module Settings, checks and plan logic that the kinds which install software share.
  */
 
+import { unescape as percentDecode } from "node:querystring";
 import { isDeepStrictEqual } from "node:util";
 import { number } from "../../../values/schema/schema.ts";
 import { wholeNumber } from "../../framework/checks.ts";
@@ -33,3 +34,15 @@ export const isEdited = <S>(
     (name) =>
       isSet(name) !== wasSet(name) || (isSet(name) && !isDeepStrictEqual(desired[name], prior?.[name])),
   );
+
+/**
+ * Returns the path on the host that an absolute path or a `file:` URL (RFC 8089) names, and undefined for any other location.
+ * Of pip's `git+file:` and similar URLs, the revision after the last `@` is dropped.
+ */
+export function localPath(location: string): string | undefined {
+  if (location.startsWith("/")) return location;
+  const [, vcs, path] = /^(\w+\+)?file:(?:\/\/[^/]*)?(\/[^#?]*)/i.exec(location) ?? [];
+  if (path === undefined) return undefined;
+  // No file name contains a NUL, and no shell word can.
+  return percentDecode(vcs === undefined ? path : path.replace(/@[^@]*$/, "")).replaceAll("\0", "\x01");
+}

@@ -1,0 +1,32 @@
+# Moves an unpacked tree into place by renames. Needs c3x_rename, c3x_is_squatted, go.sh and programs.sh. The caller sets $wanted
+# (UID:GID) and the message $c3x_squatted_reason.
+
+# c3x_move_here PATH...
+# Moves entries into the working directory. uutils cannot move a dangling link into a directory, so after a failure the remaining
+# entries are renamed one by one.
+c3x_move_here() {
+  mv -f -- "$@" . 2>/dev/null || for moved do
+    if [ -e "$moved" ] || [ -L "$moved" ]; then c3x_rename "$moved" "./${moved##*/}" || return; fi
+  done
+}
+
+# c3x_merge DIRECTORY
+# Moves the entries of DIRECTORY into the working directory. It descends only into real directories, checked from inside, and
+# rename(2) replaces a link instead of following it. In a directory such as /tmp, an existing directory must belong to a trusted
+# user or to the owner in $wanted.
+c3x_merge() (
+  from=$1 here=$PWD
+  set --
+  for entry in "$from"/* "$from"/.[!.]* "$from"/..?*; do
+    name=${entry##*/}
+    if [ -d "$entry" ] && ! [ -L "$entry" ] && [ -d "./$name" ]; then
+      ( cd -P -- "./$name" && [ "$PWD" = "$here/$name" ] || c3x_fail "$here/$name was changed by somebody else meanwhile"
+        ! c3x_is_squatted .. . || [ "$(c3x_stat %u .)" = "${wanted%:*}" ] ||
+          c3x_fail "$PWD (owner $(c3x_stat %U .)) $c3x_squatted_reason"
+        c3x_merge "$entry" ) || exit
+    elif [ -L "./$name" ] && { [ -e "$entry" ] || [ -L "$entry" ]; }; then c3x_rename "$entry" "./$name" || exit
+    elif [ -e "$entry" ] || [ -L "$entry" ]; then set -- "$@" "$entry"; fi
+    if [ $# -ge 200 ]; then c3x_move_here "$@" || exit; set --; fi
+  done
+  [ $# -eq 0 ] || c3x_move_here "$@"
+)

@@ -1,0 +1,18 @@
+# Ends the script if a symbolic link in ./tree may lead out of it. A ".." after a name counts as such, since the name may be
+# another link. Needs programs.sh.
+
+find tree -type l | while IFS= read -r link; do
+  target=$(readlink "$link") || exit
+  rest=$target/ directory=${link%/*}
+  while :; do
+    case $rest in
+      ./*) ;;
+      ../*) [ "$directory" != tree ] || break; directory=${directory%/*} ;;
+      *) break ;;
+    esac
+    rest=${rest#*/}
+  done
+  case $rest in /* | ../* | */../*)
+    c3x_fail "the archive is refused: the link ${link#tree/} -> $target may lead out of the directory, and later steps would follow it" 'Leave it out with exclude, or set allow_external_links = true.' ;;
+  esac
+done || exit

@@ -1,0 +1,67 @@
+# Unpacks ./archive into ./tree, or ends the script. The format is recognised by its first bytes. tar and unzip treat hostile
+# names differently in each implementation and version, so the listing is checked first. Needs programs.sh.
+
+# c3x_check_listing
+# Checks the names in ./names against the long listing of the same entries in ./long. Prints the reason and fails if an entry is
+# unsafe. Some tools print a line break in a name as it is, which shows as an extra line in one of the two files.
+c3x_check_listing() {
+  awk 'function refuse(why) { print "the archive is refused: " why; refused = 1; exit 1 }
+{
+  if ((getline long <"long") <= 0 || index(long " ", $0 " ") == 1) refuse("a name has a line break")
+  type = substr(long, 1, 1)
+  if (type !~ /[-dlh?]/) refuse($0 " is a device, a FIFO or the like")
+  if ($0 ~ /^\//) refuse($0 " is an absolute path")
+  count = split($0, parts, "/"); path = ""
+  for (i = 1; i <= count; i++) {
+    if (parts[i] == "..") refuse($0 " leads out of the directory")
+    if (parts[i] == "" || parts[i] == ".") continue
+    parent[path] = $0; path = path "/" parts[i]
+  }
+  if (type == "l" || type == "h" || type != "d" && $0 !~ /\/$/ || index(long, $0 " -> ")) leaf[path] = 1
+  else parent[path] = $0
+}
+
+END {
+  if (refused) exit 1
+  if ((getline long <"long") > 0) refuse("a name has a line break")
+  for (path in leaf) if (path in parent) refuse(parent[path] " would be written through the link or file ." path)
+}' names
+}
+
+mkdir tree || exit
+tool=
+case $(od -An -tx1 -N6 archive | tr -d ' \n') in
+  504b0304* | 504b0506*) tool=unzip ;;
+  1f8b*) tool=gzip ;;
+  1f9d*) tool=gzip ;;
+  425a68*) tool=bzip2 ;;
+  fd377a585a00*) tool=xz ;;
+  5d0000*) tool=lzma ;;
+  28b52ffd*) tool=zstd ;;
+  04224d18*) tool=lz4 ;;
+  4c5a4950*) tool=lzip ;;
+esac
+[ -z "$tool" ] || c3x_need "$tool"
+unset TAR_OPTIONS UNZIP UNZIPOPT ZIPINFO ZIPINFOOPT
+if [ "$tool" = unzip ]; then
+  unzip -Z -h >/dev/null 2>&1 || unzip -v >/dev/null 2>&1 ||
+    c3x_fail 'the unzip of BusyBox cannot list the links in an archive: install the package unzip in an earlier step'
+  unzip -Z -1 archive >names || c3x_fail 'the zip archive is damaged or empty'
+  unzip -Z -s archive | sed '1,2d; $d' >long
+  c3x_check_listing >&2 || exit
+  LC_ALL=C.UTF-8 unzip -qo -P '' archive -d tree >&2 </dev/null || exit
+  rm -rf tree/__MACOSX
+else
+  c3x_need tar
+  [ -z "$tool" ] || { "$tool" -dc <archive >plain && mv -f plain archive; } || exit
+  { tar -tf archive >names && tar -tvf archive >long; } 2>errors ||
+    c3x_fail 'it is neither a tar nor a zip archive, or it is damaged' "$(head -n 3 errors)"
+  c3x_check_listing >&2 || exit
+  tar -xopf archive -C tree || exit
+fi
+rm -f archive
+find tree ! -type d -links +1 -exec stat -c '%i %h' {} + | awk '{ seen[$1]++; links[$1] = $2 } END { for (i in seen) if (seen[i] != links[i]) exit 1 }' ||
+  c3x_fail 'the archive is refused: it has a hard link to a file outside of it'
+[ -z "$(find tree -name '*
+*')" ] || c3x_fail 'the archive is refused: a name has a line break'
+find tree -type d ! -perm -700 -exec chmod u+rwx {} \; && find tree ! -type l -exec chmod ug-s,go-w {} + || exit

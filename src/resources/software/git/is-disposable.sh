@@ -1,0 +1,36 @@
+# Succeeds if the checkout in the working directory has nothing that its remotes lack. It covers every repository below it:
+# submodules at any depth, repositories created in tracked directories, and submodules that only remain in .git/modules. Needs
+# trust.sh.
+
+# c3x_has_no_local_history GIT_DIR
+# Succeeds if the repository has no linked worktree, and no commit or stash that its remotes lack. A tag may have been created on
+# the host, so only the tags that were fetched as ref, recorded in refs/conn3x/tags, count as pushed.
+c3x_has_no_local_history() {
+  [ -z "$(ls -A "$1/worktrees" 2>/dev/null)" ] &&
+    own=$(git --git-dir="$1" --work-tree=. rev-list -1 --exclude='refs/conn3x/*' --all --not --remotes --exclude=refs/conn3x/replaced --glob='refs/conn3x/*') &&
+    [ -z "$own" ]
+}
+
+# c3x_has_no_local_files
+# Succeeds if the working tree has no edited, untracked or ignored file. git-status(1) omits two cases: files marked skip-worktree
+# or assume-unchanged, and files in the directory of a submodule that is not checked out.
+c3x_has_no_local_files() {
+  own=$(git -c core.fsmonitor= status --porcelain --ignored --untracked-files=normal --ignore-submodules=none) && [ -z "$own" ] || return
+  git ls-files -z -v --stage | tr '\n\000' '\001\n' | grep -Ev '^H 1[02]' | while IFS= read -r line; do
+    path=./${line#*"$(printf '\t')"}
+    case $line in
+      *"$(printf '\001')"*) false ;;
+      ?' 160000 '*) [ -e "$path/.git" ] || [ -z "$(ls -A "$path" 2>/dev/null)" ] ;;
+      *) line=${line#* * }; [ ! -e "$path" ] || { [ -f "$path" ] && [ "$(git hash-object -- "$path")" = "${line%% *}" ]; } ;;
+    esac || exit
+  done
+}
+
+repositories=$({ find . -name .git -prune -print0 || printf '/unreadable/.git\0'; } | tr '\n\000' '\001\n')
+printf '%s\n' "$repositories" | while IFS= read -r repository; do (
+  c3x_require_trusted_checkout "${repository%/.git}" && cd -P -- "${repository%/.git}" && c3x_has_no_local_files || exit
+  directory=$(git rev-parse --absolute-git-dir) && c3x_has_no_local_history "$directory" || exit
+  [ ! -d "$directory/modules" ] || find "$directory/modules" -type f -name HEAD | while IFS= read -r head; do
+    [ ! -d "${head%/*}/objects" ] || c3x_has_no_local_history "${head%/*}" || exit
+  done
+) </dev/null || exit; done

@@ -1,0 +1,81 @@
+# Checks that a working tree can move to another commit without losing untracked files. Needs trust.sh and programs.sh.
+
+# c3x_is_clean
+# Succeeds if no tracked file outside the submodules has been edited.
+c3x_is_clean() { [ -z "$(git status --porcelain --untracked-files=no --ignore-submodules=all)" ]; }
+
+# c3x_require_trusted_replaced COMMIT PATHS
+# Checks the whole tree of each directory among the lines of PATHS that is a file in COMMIT, because git deletes such a directory
+# recursively.
+c3x_require_trusted_replaced() (
+  set -f
+  IFS='
+'
+  for path in $2; do
+    # shellcheck disable=SC2015 # The loop goes on with this item only if all conditions hold.
+    [ -d "./$path" ] && ! [ -L "./$path" ] && [ "$(git cat-file -t "$1:$path" 2>/dev/null)" = blob ] || continue
+    c3x_require_trusted_tree "./$path" || exit
+  done
+)
+
+# c3x_unused_submodules
+# Prints the submodules that are not checked out but contain files, each followed by NUL.
+c3x_unused_submodules() {
+  git ls-files -z --stage | tr '\n\000' '\001\n' | sed -n 's/^160000 [0-9a-f]* [0-3].//p' | while IFS= read -r path; do
+    [ -e "./$path/.git" ] || [ -z "$(ls -A "./$path/" 2>/dev/null)" ] || printf '%s\0' "$path"
+  done
+}
+
+# c3x_prepare_switch COMMIT FORCE [INTERRUPTED]
+# Ends the script unless "git checkout --no-overwrite-ignore $overwrite COMMIT" is safe in the working directory.
+#
+# It sets $overwrite to FORCE only if there are edits to discard. --force also replaces untracked and ignored files, so those are
+# checked here. The files of the commit INTERRUPTED are exempt, because a checkout that was killed has left them. Each directory
+# that git will write to must be trusted, or its owner could redirect the write with a symbolic link.
+c3x_prepare_switch() {
+  overwrite=$2
+  if [ -n "$2" ] && [ -z "${3-}" ] && c3x_is_clean && ! git ls-files -v | grep -q '^[^H]'; then overwrite=; fi
+  # The awk program prints each parent directory once. It fails without the last line /end, which proves that git succeeded.
+  changed=$({
+    if [ -z "$overwrite" ] && git rev-parse -q --verify HEAD >/dev/null; then git diff-tree -r -z --name-only HEAD "$1" --
+    else git ls-files -z && git ls-tree -rz --name-only "$1"; fi && printf '/end\0'
+  } | tr '\n\000' '\001\n') && written=$(printf '%s\n' "$changed" | awk '$0 == "/end" { complete = 1; next }
+sub(/\/[^\/]*$/, "") && !seen[$0]++
+END { exit !complete }') || exit
+  # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
+  printf '%s\n' "$written" | c3x_require_trusted_list c3x_require_trusted && c3x_require_trusted_replaced "$1" "$changed" ||
+    c3x_fail 'Git has to write there to update tracked files or to discard edits. If that user must keep write access, stop tracking files in that directory and give it to the owner of the checkout for one apply.'
+  # The awk program reads lists that each follow a line /NAME, and prints the untracked paths that the target needs. A submodule
+  # that the target drops counts as untracked. Git does not list the files in /unused submodules, and deletes them if the target has
+  # a file in place of the submodule or of a directory above it.
+  blocking=$({
+    printf '/target\0' && git ls-tree -rz "$1" &&
+      printf '/interrupted\0' && { [ -z "${3-}" ] || git ls-tree -rz --name-only "$3"; } &&
+      printf '/index\0' && git ls-files -z --stage &&
+      printf '/unused\0' && c3x_unused_submodules &&
+      printf '/untracked\0' && { [ -z "$overwrite" ] || git ls-files -z --others; } && printf '/end\0'
+  } | tr '\n\000' '\001\n' | awk 'function check(path, isRepository,  above) {
+  if (path in interrupted) return
+  if (path in file || path in directory || (path in submodule && !isRepository)) { print path; return }
+  for (above = path; sub(/\/[^\/]*$/, "", above);) if (above in file) { print path; return }
+}
+
+function exists(path,  line, result) { result = (getline line <("./" path)); close("./" path); return result >= 0 }
+/^\// { list = $0; next }
+list == "/interrupted" { interrupted[$0] = 1; next }
+list == "/unused" { if (!($0 in submodule)) check($0, 1); next }
+list == "/untracked" { path = $0; isRepository = sub(/\/$/, "", path); check(path, isRepository); next }
+{ path = substr($0, index($0, "\t") + 1) }
+list == "/index" {
+  if ($1 == 160000 && !(path in submodule) && (exists(path "/.git/HEAD") || exists(path "/.git"))) check(path, 1)
+  next
+}
+
+{
+  if ($1 == 160000) submodule[path] = 1; else file[path] = 1
+  while (sub(/\/[^\/]*$/, "", path)) directory[path] = 1
+}
+
+END { exit list != "/end" }') || exit
+  [ -z "$blocking" ] || c3x_fail "$blocking" "These untracked or ignored files in $PWD would be overwritten. Move or delete them, then apply again."
+}

@@ -1,0 +1,13 @@
+# Sets $source to the full name of $ref, and $branch if that is a branch. A branch wins over a tag, as in git-clone(1). Needs
+# programs.sh.
+
+if [ -n "$branch" ]; then source=refs/heads/$branch
+else
+  listed=$(git ls-remote ${c3x_upload:+"$c3x_upload"} --symref origin "$ref") || exit
+  source=$(printf '%s\n' "$listed" | ref=$ref awk '
+BEGIN { ref = ENVIRON["ref"] }
+$1 == "ref:" { if ($3 == ref) { print $2; exit }; next }
+$2 == ref || $2 == "refs/heads/" ref || $2 == "refs/tags/" ref { print $2; exit }')
+  [ -n "$source" ] || c3x_fail "the repository has no branch or tag $ref; a commit must be given with all of its digits"
+  case $source in refs/heads/*) branch=${source#refs/heads/} ;; esac
+fi

@@ -1,0 +1,86 @@
+# Checks that no other user controls the files from which git takes commands, or a repository on the host that it reads. The
+# locations are those of gitrepository-layout(5) and git-config(1). Needs trusted-tree.sh, and each check fails in the same way as
+# those.
+
+# c3x_require_trusted_repository PATH
+# Checks a Git directory, a gitfile or a bundle, and the directories that it refers to. Git follows at most five levels of
+# alternates.
+c3x_require_trusted_repository() (
+  c3x_hops=$((${c3x_hops:-0} + 1))
+  [ $c3x_hops -le 10 ] || c3x_fail_unverifiable "$1" 'it refers to too many other repositories'
+  c3x_follow() { case $2 in /*) c3x_require_trusted_repository "$2" ;; *) c3x_require_trusted_repository "$1/$2" ;; esac || exit; }
+  c3x_require_trusted_tree "$1" || exit
+  if [ -f "$1" ]; then
+    IFS= read -r line <"$1"
+    case $line in 'gitdir: '*) c3x_follow "${1%/*}" "${line#gitdir: }" ;; esac
+  fi
+  for list in "$1/commondir" "$1/objects/info/alternates" "$1/info/alternates"; do
+    [ -f "$list" ] || continue
+    base=${list%/commondir}
+    while IFS= read -r line || [ -n "$line" ]; do
+      case $line in '' | '#'*) ;; *) c3x_follow "${base%/info/alternates}" "$line" ;; esac
+    done <"$list"
+  done
+)
+
+# c3x_submodules
+# Prints a line "COMMIT PATH" for each submodule in the index.
+c3x_submodules() {
+  c3x_index=$(git -c core.fsmonitor= -c core.quotePath=false ls-files --stage) || return
+  printf '%s\n' "$c3x_index" | sed -n 's/^160000 \([0-9a-f]*\) ../\1 /p'
+}
+
+# c3x_require_trusted_checkout DIR
+# Checks a checkout and its submodules, including the files that its configuration includes, and the directories and programs of
+# hooks. The rest of the working tree, such as a directory for uploads, may belong to other users, because git executes nothing
+# from there. Reading the configuration and the index starts no program.
+c3x_require_trusted_checkout() (
+  c3x_require_trusted "$1" || exit
+  [ -e "$1/.git" ] || [ -L "$1/.git" ] || exit 0
+  cd -P -- "$1" && c3x_require_trusted_repository "$PWD/.git" || exit
+  git config --list --show-origin -z | tr '\n\000' '\001\n' | awk -F "$(printf '\001')" 'NR % 2 { origin = substr($0, 6); sub(/[^\/]*$/, "", origin); next }
+{ key = $1; path = substr($0, length(key) + 2) }
+key !~ /^(include(if\..*)?\.path|core\.hookspath|core\.fsmonitor)$/ || path == "" { next }
+path ~ /^~\// { print ENVIRON["HOME"] substr(path, 2); next }
+{ print (key ~ /^include/ && path !~ /^\// ? origin : "") path }' |
+    c3x_require_trusted_list c3x_require_trusted_tree || exit
+  top=$(git rev-parse --show-toplevel) || exit
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+  [ "$top" -ef . ] || c3x_fail_unverifiable "$PWD" "git uses $top as its working tree. Unset core.worktree, or repair .git"
+  submodules=$(c3x_submodules) || exit
+  [ -z "$submodules" ] || printf '%s\n' "$submodules" | while IFS= read -r line; do
+    case ${line#* } in '"'*) c3x_fail_unverifiable "$PWD" "the name of the submodule ${line#* } contains a special character" ;; esac
+    c3x_require_trusted_checkout "./${line#* }" || exit
+  done
+)
+
+# c3x_require_trusted_url URL
+# Checks a repository on the host, after url.*.insteadOf, and accepts any remote one. A user who can modify a repository can point
+# it at another one that only the effective user may read. Like git, it decodes %XX in a file:// URL, and tries the path with
+# ".git" appended if it is not a repository.
+#
+# Object files and packs are exempt, because a fetch verifies their hashes. A local clone shares them as hard links, so chown -R
+# on the clone also changes their owner here.
+c3x_require_trusted_url() (
+  url=$(git ls-remote --get-url -- "$1") || exit
+  case $url in
+    file://*) url=$(url=${url#file://} awk 'BEGIN {
+  rest = ENVIRON["url"]; digits = "123456789abcdef"
+  while (match(rest, /%[0-9A-Fa-f][0-9A-Fa-f]/)) {
+    code = 16 * index(digits, tolower(substr(rest, RSTART + 1, 1))) + index(digits, tolower(substr(rest, RSTART + 2, 1)))
+    printf "%s%c", substr(rest, 1, RSTART - 1), code < 32 ? 1 : code
+    rest = substr(rest, RSTART + 3)
+  }
+  print rest
+}') && url=/${url#*/} || exit ;;
+    /*) ;;
+    *) case ${url%%/*} in *:*) exit 0 ;; esac; c3x_fail_unverifiable "$url" 'the path of a repository must be absolute' ;;
+  esac
+  while [ "$url" != "${url%/}" ]; do url=${url%/}; done
+  c3x_exempt_files='*[0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f]*'
+  for path in "$url" "$url.git"; do
+    c3x_require_trusted "$path" || exit
+    if [ -e "$path/.git" ]; then c3x_require_trusted_repository "$path/.git"; exit; fi
+    if [ -f "$path" ] || [ -e "$path/HEAD" ]; then c3x_require_trusted_repository "$path"; exit; fi
+  done
+)

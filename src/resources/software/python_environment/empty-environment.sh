@@ -1,0 +1,21 @@
+# Empties the virtual environment in the working directory. It deletes only the files of venv and pip, because an application may
+# be kept beside them, also in bin and lib. A project's RECORD lists its files outside site-packages. pyvenv.cfg is deleted last,
+# so that an interrupted run can be repeated.
+
+sed -n 's|^\.\./\.\./\.\./\([^,]*\),.*|./\1|p' lib*/*/site-packages/*.dist-info/RECORD 2>/dev/null |
+  while IFS= read -r file; do
+    case $file in */../*) continue ;; esac
+    rm -f "$file" || exit
+    rmdir -p "${file%/*}" 2>/dev/null || :
+  done || exit
+set --
+for file in bin/*; do
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+  if [ "$file" != bin/python ] && [ "$file" -ef bin/python ]; then set -- "$@" "$file"; fi
+done
+rm -f "$@" bin/python bin/python3 bin/python3.[0-9]* bin/activate bin/activate.csh bin/activate.fish bin/Activate.ps1 || exit
+[ ! -L lib64 ] || rm lib64 || exit
+rm -rf lib/python3.* lib64/python3.* lib/pypy3.* || exit
+! grep -qs '^# Created by venv' .gitignore || rm .gitignore || exit
+rmdir include/python3.* bin include lib lib64 share 2>/dev/null
+rm -f pyvenv.cfg

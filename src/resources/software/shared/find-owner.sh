@@ -1,0 +1,17 @@
+# Determines the user as whom a tool runs in a directory. Needs go.sh and a function c3x_refuse.
+
+# c3x_find_owner
+# Sets $c3x_user to the name of the working directory's owner, or to an empty string for the effective user. Calls c3x_refuse if
+# root owns the directory but other users can change it, or if the effective user cannot become the owner.
+c3x_find_owner() {
+  c3x_check_ancestors "$PWD" || c3x_refuse "$c3x_reason"
+  c3x_user=
+  if [ "$c3x_owner" = "$c3x_euid" ]; then
+    [ -z "$c3x_shared" ] || [ "$c3x_euid" != 0 ] ||
+      c3x_refuse 'belongs to root, but other users can change it or a directory above it, and so run code as root. Choose a path in a directory that only root can write to, or set owner to the user who controls this one'
+  else
+    [ "$c3x_euid" = 0 ] || c3x_refuse "belongs to user $c3x_owner, and only root can act for another user: set become in the ssh block"
+    c3x_user=$(c3x_stat %U .)
+    [ "${c3x_user:-UNKNOWN}" != UNKNOWN ] || c3x_refuse "belongs to user $c3x_owner, who has no account"
+  fi
+}
