@@ -1,0 +1,74 @@
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { present, testObject } from "../../framework/testing/test-object.ts";
+import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { archiveKind } from "./archive.ts";
+
+const manifest = "/var/lib/conn3x/archives/app";
+const settings = { path: "/opt/app", url: "https://example.com/app.tgz", differing: [] };
+const host = (sections: Record<string, string>) =>
+  withHostOutput(archiveKind, answerOf({ manifest, ...sections }, {}));
+
+function apply(values: PlainObject, fingerprint?: string, differing: string[] = []) {
+  return archiveKind.operate(
+    testObject(archiveKind, { ...settings, ...values }),
+    present({ manifest, fingerprint, differing }),
+  );
+}
+
+/** Returns the fingerprint that an apply records on the host. */
+function recordedFingerprint(values: PlainObject): string {
+  const [unpack] = apply(values);
+  return /echo (\w+) >"\$manifest\.done"/.exec(unpack?.do === "script" ? unpack.script.text : "")![1]!;
+}
+
+test("reports the fingerprint, and a newer archive on the host as drift", () => {
+  const observed = host({ fingerprint: "incomplete", newer: "/srv/app.tar" }).observe(settings);
+  expect(observed).toMatchObject({ fingerprint: "incomplete", differing: ["/srv/app.tar"] });
+});
+
+const checksum = `sha256:${"a".repeat(64)}`;
+
+test.each<[string, PlainObject, PlainObject, number]>([
+  ["leaves an unchanged archive alone", {}, {}, 0],
+  ["unpacks another URL", {}, { url: "https://example.org/app.tgz" }, 1],
+  [
+    "ignores another mirror with the same checksum",
+    { checksum },
+    { checksum, url: "https://example.org/app.tgz" },
+    0,
+  ],
+  ["ignores the order of patterns", { exclude: ["a", "b"] }, { exclude: ["b", "a"] }, 0],
+  ["unpacks again with another strip", {}, { strip: 1 }, 1],
+])("%s", (_, before, after, count) => {
+  expect(apply(after, recordedFingerprint(before))).toHaveLength(count);
+});
+
+test("restores changed files unless they are externally managed", () => {
+  const fingerprint = recordedFingerprint({});
+  expect(apply({}, fingerprint, ["/opt/app/run"])).toMatchObject([running(settings.url)]);
+  expect(apply({ differing: null }, fingerprint, ["/opt/app/run"])).toEqual([]);
+});
+
+test("uploads an archive from the controller first", () => {
+  expect(apply({ url: null, source: "app.tgz", source_sha256: "a".repeat(64) })).toMatchObject([
+    { do: "put", content: { localPath: "app.tgz" }, mode: 0o600 },
+    { do: "script" },
+  ]);
+});
+
+test.each<[PlainObject, string]>([
+  [{ url: null }, "missing-argument"],
+  [{ url: null, source: "app.tgz", checksum_url: "https://example.com/SUMS" }, "checksum-requires-url"],
+  [{ path: "/opt/a\nb" }, "newline-in-path"],
+])("rejects %j", (values, code) => {
+  expect(archiveKind.check?.(testObject(archiveKind, { ...settings, ...values }))).toMatchObject([{ code }]);
+});
+
+test("deletes files only if a manifest lists them", () => {
+  expect(archiveKind.remove(...host({ fingerprint: "f" }).read(settings))).toMatchObject([
+    running("c3x_remove_listed"),
+  ]);
+  expect(archiveKind.remove(...host({}).read(settings))).toEqual([]);
+});

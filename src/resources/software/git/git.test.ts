@@ -1,0 +1,63 @@
+/** The status lines follow git-status(1), "Porcelain Format Version 2". */
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { gitKind } from "./git.ts";
+
+const url = "https://example.com/shop.git";
+const commit = "a".repeat(40);
+const applied = { path: "/srv/shop", url, commit, branch: "main", modified: [] };
+const edit = `1 .M N... 100644 100644 100644 ${commit} ${commit} app.py`;
+const missingSubmodule = `-${commit} vendor`;
+
+const checkout = (...entries: string[]) =>
+  withHostOutput(
+    gitKind,
+    answerOf({
+      status: [`# branch.oid ${commit}`, "# branch.head main", ...entries, `# url ${url}`, "# end"],
+      "program git": "",
+    }),
+  );
+
+test.each<[string, string[], PlainObject, string[]]>([
+  ["no drift in a clean checkout", [], {}, []],
+  ["an edited file", [edit], {}, ["app.py"]],
+  ["no edits that are kept", [edit], { local_changes: "keep" }, []],
+  ["a missing submodule", [missingSubmodule], {}, ["vendor"]],
+  ["no submodules if they are disabled", [missingSubmodule], { submodules: false }, []],
+])("reports %s", (_, entries, settings, modified) => {
+  expect(checkout(...entries).observe({ ...applied, ...settings })).toMatchObject({
+    url,
+    commit,
+    branch: "main",
+    modified,
+  });
+});
+
+test.each<[string, string[], PlainObject, object[]]>([
+  ["leaves an up-to-date checkout alone", [], {}, []],
+  ["checks out the planned commit", [], { commit: "b".repeat(40) }, [running(`commit=${"b".repeat(40)}`)]],
+  ["discards edits on request", [edit], { local_changes: "discard" }, [running("discard=--force")]],
+  ["leaves externally managed content alone", [edit], { commit: null, branch: null, modified: null }, []],
+])("%s", (_, entries, settings, operations) => {
+  const host = checkout(...entries);
+  const [prior] = host.read(applied);
+  expect(gitKind.operate(...host.read({ ...applied, ...settings }), prior)).toMatchObject(operations);
+});
+
+test("refuses a directory that contains other files", () => {
+  const host = withHostOutput(gitKind, answerOf({ occupied: "", "program git": "" }));
+  expect(gitKind.operate(...host.read(applied))).toMatchObject([
+    { do: "refuse", code: "path-type-conflict" },
+  ]);
+  expect(gitKind.remove(...host.read(applied))).toEqual([]);
+});
+
+test("checks for local data before a deletion, unless on_remove is delete", () => {
+  const check = [running("c3x_has_no_local_files")];
+  expect(gitKind.remove(...checkout().read(applied))).toMatchObject(check);
+  const forced = gitKind.remove(...checkout().read({ ...applied, on_remove: "delete" }));
+  expect(forced).toMatchObject([{ do: "script" }]);
+  expect(forced).not.toMatchObject(check);
+});

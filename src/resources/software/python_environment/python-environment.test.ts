@@ -1,0 +1,60 @@
+/** The directory names follow PyPA's "Recording installed projects", and the project names PEP 503. */
+import { expect, test } from "vitest";
+import type { PlainObject } from "../../../values/plain.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { pythonEnvironmentKind as kind } from "./python-environment.ts";
+
+const applied = {
+  path: "/opt/venv",
+  packages: ["typing_extensions"],
+  versions: { "typing-extensions": "4.12.2" },
+  differing: [],
+};
+const working = { environment: "", project: "typing_extensions-4.12.2.dist-info" };
+const upgraded = { ...working, project: "typing_extensions-4.13.0.dist-info" };
+const host = (sections: Record<string, string>) => withHostOutput(kind, answerOf(sections));
+
+test.each<[Record<string, string>, string[]]>([
+  [working, []],
+  [upgraded, ["typing-extensions is 4.13.0, was 4.12.2"]],
+  [{ environment: "" }, ["typing-extensions is missing, was 4.12.2"]],
+  [{ ...working, newer: "" }, ["the requirements file has changed"]],
+])("reports for %j the drift %j", (sections, differing) => {
+  expect(host(sections).observe(applied)).toMatchObject({ versions: applied.versions, differing });
+});
+
+test.each<[string, Record<string, string>, PlainObject, object[]]>([
+  ["leaves an up-to-date environment alone", working, {}, []],
+  ["creates a missing environment with python3", {}, { versions: null }, [running("python3 -I -m venv")]],
+  ["restores the recorded version", upgraded, {}, [running("typing-extensions==4.12.2")]],
+  [
+    "uninstalls a dropped package",
+    working,
+    { packages: [], versions: null },
+    [running("uninstall -y typing-extensions")],
+  ],
+  [
+    "enables the system's packages",
+    working,
+    { system_site_packages: true, versions: null },
+    [running("--system-site-packages")],
+  ],
+  ["leaves externally managed content alone", upgraded, { differing: null }, []],
+  ["refuses a missing interpreter", { no_python: "" }, {}, [{ do: "refuse", code: "interpreter-not-found" }]],
+  [
+    "refuses a directory with other files",
+    { occupied: "" },
+    {},
+    [{ do: "refuse", code: "path-type-conflict" }],
+  ],
+])("%s", (_, sections, settings, operations) => {
+  const { read } = host(sections);
+  const [prior] = read(applied);
+  expect(kind.operate(...read({ ...applied, ...settings }), prior)).toMatchObject(operations);
+});
+
+test("deletes only a directory that is an environment", () => {
+  expect(kind.remove(...host(working).read(applied))).toMatchObject([running("rm -f pyvenv.cfg")]);
+  expect(kind.remove(...host({ occupied: "" }).read(applied))).toEqual([]);
+});
