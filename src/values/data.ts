@@ -13,8 +13,20 @@ export interface Refinement {
   readonly maxLength?: number;
 }
 
+const unknownBrand = Symbol.for("conn3x.unknown");
+
 /** Stands for data that is only known after apply. */
 export class Unknown {
+  static {
+    // The brand is on the prototype, so that it takes no part in copying or comparing values.
+    Object.defineProperty(Unknown.prototype, unknownBrand, { value: true });
+  }
+
+  /** Makes `instanceof` accept every copy of this class. Conn3x and `conn3x/kind` are separate bundles that exchange values. */
+  static [Symbol.hasInstance](value: unknown): boolean {
+    return typeof value === "object" && value !== null && unknownBrand in value;
+  }
+
   constructor(readonly refinement?: Refinement) {}
 }
 

@@ -142,7 +142,7 @@ async function askAll(
   try {
     return await askTogether(session, type, facts, subjects, acts);
   } catch (error) {
-    if (!(error instanceof AnswerError)) throw error;
+    if (!isAnswerError(error)) throw error;
     const [first] = subjects;
     if (subjects.length === 1)
       return new Map([[first![0], { state: "unreadable", why: withoutEnd(error.message) }]]);
