@@ -12,6 +12,7 @@ import type {
   DisplayHooks,
   Explicitness,
   ModifyRequest,
+  PlanHooks,
   ValidateRequest,
 } from "./step-definition.ts";
 import type { SettingDeclarations, SettingName, Settings } from "./typed-settings.ts";
@@ -33,6 +34,8 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
   readonly plan: {
     /** Decides when the action runs again. `runAgainOnTriggers` implements the usual rule. */
     readonly modify: (request: ModifyRequest<NoInfer<S>>) => void;
+    /** Returns the action for an existing instance, as for a step. A replacement runs the operations again. */
+    readonly decide?: NonNullable<PlanHooks<NoInfer<S>, never, never>["decide"]>;
     /** Returns a check of the host for a planned run, or undefined if there is nothing to check yet. */
     readonly check?: (request: ValidateRequest<NoInfer<S>>) => HostLook | undefined;
   };

@@ -174,6 +174,30 @@ describe("settings", () => {
   });
 });
 
+describe("plan.decide", () => {
+  test("receives both objects with their defaults, and determines the action", () => {
+    const requests: unknown[] = [];
+    const kind = defineStep({
+      ...base,
+      plan: {
+        decide(request) {
+          requests.push(request);
+          expectTypeOf(request.planned).toEqualTypeOf<Stored<S>>();
+          return request.planned.live === request.lastApplied.live ? request.proposed : "replace";
+        },
+      },
+    });
+    const reasons = { changes: [], dependencies: [], proposed: "update" } as const;
+    expect(kind.changed!({ ...reasons, old: object, new: { ...object, live: false } })).toBe("replace");
+    expect(kind.changed!({ ...reasons, old: object, new: { ...object, live: true } })).toBe("update");
+    expect(requests[0]).toMatchObject({ ...reasons, lastApplied: { live: true }, planned: { live: false } });
+  });
+
+  test("leaves the decision to the core if it is not defined", () => {
+    expect(defineStep(base)).not.toHaveProperty("changed");
+  });
+});
+
 describe("an unmet precondition", () => {
   const kind = defineStep({
     ...base,

@@ -66,17 +66,26 @@ export const definedMembers = <T>(members: { readonly [K in keyof T]?: T[K] | un
 export const withoutUndefined = <S>(values: SomeValues<S>): PlainObject =>
   definedMembers<PlainObject>(values as PlainObject);
 
-type CommonMembers = Pick<Kind, "name" | "example" | "check" | "localFiles" | "plan" | "title" | "shown">;
+type CommonMembers = Pick<
+  Kind,
+  "name" | "example" | "check" | "localFiles" | "plan" | "changed" | "title" | "shown"
+>;
 
 /** Returns the members that steps and actions share. */
 export function commonMembers<S extends SettingDeclarations>(
   definition: CommonDefinition<S> & {
-    readonly plan?: Pick<PlanHooks<S, never, never>, "modify">;
+    readonly plan?: Pick<PlanHooks<S, never, never>, "modify" | "decide">;
     readonly display?: DisplayHooks<S>;
   },
   requests: RequestBuilder<S>,
 ): CommonMembers {
-  const { name, example, validate, plan: { modify } = {}, display: { title, ...display } = {} } = definition;
+  const {
+    name,
+    example,
+    validate,
+    plan: { modify, decide } = {},
+    display: { title, ...display } = {},
+  } = definition;
   // The diff checks every name against the schema at run time, and its type parameter only adds the same check to `tsc`.
   const typed = (diff: ResourceDiff) => diff as unknown as SettingsDiff<S>;
   return definedMembers<CommonMembers>({
@@ -85,6 +94,10 @@ export function commonMembers<S extends SettingDeclarations>(
     check: validate && ((config) => validate(requests.config(config)) ?? []),
     localFiles: requests.settings.flagged("localFile"),
     plan: modify && ((diff, localFiles, localTree) => modify({ diff: typed(diff), localFiles, localTree })),
+    changed:
+      decide &&
+      (({ old, new: planned, ...reasons }) =>
+        decide({ ...reasons, lastApplied: requests.stored(old), planned: requests.stored(planned) })),
     title: title && ((object) => title({ settings: requests.settings.typed(object) })),
     shown: Object.keys(display).length === 0 ? undefined : displayMember(display, requests),
   });

@@ -9,7 +9,7 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Changing } from "../../revision/decide.ts";
-import type { Contents } from "../../revision/decision.ts";
+import type { ChangeAnswer, Contents } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { JsonObject } from "../../values/json/json-tree.ts";
 import type { Plain } from "../../values/plain.ts";
@@ -314,10 +314,25 @@ export interface ModifyRequest<S> {
   readonly localTree: LocalTree | undefined;
 }
 
+/** The input of {@link PlanHooks.decide}. */
+export interface DecideRequest<S> extends Changing {
+  /** The object as it was last applied, without drift. */
+  readonly lastApplied: Stored<S>;
+  /** The planned object. Each unknown value is replaced by the last applied value. */
+  readonly planned: Stored<S>;
+  /** The action that Conn3x would plan without the hook. It is the only member that reflects drift. */
+  readonly proposed: ChangeAnswer;
+}
+
 /** Hooks that run during a plan. */
 export interface PlanHooks<S, F, A, N extends string = never> {
   /** Sets computed attributes, forces a replacement, or rejects a change. It runs without the host, and never for a deletion. */
   readonly modify?: (request: ModifyRequest<S>) => void;
+  /**
+   * Returns the action for an existing object: `none`, `update` or `replace`. It runs after {@link modify}, unless a replacement
+   * is already required. While an edited value is unknown, `none` is planned as an update. Default: the proposed action.
+   */
+  readonly decide?: (request: DecideRequest<S>) => ChangeAnswer;
   /** Returns the directory on the controller that {@link modify} needs, or undefined while it is unknown. */
   readonly localTree?: (request: ValidateRequest<S>) => LocalTreeRequest | undefined;
   /**
