@@ -33,7 +33,8 @@ export function kindsOf(exported: unknown, taken: ReadonlySet<string>): readonly
 
 function problemOf(kind: unknown, types: ReadonlySet<string>): string | undefined {
   const role = property(kind, "role");
-  if (role !== "step" && role !== "action") return "was not made with stepKind or actionKind of conn3x/kind";
+  if (role !== "step" && role !== "action")
+    return "was not made with defineStep or defineAction of conn3x/kind";
   for (const [name, type] of Object.entries({ ...everyKind, ...byRole[role] }))
     if (typeof property(kind, name) !== type) return `has no ${name}`;
   const { name, type, schema } = kind as Kind;
@@ -41,7 +42,7 @@ function problemOf(kind: unknown, types: ReadonlySet<string>): string | undefine
   if (types.has(type)) return `is ${type}, which there is already`;
   const missing = ["id", "revision", "when", "skipped"].find((one) => !(one in (schema.attributes ?? {})));
   if (missing !== undefined || !("ssh" in (schema.blocks ?? {})))
-    return "has a schema that was not made with hostResource of conn3x/kind";
+    return "has a schema that was not made with defineStep or defineAction of conn3x/kind";
   return undefined;
 }
 

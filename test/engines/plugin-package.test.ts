@@ -185,6 +185,81 @@ test("its own tests pass against the package", async () => {
   expect(tested.status, tested.text).toBe(0);
 });
 
+test("a misspelt setting does not compile against the package's declarations", async () => {
+  const project = join(directory, "misspelt");
+  cpSync(join(root, "examples/plugin/profile-variable"), project, { recursive: true });
+  const source = join(project, "src/index.ts");
+  writeFileSync(source, readFileSync(source, "utf8").replace("desired.name", "desired.nmae"));
+  const built = await run(process.execPath, [join(root, "node_modules/typescript/bin/tsc"), "-p", project]);
+  expect(built.status).not.toBe(0);
+  expect(built.text.match(/error TS.*/g)).toEqual([expect.stringContaining("'nmae' does not exist")]);
+});
+
+// `conn3x/kind` and the program are separate bundles, so each of them has its own classes.
+test("a plug-in's copy of the API exchanges unknown values, scripts and errors with the program", async () => {
+  const project = join(directory, "probe");
+  mkdirSync(project);
+  writeFileSync(join(project, "conn3x.json"), '{ "plugins": ["./probe.cjs"] }');
+  writeFileSync(
+    join(project, "probe.cjs"),
+    `const { AnswerError, defineStep, definite, notKnownYet, script, string, Unknown, warningDiagnostic } = require("conn3x/kind");
+exports.kinds = [defineStep({
+  name: "probe",
+  description: "Reports how it receives its settings.",
+  settings: {
+    name: string({ required: true, identity: true, describe: "Selects the result of the query." }),
+    value: string({ optional: true, observed: true, describe: "Any string." }),
+    copy: string({ computed: true, describe: "Always unknown." }),
+  },
+  occupies: { id: { from: ["name"], format: ({ settings }) => settings.name } },
+  read: {
+    query: {
+      subject: ({ name }) => name,
+      ask: () => script\`echo asked\`,
+      parse: (stdout, names) =>
+        names.map((name) => {
+          if (name === "garbled") throw new AnswerError("has a garbled response");
+          return name === "later" ? notKnownYet : { state: "present", facts: String(stdout).trim() };
+        }),
+    },
+    exists: () => false,
+    values: () => ({}),
+  },
+  plan: {
+    modify: ({ diff }) => diff.setNew("copy", new Unknown()),
+    check: ({ planned, known, facts }) => [
+      warningDiagnostic("probe", "Probe", [facts, planned.value instanceof Unknown, typeof definite(planned.value), typeof known].join(" ")),
+    ],
+  },
+  apply: () => [],
+})];
+`,
+  );
+  const circuit = readFileSync(join(directory, "main.circuit.hcl"), "utf8");
+  const login = circuit.slice(0, circuit.indexOf('  step "editor"')).replace('"key"', '"../key"');
+  const plan = (steps: string) => {
+    writeFileSync(join(project, "main.circuit.hcl"), `${login}${steps}\n}\n`);
+    const program = join(directory, "node_modules/conn3x/dist/conn3x.cjs");
+    return run(process.execPath, [program, "plan"], project, allowed);
+  };
+
+  const planned = await plan(`
+  step "first" {
+    probe { name = "later" }
+  }
+  step "second" {
+    probe {
+      name  = "now"
+      value = step.first.copy
+    }
+  }`);
+  expect(planned.status, planned.text).toBe(0);
+  expect(planned.text).toContain("asked true undefined undefined");
+
+  const garbled = await plan('step "only" {\n probe { name = "garbled" }\n}');
+  expect(garbled.text).toContain("The probe has a garbled response.");
+});
+
 test("the embedded engine finds and reverts drift, where plug-ins are allowed", async () => {
   const refused = await conn3x(["plan"]);
   expect(refused).toMatchObject({ status: 1, text: expect.stringContaining("CONN3X_PLUGINS=allow") });

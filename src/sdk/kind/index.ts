@@ -1,24 +1,10 @@
 /**
- * @module `conn3x/kind`: what a step kind of one's own is written with.
+ * @module `conn3x/kind`: the API for writing step and action kinds. Its exports follow semantic versioning.
  *
- * A kind is pure: it declares settings, asks about its objects in one POSIX `sh` script, reads the answer, and gives the
- * operations to carry out as plain data. Conn3x does the rest: it connects, compares, decides, keeps the revision, and holds
- * every engine's rules. What is exported here follows semantic versioning.
- *
- * @example
- * export const kinds = [
- *   stepKind({
- *     name: "motd_part",
- *     schema: hostResource("A part of the message of the day.", {
- *       name: string({ required: true, identity: true, describe: "Name of the part." }),
- *       text: string({ required: true, observed: true, describe: "Its text." }),
- *     }),
- *     …
- *   }),
- * ];
+ * A kind performs no I/O. It declares settings, provides one POSIX `sh` script that reads its objects, parses the output, and
+ * returns operations as data. Conn3x connects to the host, computes the plan and runs the operations. Start with
+ * {@link defineStep}, or with `docs/kinds.md`.
  */
-import type { ActionKind, Kind, StepKind } from "../../resources/framework/kind.ts";
-import type { Plain } from "../../values/plain.ts";
 
 // Problems.
 export {
@@ -59,17 +45,43 @@ export type {
   ScriptOperation,
   WaitOperation,
 } from "../../resources/framework/operation.ts";
-export { hostResource, onRemove } from "../../resources/framework/settings.ts";
+export { onRemove } from "../../resources/framework/settings.ts";
+// Definitions, and the requests that their hooks receive.
+export {
+  type ActionDefinition,
+  defineAction,
+  type RunRequest,
+} from "../../resources/framework/define-action.ts";
+export { defineStep, reportReadFailure } from "../../resources/framework/define-step.ts";
+export { notKnownYet } from "../../resources/framework/obstacles.ts";
+export type * from "../../resources/framework/step-definition.ts";
+export { actionTriggers, runAgainOnTriggers } from "../../resources/framework/triggers.ts";
+export {
+  type Config,
+  type Desired,
+  type Displayed,
+  definite,
+  type Ignored,
+  ignored,
+  type Planned,
+  type SettingDeclarations,
+  type SettingName,
+  type Settings,
+  type SomeValues,
+  type Stored,
+} from "../../resources/framework/typed-settings.ts";
 // Decisions.
-export type { ChangeQuestion, Changing } from "../../revision/decide.ts";
+export type { Changing } from "../../revision/decide.ts";
 export type { ChangeAnswer } from "../../revision/decision.ts";
 export type { ResourceDiff } from "../../revision/resource-diff.ts";
 // Settings.
 export {
+  type Attribute,
   type AttributeOptions,
   type AttributeSchema,
   type BlockSchema,
   bool,
+  type DeclaredAttribute,
   dynamic,
   number,
   numberList,
@@ -86,22 +98,4 @@ export { reportSlowRead } from "../../host/shell/slowly.ts";
 // Objects.
 export { at, type Path } from "../../values/path.ts";
 export type { Plain, PlainObject } from "../../values/plain.ts";
-
-/** What a kind leaves to {@link stepKind} and {@link actionKind}. */
-type Given = "role" | "type";
-
-/**
- * A kind whose objects are on hosts and can be read.
- *
- * @template F the facts about one object
- * @template S what is asked about one object: its path, its name
- */
-export const stepKind = <F, S extends Plain = string>(kind: Omit<StepKind<F, S>, Given>): Kind =>
-  ({ ...kind, role: "step", type: `conn3x_${kind.name}` }) as unknown as Kind;
-
-/** A kind that runs something when one of its triggers has changed, for handlers. */
-export const actionKind = (kind: Omit<ActionKind, Given>): Kind => ({
-  ...kind,
-  role: "action",
-  type: `conn3x_${kind.name}_action`,
-});
+export { Unknown } from "../../values/value.ts";

@@ -1,9 +1,8 @@
-import type { StepKind } from "conn3x/kind";
 import { demoStage, lifecycleSuite } from "conn3x/kind/testing";
 import { expect, test } from "vitest";
 import { kinds } from "./index.ts";
 
-const kind = kinds[0] as StepKind<{ readonly text: string }>;
+const kind = kinds[0]!;
 const editor = { name: "EDITOR", value: "it's vim" };
 
 test("what a host answers becomes facts, whatever is in the files", () => {
@@ -30,7 +29,8 @@ test("a value is written for the shell as it is, once", () => {
 
 test("a value that is left to somebody else stays as it is", () => {
   const found = { state: "present", facts: { text: "export EDITOR=ed\n" } } as const;
-  expect(kind.operate({ ...editor, value: null }, found)).toEqual([]);
+  const ignoring = { ...editor, value: null, drift: { ignore: ["value"] } };
+  expect(kind.operate(ignoring, found, editor)).toEqual([]);
 });
 
 // On a host in this process: created, drifted, repaired, replaced, removed, with every rule of the engines.

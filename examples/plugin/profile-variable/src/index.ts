@@ -1,5 +1,5 @@
 /**
- * A step kind: an environment variable of every login shell, in a file of its own in /etc/profile.d.
+ * A step kind that sets an environment variable for every login shell. Each variable has its own file in /etc/profile.d.
  *
  *     profile_variable {
  *       name  = "EDITOR"
@@ -8,26 +8,51 @@
  */
 import {
   AnswerError,
+  defineStep,
+  definite,
   type Found,
-  hostResource,
+  ignored,
   onRemove,
-  type PlainObject,
+  type Planned,
   quote,
   script,
-  stepKind,
   string,
 } from "conn3x/kind";
 
+const settings = {
+  name: string({
+    required: true,
+    identity: true,
+    describe: "Name of the variable.",
+    check: (name) => (/^[A-Za-z_]\w*$/.test(name) ? undefined : "must be letters, digits and underscores"),
+  }),
+  value: string({
+    required: true,
+    observed: true,
+    describe: "Its value, as it is: nothing in it is expanded.",
+  }),
+  directory: string({
+    optional: true,
+    identity: true,
+    describe: "Where its file is. Default `/etc/profile.d`.",
+    check: (path) => (path.startsWith("/") ? undefined : "must be an absolute path"),
+  }),
+  on_remove: onRemove,
+};
+
+/** The facts about one variable. */
 interface VariableFile {
-  /** All that is in it. */
+  /** The whole content of the file. */
   readonly text: string;
 }
 
-const pathOf = ({ directory, name }: PlainObject): string =>
-  `${directory ?? "/etc/profile.d"}/conn3x-${name}.sh`;
-const textOf = (object: PlainObject): string => `export ${object.name}=${quote(String(object.value))}\n`;
+/** Conn3x reads an object only after the settings of its id are known, so `directory` is never unknown here. */
+const filePath = ({ directory, name }: Pick<Planned<typeof settings>, "directory" | "name">): string =>
+  `${definite(directory) ?? "/etc/profile.d"}/conn3x-${name}.sh`;
 
-/** For each path a line with the number of bytes in it, or "-" where there is none, and then these bytes. */
+const exportLine = (name: string, value: string): string => `export ${name}=${quote(value)}\n`;
+
+/** For each path, the script prints a line with the size in bytes and then the content, or "-" if there is no file. */
 const ask = (paths: readonly string[]) => script`for p in ${paths}; do
   if [ -f "$p" ]; then wc -c <"$p"; cat <"$p"; else echo -; fi
 done`;
@@ -48,49 +73,32 @@ function parse(answer: Buffer, paths: readonly string[]): readonly Found<Variabl
   return found;
 }
 
-const profileVariable = stepKind<VariableFile>({
+const profileVariable = defineStep({
   name: "profile_variable",
-  schema: hostResource("An environment variable of every login shell.", {
-    name: string({
-      required: true,
-      identity: true,
-      describe: "Name of the variable.",
-      check: (name) => (/^[A-Za-z_]\w*$/.test(name) ? undefined : "must be letters, digits and underscores"),
+  description: "An environment variable of every login shell.",
+  settings,
+  occupies: { id: { from: ["directory", "name"], format: ({ settings }) => filePath(settings) } },
+  read: {
+    query: { subject: filePath, ask, parse },
+    absent: null,
+    // A file with the same name but unrelated content is not adopted.
+    exists: ({ facts, settings }) => facts.text.startsWith(`export ${settings.name}=`),
+    values: ({ facts: { text }, settings: { name, value } }) => ({
+      value: value !== null && text === exportLine(name, value) ? value : text,
     }),
-    value: string({
-      required: true,
-      observed: true,
-      describe: "Its value, as it is: nothing in it is expanded.",
-    }),
-    directory: string({
-      optional: true,
-      identity: true,
-      describe: "Where its file is. Default `/etc/profile.d`.",
-      check: (path) => (path.startsWith("/") ? undefined : "must be an absolute path"),
-    }),
-    on_remove: onRemove,
-  }),
-  id: { from: ["directory", "name"], of: pathOf },
-  facts: { subject: pathOf, ask, parse },
-  observe: ({ text }, object) => ({ ...object, value: text === textOf(object) ? object.value! : text }),
-  // A file of the same name that somebody else wrote is not taken for ours.
-  isOurs: ({ text }, { name }) => text.startsWith(`export ${name}=`),
-  // The value is null where the step's `drift` block leaves it to somebody else.
-  operate: (want, found) =>
-    found.state === "present" && (want.value === null || found.facts.text === textOf(want))
-      ? []
-      : [{ do: "put", path: pathOf(want), content: Buffer.from(textOf(want)), follow: false }],
-  remove: (prior, found) =>
-    found.state === "absent"
-      ? []
-      : [
-          {
-            do: "script",
-            script: script`rm -f -- ${pathOf(prior)}`,
-            purpose: `remove ${pathOf(prior)}`,
-            own: false,
-          },
-        ],
+  },
+  apply({ desired, facts }) {
+    // The step's `drift` block can mark the value as externally managed.
+    if (desired.value === ignored) return [];
+    const text = exportLine(desired.name, desired.value);
+    if (facts?.text === text) return [];
+    return [{ do: "put", path: filePath(desired), content: Buffer.from(text), follow: false }];
+  },
+  delete({ prior, facts }) {
+    if (facts === null) return [];
+    const path = filePath(prior);
+    return [{ do: "script", script: script`rm -f -- ${path}`, purpose: `remove ${path}`, own: false }];
+  },
 });
 
 export const kinds = [profileVariable];
