@@ -3,6 +3,8 @@ import { expect, test } from "vitest";
 import { script } from "../../../host/shell/script.ts";
 import { answerOf } from "../../framework/sections.test-helper.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { firewallRuleKind } from "./firewall-rule.ts";
 import { firewalld } from "./firewalld.ts";
 import { decidingRule, ruleOf, ruleText, settingsOfText } from "./rule.ts";
 import { ufw } from "./ufw.ts";
@@ -66,4 +68,25 @@ test("firewalld: permanent rules that cannot be listed do not count as removed",
   const standIns = script`systemctl() { :; }; firewall-cmd() { [ "$1" != --permanent ] && echo public; }`;
   const stdout = execFileSync("bash", { input: askSections(standIns, firewalld.ask([""], false)).text });
   expect(firewalld.parse(parseSections(stdout), "")).toContain("ends with status 1");
+});
+
+test.each([
+  [{ port: "22" }, "allow 22/tcp"],
+  [{ action: "deny" }, "deny all"],
+  [{ port: "53", protocol: "udp", zone: "dmz", state: "absent" }, "53/udp in dmz"],
+])("displays %j as %j", (values, title) => {
+  expect(firewallRuleKind.title?.(testObject(firewallRuleKind, values))).toBe(title);
+});
+
+test("requires a port only if the protocol is configured", () => {
+  const check = (protocol: string | null) =>
+    firewallRuleKind.check?.(testObject(firewallRuleKind, { action: "deny", protocol }));
+  expect(check(null)).toEqual([]);
+  expect(check("tcp")).toMatchObject([{ code: "missing-argument" }]);
+});
+
+test("refuses to add a rule without a firewall, and has nothing to delete there", () => {
+  const step = testObject(firewallRuleKind, { port: "22" });
+  expect(firewallRuleKind.operate(step, { state: "absent" })).toMatchObject([{ code: "firewall-not-found" }]);
+  expect(firewallRuleKind.remove(step, { state: "absent" })).toEqual([]);
 });

@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import type { Operation } from "../../framework/operation.ts";
+import { answerOf } from "../../framework/sections.test-helper.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { sshdKind } from "./sshd.ts";
+
+const [main, dropIn] = ["/etc/ssh/sshd_config", "/etc/ssh/sshd_config.d/00-keys.conf"];
+const include = "Include /etc/ssh/sshd_config.d/*.conf";
+const step = testObject(sshdKind, { name: "keys", settings: { PasswordAuthentication: "false" } });
+const applied = { [main]: [include], [dropIn]: ["PasswordAuthentication no"] };
+const overridden = { ...applied, [main]: ["PasswordAuthentication yes", include] };
+
+function read(files: Record<string, readonly string[]>) {
+  const [found] = sshdKind.facts.parse(answerOf(files), ["sshd"]);
+  if (found?.state !== "present") throw new Error("The configuration was not parsed.");
+  return found;
+}
+
+const actions = (operations: readonly Operation[]) =>
+  operations.map((operation) => (operation.do === "refuse" ? operation.code : operation.do));
+
+test.each([
+  ["keeps the configured spelling of an equal value", applied, { PasswordAuthentication: "false" }],
+  ["reads the first value of a keyword", overridden, { PasswordAuthentication: "yes" }],
+  ["reads no settings from a file that is not included", { ...applied, [main]: ["Port 22"] }, {}],
+])("%s", (_, files, settings) => {
+  expect(sshdKind.observe(read(files).facts, step).settings).toEqual(settings);
+});
+
+test.each([
+  ["changes nothing if the file is up to date", applied, []],
+  ["writes a missing file with automatic rollback", { [main]: [include] }, ["trial"]],
+  ["refuses a setting that an earlier line overrides", overridden, ["sshd-setting-ineffective"]],
+])("%s", (_, files, expected) => expect(actions(sshdKind.operate(step, read(files)))).toEqual(expected));
+
+test("deletes an existing file with automatic rollback", () => {
+  expect(sshdKind.remove(step, read(applied))).toMatchObject([
+    { do: "trial", change: { text: expect.stringContaining(`rm -f ${dropIn} `) } },
+  ]);
+  expect(sshdKind.remove(step, read({ [main]: [include] }))).toEqual([]);
+});
