@@ -2,7 +2,8 @@
  * @module Rules of ufw(8). They are read from its files, where it keeps each as a `### tuple ###` line, which works while it is
  * disabled and starts no Python. The rule for everything else is its default policy, and turns it on.
  */
-import { lines, type Script, script } from "../../../host/shell/script.ts";
+
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { trialDirectory } from "../../../host/shell/trial.ts";
 import type { Backend, Change, Edit } from "./firewall.ts";
 import {
@@ -17,6 +18,7 @@ import {
   type Rule,
   ruleOf,
 } from "./rule.ts";
+import ufwQuery from "./ufw.sh";
 
 /** One numbered line of `ufw status numbered`. */
 interface Entry {
@@ -35,18 +37,7 @@ interface Family {
 
 export const ufw: Backend = {
   name: "ufw",
-  ask: () => script`if c3x_has ufw; then
-  c3x_show_as ufw /etc/ufw/ufw.conf
-  c3x_show_as ufw /etc/default/ufw
-  c3x_show_as ufw4 /etc/ufw/user.rules
-  c3x_show_as ufw6 /etc/ufw/user6.rules
-  while read -r line; do
-    case $line in ENABLED=*yes*)
-      c3x_section ufw4-running "$(iptables -w -S ufw-user-input 2>/dev/null)"
-      c3x_section ufw6-running "$(ip6tables -w -S ufw6-user-input 2>/dev/null)" ;;
-    esac
-  done </etc/ufw/ufw.conf
-fi`,
+  ask: () => raw(ufwQuery),
   parse(sections) {
     const variables = sections.lines("ufw");
     if (variables.length === 0) return undefined;

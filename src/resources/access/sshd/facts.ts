@@ -2,7 +2,7 @@
  * @module What is known of a host's sshd: its configuration, and for a plan what decides about the run's own login.
  */
 
-import { script } from "../../../host/shell/script.ts";
+import { raw, script } from "../../../host/shell/script.ts";
 import {
   askConnection,
   askTrial,
@@ -17,7 +17,8 @@ import { askSections, parseSections } from "../../framework/sections.ts";
 import type { FollowUpHooks } from "../../framework/step-definition.ts";
 import type { Planned } from "../../framework/typed-settings.ts";
 import { askVerdict, parseVerdict } from "../shared/openssh/config-line.ts";
-import { type ConfigFiles, mainFile, renderConfig } from "./config.ts";
+import { type ConfigFiles, renderConfig } from "./config.ts";
+import configQuery from "./facts.sh";
 import type { SshdSettings } from "./schema.ts";
 
 export interface SshdFacts {
@@ -34,21 +35,10 @@ export interface SshdFacts {
   };
 }
 
-/** Ubuntu has a generator that gives the socket the ports of sshd_config. */
-const question = script`[ -x /etc/ssh/sshd_config.d ] || [ ! -d /etc/ssh/sshd_config.d ] || c3x_section unreadable /etc/ssh/sshd_config.d
-for file in ${mainFile} /etc/ssh/sshd_config.d/*.conf; do
-  [ -f "$file" ] || continue
-  [ -r "$file" ] || c3x_section unreadable "$file"
-  c3x_show "$file"
-done
-for unit in ssh sshd; do
-  if [ -L /etc/systemd/system/sockets.target.wants/$unit.socket ] && [ ! -e /usr/lib/systemd/system-generators/sshd-socket-generator ]; then c3x_section socket; fi
-done`;
-
 export const sshdFacts: FactQuery<SshdFacts, string, Planned<SshdSettings>> = {
   hidesAnswer: true,
   subject: () => "sshd",
-  ask: (_, acts) => askSections(askTrial(acts), question),
+  ask: (_, acts) => askSections(askTrial(acts), raw(configQuery)),
   parse(stdout) {
     const sections = parseSections(stdout);
     const [unreadable] = sections.lines("unreadable");

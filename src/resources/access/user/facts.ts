@@ -2,7 +2,7 @@
  * @module What is known of a user: its entries in passwd(5) and shadow(5), and before some changes whether it has processes.
  */
 
-import { lines, script, tidy } from "../../../host/shell/script.ts";
+import { lines, raw, script, tidy } from "../../../host/shell/script.ts";
 import { askDatabase, type Database, parseDatabase, type User } from "../../framework/accounts/database.ts";
 import { stringsOf } from "../../framework/plain-settings.ts";
 import { type FactQuery, isOfPlan } from "../../framework/reading.ts";
@@ -11,6 +11,7 @@ import type { FollowUpHooks } from "../../framework/step-definition.ts";
 import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { needsNoProcesses } from "./differences.ts";
 import type { UserSettings } from "./schema.ts";
+import shadowLibrary from "./shadow.sh";
 
 export interface Shadow {
   /** Without the mark of a lock; empty where there is none, `x` for one that the step does not manage. */
@@ -53,17 +54,6 @@ function shadowNeeded({
   return locked !== null || expires !== null ? "status" : "nothing";
 }
 
-/** `c3x_shadow ' NAME … ' ' NAME … '` prints the entries of the first names; hashes only of the second. */
-const shadowFunction = script`c3x_shadow() {
-  [ -r /etc/shadow ] || { c3x_section unreadable; return; }
-  c3x_section shadow
-  while IFS=: read -r name hash x x x x x expiry x || [ -n "$name" ]; do
-    case $1 in *" $name "*) ;; *) continue ;; esac
-    case $2 in *" $name "*) ;; *) case $hash in '!'*[!!]*) hash='!x' ;; *[!!]*) hash=x ;; esac ;; esac
-    printf '%s:%s:%s\n' "$name" "$hash" "$expiry"
-  done </etc/shadow
-}`;
-
 export const userFacts: FactQuery<UserFacts, UserSubject, Planned<UserSettings>> = {
   hidesAnswer: true,
   subject: (settings) => ({
@@ -87,7 +77,7 @@ export const userFacts: FactQuery<UserFacts, UserSubject, Planned<UserSettings>>
           withStatus.length === 0
             ? []
             : [
-                shadowFunction,
+                raw(shadowLibrary),
                 script`c3x_shadow ${` ${withStatus.join(" ")} `} ${` ${withHash.join(" ")} `}`,
               ],
         ),

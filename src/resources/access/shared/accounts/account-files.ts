@@ -2,8 +2,9 @@
  * @module Users and groups on hosts without shadow-utils, such as Alpine. BusyBox has no usermod or groupmod, so the files are
  * edited, by BusyBox's own protocol: `FILE+` is created exclusively as the lock, filled, and renamed.
  */
+
 import { cloneFile } from "../../../../host/shell/preserve-attributes.ts";
-import { lines, type Script, script } from "../../../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
 import {
   type Database,
   groupWithId,
@@ -13,25 +14,10 @@ import {
 import { goToHolder, into } from "../../../framework/directories/enter.ts";
 import { temporaryNamePattern, toEachHeld } from "../../../framework/directories/one-by-one.ts";
 import { removeWithContents } from "../../../framework/directories/remove-tree.ts";
+import accountFilesLibrary from "./account-files.sh";
 import type { AccountTools, NewUser, UserFields } from "./tools.ts";
 
-/**
- * `c3x_edit FILE NAME VALUE PROGRAM` filters `/etc/FILE`, if there is one, through awk, with the variables `name` and `value`. The
- * value travels by a pipe, since it may be a password's hash. cat writes the result: on a full disk BusyBox's awk succeeds.
- */
-const prologue = script`${cloneFile}
-c3x_edit() (
-  file=/etc/$1
-  [ -e "$file" ] || exit 0
-  (umask 077; set -C; : >"$file+") || { echo "$file cannot be locked. If nobody else is changing it, remove $file+" >&2; exit 1; }
-  trap 'rm -f "$file+"' EXIT
-  c3x_clone_file "$file" "$file+" || exit
-  edited=$(printf '%s\n' "$3" | awk -F: -v OFS=: -v name="$2" "NR == 1 { value = \$0; next } $4" - "$file" && echo .)
-  printf %s "\${edited%.}" | cat >"$file+"
-  sync "$file+"
-  mv -f "$file+" "$file"
-  trap - EXIT
-)`;
+const prologue = lines([cloneFile, raw(accountFilesLibrary)]);
 
 const edit = (file: string, name: string, value: string | number, program: string): Script =>
   script`c3x_edit ${file} ${name} ${value} ${program}`;

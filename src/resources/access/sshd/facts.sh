@@ -1,0 +1,12 @@
+# Prints each configuration file of sshd as a section, and the paths that cannot be read as the section "unreadable". Prints the
+# section "socket" if a socket unit listens for sshd on fixed ports. Needs the functions of sections.sh.
+[ -x /etc/ssh/sshd_config.d ] || [ ! -d /etc/ssh/sshd_config.d ] || c3x_section unreadable /etc/ssh/sshd_config.d
+for file in /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf; do
+  [ -f "$file" ] || continue
+  [ -r "$file" ] || c3x_section unreadable "$file"
+  c3x_show "$file"
+done
+# Ubuntu has a generator that gives the socket the ports of sshd_config.
+for unit in ssh sshd; do
+  if [ -L /etc/systemd/system/sockets.target.wants/$unit.socket ] && [ ! -e /usr/lib/systemd/system-generators/sshd-socket-generator ]; then c3x_section socket; fi
+done

@@ -1,0 +1,31 @@
+# Changes sshd's configuration, and rolls the change back. Needs c3x_clone_file of clone-file.sh, and sshd in PATH.
+
+# c3x_replace FILE COMMAND...
+# Replaces FILE atomically with the output of COMMAND. If it fails, FILE is unchanged. The operation "put" cannot be used for this,
+# because the host must be able to roll back without the controller.
+c3x_replace() {
+  file=$(readlink -f "$1") || return
+  shift
+  # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
+  { [ ! -e "$file" ] || c3x_clone_file "$file" "$file.conn3x~"; } && "$@" >"$file.conn3x~" && sync "$file.conn3x~" &&
+    mv -f "$file.conn3x~" "$file" || { rm -f "$file.conn3x~"; return 1; }
+}
+
+# c3x_restart
+# Restarts sshd if "sshd -t" accepts the configuration, and fails otherwise. On Debian that check needs /run/sshd, which is removed
+# when the service stops. Unlike a reload, a restart returns only when the new settings are in force, and it revives an sshd that
+# the last settings have killed. Sessions survive it. reset-failed lifts systemd's limit of five starts in ten seconds.
+c3x_restart() {
+  [ ! -e /lib/systemd/system/ssh.service ] || mkdir -p /run/sshd
+  sshd -t || return
+  if [ -d /run/systemd/system ]; then
+    unit=sshd
+    [ ! -e /lib/systemd/system/ssh.service ] || unit=ssh
+    systemctl reset-failed $unit.service $unit.socket 2>/dev/null
+    if systemctl is-enabled --quiet $unit.socket 2>/dev/null || systemctl is-active --quiet $unit.socket; then
+      systemctl daemon-reload && systemctl stop $unit.socket $unit.service && systemctl start $unit.socket
+    else systemctl restart $unit.service; fi
+  elif [ -x /etc/init.d/sshd ]; then /etc/init.d/sshd restart >/dev/null
+  elif [ -x /etc/init.d/ssh ]; then /etc/init.d/ssh restart >/dev/null
+  else read -r pid </run/sshd.pid && kill -HUP "$pid" && sleep 1; fi
+}
