@@ -25,6 +25,8 @@ const forTests = [
   "askFacts",
   "cachingAnswers",
   "ProtobufError",
+  "withinTime",
+  "parseNames",
 ];
 
 const files = ["src", "provider", "test/bench", "test/support/lab", "scripts"].flatMap((folder) =>

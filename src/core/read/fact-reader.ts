@@ -16,10 +16,10 @@ import {
   isAnswerError,
   type Look,
   type Lookup,
+  lookup,
   type Query,
   type SplitQuery,
 } from "../../resources/framework/reading.ts";
-import { lookup } from "../../resources/framework/split-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { askHost, withoutAnswer, writtenUnless } from "../hosts/ask-host.ts";
 import { createKnownNames, type KnownNames, withHostIds } from "./known-names.ts";

@@ -10,7 +10,7 @@ import { createProvider } from "../../core/create-provider.ts";
 import { scriptedSession } from "../../core/testing/session.ts";
 import { traceOf } from "../../diagnostics/defect.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
-import { nothingToRead } from "../../resources/framework/nothing-to-read.ts";
+import { nothingToRead } from "../../resources/framework/reading.ts";
 import { hostResource, onRemove } from "../../resources/framework/settings.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { string } from "../../values/schema/schema.ts";

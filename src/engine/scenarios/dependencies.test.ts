@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { createProvider } from "../../core/create-provider.ts";
 import { scriptedSession } from "../../core/testing/session.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
-import { nothingToRead } from "../../resources/framework/nothing-to-read.ts";
+import { nothingToRead } from "../../resources/framework/reading.ts";
 import { hostResource } from "../../resources/framework/settings.ts";
 import type { Changing } from "../../revision/decide.ts";
 import type { ChangeAnswer } from "../../revision/decision.ts";

@@ -13,7 +13,7 @@ import type { Answer, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
 import { askFacts, factsKind } from "../../resources/data/facts/facts.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
-import { nothingToRead } from "../../resources/framework/nothing-to-read.ts";
+import { nothingToRead } from "../../resources/framework/reading.ts";
 import { hostResource, onRemove } from "../../resources/framework/settings.ts";
 import { stepTriggers } from "../../resources/framework/triggers.ts";
 import { serviceActionKind } from "../../resources/services/service_action/service-action.ts";

@@ -3,6 +3,7 @@
  */
 
 import type { Script } from "../../host/shell/script.ts";
+import { raw } from "../../host/shell/script.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { CommandAnswer, Question } from "./operation.ts";
 
@@ -102,3 +103,20 @@ export class AnswerError extends Error {
 /** By its name: a plug-in's copy of the class is another one. */
 export const isAnswerError = (error: unknown): error is AnswerError =>
   error instanceof Error && error.name === "AnswerError";
+
+export const nothingToRead: FactQuery<null, null, unknown> = {
+  subject: () => null,
+  ask: () => raw(""),
+  parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: null })),
+};
+
+export const lookup = <F, S extends Plain>(query: Query<F, S>, subject: S): Lookup<F> =>
+  ({ query, subject }) as unknown as Lookup<F>;
+
+/** For `split`, where the facts are those of one shared query. */
+export const sharing =
+  <F, S extends Plain>(query: Query<F, S>) =>
+  (subject: S): SplitQuery<F> => {
+    const only = lookup(query, subject);
+    return { lookups: [only], join: (answer) => answer(only) };
+  };

@@ -9,8 +9,9 @@ import { checkAuthorityFiles } from "../../framework/paths/owned-inputs.ts";
 import { putRequest, toWriteOptions } from "../../framework/text/write.ts";
 import type { Desired, Planned } from "../../framework/typed-settings.ts";
 import { printKey } from "./facts.ts";
-import { keyAlgorithms, type Profile, profileOf } from "./profile.ts";
+import { type Profile, profileOf } from "./profile.ts";
 import type { CertificateSettings } from "./schema.ts";
+import { keyAlgorithms } from "./schema.ts";
 
 type Certificate = Desired<CertificateSettings>;
 

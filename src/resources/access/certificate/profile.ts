@@ -6,36 +6,7 @@ import { isIP } from "node:net";
 import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
 import type { Stored } from "../../framework/typed-settings.ts";
 import type { CertificateSettings } from "./schema.ts";
-
-/** In the order in which a subject has them. */
-export const subjectFields = ["C", "ST", "L", "O", "OU", "emailAddress"];
-
-/** RFC 5280, section 4.2.1.12. */
-export const usageIds: Readonly<Record<string, string>> = {
-  server_auth: "1.3.6.1.5.5.7.3.1",
-  client_auth: "1.3.6.1.5.5.7.3.2",
-  code_signing: "1.3.6.1.5.5.7.3.3",
-  email_protection: "1.3.6.1.5.5.7.3.4",
-};
-
-const ecdsa = (curve: string) => [
-  "EC",
-  "-pkeyopt",
-  `ec_paramgen_curve:${curve}`,
-  "-pkeyopt",
-  "ec_param_enc:named_curve",
-];
-const rsa = (bits: number) => ["RSA", "-pkeyopt", `rsa_keygen_bits:${bits}`];
-
-/** What follows `-algorithm` in openssl-genpkey(1). */
-export const keyAlgorithms: Readonly<Record<string, readonly string[]>> = {
-  "ecdsa-p256": ecdsa("P-256"),
-  "ecdsa-p384": ecdsa("P-384"),
-  ed25519: ["ED25519"],
-  "rsa-2048": rsa(2048),
-  "rsa-3072": rsa(3072),
-  "rsa-4096": rsa(4096),
-};
+import { subjectFields, usageIds } from "./schema.ts";
 
 export interface Profile {
   readonly subject: readonly (readonly [field: string, value: string])[];

@@ -6,7 +6,6 @@
 import { posix } from "node:path";
 import { lines, script } from "../../../host/shell/script.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
-import { bool } from "../../../values/schema/schema.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { checkUserLinks } from "../../framework/paths/owned-inputs.ts";
 import { simplePath } from "../../framework/paths/settings.ts";
@@ -16,13 +15,6 @@ import { pathsInOptions } from "../../framework/system/fstab.ts";
 import type { Desired } from "../../framework/typed-settings.ts";
 import { engineOperation } from "./engine.ts";
 import type { ContainerSettings } from "./schema.ts";
-
-export const allowReplaceablePaths = bool({
-  optional: true,
-  hostEffect: false,
-  describe:
-    "Accepts a host path in a directory that other users can change, such as a home. They can replace it by a link, and the engine then mounts any directory of the host at the next start. Default false: with root, such a path is an error.",
-});
 
 /** The options of docker-create(1) and podman-create(1) whose value starts with a file that the engine reads or writes. */
 const fileOption = /^--(?:(?:env|label|hosts)-file|(?:cid|pid|conmon-pid|auth)file|device|init-path)=([^:]*)/;

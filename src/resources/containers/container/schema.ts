@@ -11,10 +11,42 @@ import type { Problems, ValidateRequest } from "../../framework/step-definition.
 import { sameSet } from "../../framework/string-sets.ts";
 import { renderedText } from "../../framework/text/rendered.ts";
 import { stepTriggers } from "../../framework/triggers.ts";
-import { allowReplaceablePaths } from "./bind-sources.ts";
 import { badKeys, engineSettings, sameEntries } from "./engine.ts";
 import { badImage, badPort, badVolume, plainVolume, singlePorts } from "./spellings.ts";
-import { checkMultilineSecrets, hasLineEnd } from "./variables.ts";
+
+/** Whether a value does not fit into a file for `--env-file`. */
+export const hasLineEnd = (value: string): boolean => /[\r\n]/.test(value);
+
+/**
+ * Variables that change the behaviour of the engine's process. Sources: sh(1), bash(1), ld.so(8), the list of unsafe variables
+ * in glibc, Go's `runtime` and `crypto/x509`, podman(1), docker(1), and the programs that the engines start.
+ */
+const engineVariables = [
+  /^(?:PATH|CDPATH|IFS|ENV|HOME|USER|LOGNAME|SHELL|SHELLOPTS|PS4|PWD|TERM|TMP|TEMP|TMPDIR|TZ|TZDIR)$/,
+  /^(?:LANG|LANGUAGE|LOCPATH|NLSPATH|HOSTALIASES|LOCALDOMAIN|RES_OPTIONS|RESOLV_HOST_CONF)$/,
+  /^(?:_|BASH|c3x_|(?:LD|LC|GLIBC|GCONV|GETCONF|MALLOC|NIS|XDG|DBUS|SYSTEMD|LISTEN|OPENSSL|OTEL)_)/,
+  /^(?:GO[A-Z]+|SSL_CERT_(?:FILE|DIR)|SSH_(?:AUTH_SOCK|ASKPASS\w*|SK_\w+)|NOTIFY_SOCKET|GNUPGHOME)$/,
+  /^(?:DOCKER|PODMAN|CONTAINERS?|LIBPOD|BUILDAH|BUILDKIT|CONMON|CRUN|RUNC|CNI|NETAVARK|OCICRYPT)_/,
+  /^(?:STORAGE_(?:DRIVER|OPTS)|REGISTRY_AUTH_FILE|REGISTRIES_CONFIG_PATH)$/,
+  /^(?:https?|ftp|all|no)_proxy$/i,
+];
+
+/** Checks that each multi-line secret has a name that is safe to export to the engine. */
+export function checkMultilineSecrets(secrets: Readonly<Record<string, string>>): string | undefined {
+  const names = entriesOf(secrets).flatMap(([name, value]) => (hasLineEnd(value) ? [name] : []));
+  if (!names.every((name) => /^[A-Za-z_]\w*$/.test(name)))
+    return "can have a multi-line value only under a name of letters, digits and underscores";
+  return names.some((name) => engineVariables.some((pattern) => pattern.test(name)))
+    ? "must not have a multi-line value under a name that the container engine itself reads, such as PATH, HOME, LD_* or DOCKER_*. Remove the line break, choose another name, or mount the secret as a file"
+    : undefined;
+}
+
+export const allowReplaceablePaths = bool({
+  optional: true,
+  hostEffect: false,
+  describe:
+    "Accepts a host path in a directory that other users can change, such as a home. They can replace it by a link, and the engine then mounts any directory of the host at the next start. Default false: with root, such a path is an error.",
+});
 
 /** The settings that a container is created from. */
 export const definition = [

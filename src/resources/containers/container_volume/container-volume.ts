@@ -11,9 +11,9 @@ import { script } from "../../../host/shell/script.ts";
 import { string } from "../../../values/schema/schema.ts";
 import { defineStep } from "../../framework/define-step.ts";
 import { onRemoveUnused } from "../../framework/settings.ts";
-import { allowReplaceablePaths } from "../container/bind-sources.ts";
 import { engineSettings } from "../container/engine.ts";
 import { driverSettings, recreatedHooks } from "../container/recreated.ts";
+import { allowReplaceablePaths } from "../container/schema.ts";
 
 const volumeSettings = {
   ...engineSettings,

@@ -9,7 +9,7 @@
 
 import { bool, string } from "../../../values/schema/schema.ts";
 import { defineStep } from "../../framework/define-step.ts";
-import { nothingToRead } from "../../framework/nothing-to-read.ts";
+import { nothingToRead } from "../../framework/reading.ts";
 import { definite } from "../../framework/typed-settings.ts";
 
 const assertSettings = {

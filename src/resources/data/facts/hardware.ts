@@ -4,22 +4,8 @@
 
 import type { SomeValues } from "../../framework/typed-settings.ts";
 import type { FactsSettings } from "./schema.ts";
+import { clouds } from "./schema.ts";
 import { isName, nameOrEmpty } from "./syntax.ts";
-
-/** By vendor, product, asset tag and BIOS version, each followed by a `|`: the marks that cloud-init's documentation names. */
-export const clouds: Readonly<Record<string, RegExp>> = {
-  aws: /^Amazon EC2\||\.amazon\|$/,
-  azure: /\|7783-7084-3265-9085-8269-3286-77\|/,
-  gcp: /\|Google Compute Engine\|/,
-  oracle: /\|OracleCloud\.com\|/,
-  alibaba: /^Alibaba Cloud\|/,
-  digitalocean: /^DigitalOcean\|/,
-  hetzner: /^Hetzner\|/,
-  linode: /^(?:Linode|Akamai)\|/,
-  scaleway: /^Scaleway\|/,
-  vultr: /^Vultr\|/,
-  openstack: /\|OpenStack (?:Nova|Compute)\|/,
-};
 
 /** For hosts without systemd-detect-virt(1), in its words. */
 const hypervisors: Readonly<Record<string, RegExp>> = {

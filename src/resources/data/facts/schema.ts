@@ -3,7 +3,21 @@
  */
 import { bool, number, ofType, string, stringList } from "../../../values/schema/schema.ts";
 import { boolType, listOf, mapOf, numberType, objectOf, stringType } from "../../../values/type.ts";
-import { clouds } from "./hardware.ts";
+
+/** By vendor, product, asset tag and BIOS version, each followed by a `|`: the marks that cloud-init's documentation names. */
+export const clouds: Readonly<Record<string, RegExp>> = {
+  aws: /^Amazon EC2\||\.amazon\|$/,
+  azure: /\|7783-7084-3265-9085-8269-3286-77\|/,
+  gcp: /\|Google Compute Engine\|/,
+  oracle: /\|OracleCloud\.com\|/,
+  alibaba: /^Alibaba Cloud\|/,
+  digitalocean: /^DigitalOcean\|/,
+  hetzner: /^Hetzner\|/,
+  linode: /^(?:Linode|Akamai)\|/,
+  scaleway: /^Scaleway\|/,
+  vultr: /^Vultr\|/,
+  openstack: /\|OpenStack (?:Nova|Compute)\|/,
+};
 
 const fact = { computed: true, observed: true } as const;
 

@@ -2,11 +2,13 @@
  * @module Queries and statements through a database's own client on the host. SQL goes to its standard input, never into an
  * argument, and one run of it reads all objects of a kind on a server.
  */
-import { lines, type Script } from "../../../host/shell/script.ts";
+
+import { lines, type Script, script } from "../../../host/shell/script.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import type { Plain } from "../../../values/plain.ts";
 import { notKnownYet } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
+import { checkServerSocket } from "../../framework/paths/owned-inputs.ts";
 import { AnswerError, type FactQuery, type Found } from "../../framework/reading.ts";
 import { type Login, loginNames, type ServerIdentity } from "./settings.ts";
 
@@ -85,3 +87,16 @@ export const execute = (
   statements.length === 0
     ? []
     : [{ do: "script", own: true, purpose, script: client(login, statements.join("\n"), "write") }];
+
+/**
+ * Returns a script that exits if the path of the socket leads through a world-writable directory, unless the entry there exists and
+ * belongs to the effective user or to a system account. Servers that are built from source listen in `/tmp`.
+ *
+ * @param socket an absolute path
+ */
+export const requireServerSocket = (
+  socket: string,
+): Script => script`${checkServerSocket(socket)} 2>/dev/null || {
+  printf '%s\n' ${`the socket ${socket} is missing or an ordinary user controls its path, and any user could have created it. Start the server, or move its socket to a directory that only the server can write to`} >&2
+  exit 1
+}`;

@@ -6,8 +6,8 @@ import { raw, script } from "../../../host/shell/script.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { string } from "../../../values/schema/schema.ts";
 import type { Client } from "./client.ts";
+import { requireServerSocket } from "./client.ts";
 import { badName, loginSettings } from "./settings.ts";
-import { requireServerSocket } from "./socket-check.ts";
 
 export const mysqlLogin = loginSettings({
   host: "Address of the server as seen from the host, or the path of its socket. Default: the local socket.",

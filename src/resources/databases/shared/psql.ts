@@ -6,9 +6,8 @@ import { lines, raw, script } from "../../../host/shell/script.ts";
 import type { Plain } from "../../../values/plain.ts";
 import { asUser } from "../../framework/as-user.ts";
 import { AnswerError } from "../../framework/reading.ts";
-import { type Client, queryFacts } from "./client.ts";
+import { type Client, queryFacts, requireServerSocket } from "./client.ts";
 import { badName, type Login, loginSettings, type ServerIdentity } from "./settings.ts";
-import { requireServerSocket } from "./socket-check.ts";
 
 export const postgresqlLogin = loginSettings({
   host: "Address of the server as seen from the host, or the directory of its socket. Default: the local socket.",

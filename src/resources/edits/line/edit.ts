@@ -2,14 +2,18 @@
  * @module Editing one line of a text file: whether it is as wanted, and the edited file.
  */
 
+import type { MaybeUnknown } from "../../../values/plain.ts";
 import { compile, expand } from "../../framework/regexp.ts";
 import { type Anchors, insertionIndex, missedAnchor } from "../../framework/text/anchors.ts";
 import { insertLine, joinLines, replaceLine, splitLines, type TextLine } from "../../framework/text/lines.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
-import type { LineSettings } from "./schema.ts";
 
 /** The settings that determine the edit. A plan also looks for a line whose settings are partly unknown. */
-export type Line = Pick<Planned<LineSettings>, "line" | "regexp" | "state" | "backrefs"> & Anchors;
+export type Line = Anchors & {
+  readonly line: MaybeUnknown<string | null>;
+  readonly regexp: MaybeUnknown<string | null>;
+  readonly state: MaybeUnknown<"present" | "absent">;
+  readonly backrefs: MaybeUnknown<boolean | null>;
+};
 
 /** What is there of a wanted line. */
 export type LineFound =

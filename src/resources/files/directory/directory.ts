@@ -37,7 +37,7 @@ import { refuseSquatted } from "../../framework/paths/squatted.ts";
 import { type PathSubject, pathSubject } from "../../framework/paths/subject.ts";
 import { refuseUnreadablePath } from "../../framework/paths/whole-file.ts";
 import type { FactQuery } from "../../framework/reading.ts";
-import { sharing } from "../../framework/split-query.ts";
+import { sharing } from "../../framework/reading.ts";
 import type {
   ApplyRequest,
   DeleteRequest,

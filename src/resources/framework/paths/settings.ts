@@ -5,13 +5,13 @@
 import { keepingCapabilities } from "../../../host/shell/capabilities.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { isAmbiguousMode, isOctalMode, setIdBits } from "../../../values/file-mode.ts";
-import type { MaybeUnknown, PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain.ts";
 import { type Occupies, type Show, string } from "../../../values/schema/schema.ts";
 import type { Identifier, NamedNeed } from "../kind.ts";
 import type { ScriptOperation } from "../operation.ts";
-import type { Ignored } from "../typed-settings.ts";
 import { canonicalPath } from "./checks.ts";
 import type { PathFacts } from "./path-facts.ts";
+import type { OptionalSetting } from "./subject.ts";
 
 export const absolutePath = (occupies: Occupies) =>
   string({
@@ -124,9 +124,6 @@ export function parseMode(text: string): number {
 }
 
 export const formatMode = (mode: number): string => mode.toString(8).padStart(4, "0");
-
-/** A setting in any phase. It is undefined if the kind does not have it. */
-export type OptionalSetting<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
 
 /** The settings `mode`, `owner` and `group`. Only those that are strings are managed. */
 export type MetadataSettings = {

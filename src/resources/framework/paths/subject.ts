@@ -2,8 +2,11 @@
  * @module What is asked about an object at a path.
  */
 
-import type { PlainObject } from "../../../values/plain.ts";
-import type { OptionalSetting } from "./settings.ts";
+import type { MaybeUnknown, PlainObject } from "../../../values/plain.ts";
+import type { Ignored } from "../typed-settings.ts";
+
+/** A setting in any phase. It is undefined if the kind does not have it. */
+export type OptionalSetting<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
 
 /** A path, and whether a symbolic link there counts for what it leads to. */
 export type PathSubject = readonly [path: string, follow: boolean];

@@ -12,7 +12,7 @@ import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
 import type { PlanContext } from "../kind.ts";
 import { type Operation, type Refusal, reportKept } from "../operation.ts";
 import type { FactQuery, Found } from "../reading.ts";
-import { sharing } from "../split-query.ts";
+import { sharing } from "../reading.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definite } from "../typed-settings.ts";
 import { inTheWay } from "./in-the-way.ts";

@@ -8,7 +8,7 @@ import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { bool, string } from "../../../values/schema/schema.ts";
 import type { PathFacts } from "./path-facts.ts";
-import type { OptionalSetting } from "./settings.ts";
+import type { OptionalSetting } from "./subject.ts";
 
 export const validate = string({
   optional: true,

@@ -17,9 +17,16 @@ import { sweepBeside } from "../../../host/shell/temporary-files.ts";
 import type { Plain } from "../../../values/plain.ts";
 import { askContents, mostOfContents, parseContents } from "../paths/file-contents.ts";
 import { type PathSubject, pathOf } from "../paths/subject.ts";
-import { type FactQuery, type Found, foundAs, type Query, type SplitQuery } from "../reading.ts";
+import {
+  type FactQuery,
+  type Found,
+  foundAs,
+  lookup,
+  type Query,
+  type SplitQuery,
+  sharing,
+} from "../reading.ts";
 import { askSections, takeRecords } from "../sections.ts";
-import { lookup, sharing } from "../split-query.ts";
 import { asTextFile, type TextFile } from "./text-file.ts";
 
 /**

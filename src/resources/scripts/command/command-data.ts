@@ -3,7 +3,7 @@
  */
 
 import { defineDataSource } from "../../framework/data-source.ts";
-import { nothingToRead } from "../../framework/nothing-to-read.ts";
+import { nothingToRead } from "../../framework/reading.ts";
 import { checkCommand } from "./check.ts";
 import { configuredCommand, resultOf, runCommand } from "./operation.ts";
 import { commandStepSettings } from "./schema.ts";

@@ -3,8 +3,9 @@
  */
 import type { Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
 import type { Inventory, PackageState } from "./manager.ts";
-import { fitsVersion, isRemoval, namesOf } from "./names.ts";
+import { isRemoval, namesOf } from "./names.ts";
 import type { InstallState, PackageSettings } from "./schema.ts";
+import { fitsVersion } from "./schema.ts";
 
 /** Returns whether a package is in the desired state, regardless of its version. */
 export function isInState(state: Planned<PackageSettings>["state"], one: PackageState): boolean {

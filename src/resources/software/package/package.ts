@@ -21,11 +21,11 @@ import type {
 import { definite, type Planned } from "../../framework/typed-settings.ts";
 import { checkSideEffects, listSideEffects, removable } from "./besides.ts";
 import { missingPackages, type PackageFacts, packageFacts } from "./facts.ts";
-import { fitsVersion, isRemoval, namesOf, namingSetting } from "./names.ts";
+import { isRemoval, namesOf, namingSetting } from "./names.ts";
 import { heldByOthers, heldText, neededChange, simulationOf } from "./needed-change.ts";
 import { observePackages, toInstall } from "./observe.ts";
 import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operate.ts";
-import { type PackageSettings, packageSettings } from "./schema.ts";
+import { fitsVersion, type PackageSettings, packageSettings } from "./schema.ts";
 import { packageBatch } from "./series.ts";
 
 export const packageKind = defineStep({

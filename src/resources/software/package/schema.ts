@@ -12,7 +12,25 @@ import {
 } from "../../../values/schema/schema.ts";
 import { onRemoveUnused } from "../../framework/settings.ts";
 import { sameSet } from "../../framework/string-sets.ts";
-import { badName, fitsVersion } from "./names.ts";
+
+/**
+ * Letters, digits and what Debian, RPM, Alpine and Arch have beside them, with an architecture after a colon. A tool
+ * would take a `-` at the end for "remove", and an asterisk for a pattern.
+ */
+export function badName(name: string, show: Show): string | undefined {
+  if (/[=<>]/.test(name))
+    return `is a name alone${show(`, and "${name}" has more`)}: write a version as version`;
+  if (name.endsWith("-")) return `must not end with "-", which tells apt to remove${show(`: "${name}"`)}`;
+  // dnf, yum, zypper and apk would install a file of that name from the working directory.
+  if (/\.(rpm|apk)$/.test(name)) return `must be the name of a package, not of a file${show(`: "${name}"`)}`;
+  return /^[A-Za-z0-9][A-Za-z0-9+._-]*(:[a-z0-9-]+)?$/.test(name)
+    ? undefined
+    : `must be the exact name of a package${show(`, not "${name}"`)}`;
+}
+
+/** Whether a version is the wanted one; an asterisk at the end of that stands for anything. */
+export const fitsVersion = (wanted: string, version: string): boolean =>
+  wanted.endsWith("*") ? version.startsWith(wanted.slice(0, -1)) : wanted === version;
 
 const notNegative = (value: number): string | undefined =>
   value >= 0 && Number.isInteger(value) ? undefined : "must be a whole number of seconds, not negative";
