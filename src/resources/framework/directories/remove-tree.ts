@@ -4,10 +4,13 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { goToHolder } from "./enter.ts";
-import { mounts } from "./mounts.ts";
+import mountsLibrary from "./mounts.sh";
 import notMovedLibrary from "./not-moved.sh";
 import { toEach } from "./one-by-one.ts";
 import refuseMovable from "./refuse-movable.sh";
+
+/** Defines `c3x_print_mounts DIR`, which prints the mount points at or below a directory. */
+export const mounts: Script = raw(mountsLibrary);
 
 /** Defines `c3x_not_moved`, which fails if another user may have moved the working directory to its path. It must follow `walk`. */
 export const notMovedHere: Script = raw(notMovedLibrary);

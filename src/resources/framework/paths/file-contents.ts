@@ -5,10 +5,9 @@
 import { createHash } from "node:crypto";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
 import { AnswerError, type Found } from "../reading.ts";
-import { slices } from "./at-once.ts";
 import contentsLibrary from "./file-contents.sh";
 import { askPaths, type DanglingLink, type PathAnswers, type PathFacts, takePaths } from "./path-facts.ts";
-import { subjectWord } from "./path-survey.ts";
+import { slices, subjectWord } from "./path-survey.ts";
 import type { PathSubject } from "./subject.ts";
 
 export type ContentFacts = (PathFacts & { readonly content?: Buffer }) | DanglingLink;

@@ -14,9 +14,8 @@ import { walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
 import { plainPath } from "../../../values/host-path.ts";
 import { AnswerError, type Found, foundAs, type Query, type RealNames } from "../reading.ts";
-import { pathsAtOnce } from "./at-once.ts";
 import pathFactsLibrary from "./path-facts.sh";
-import { lookAtOne, subjectWord, survey } from "./path-survey.ts";
+import { lookAtOne, pathsAtOnce, subjectWord, survey } from "./path-survey.ts";
 import { type PathSubject, pathOf } from "./subject.ts";
 
 export interface PathFacts {

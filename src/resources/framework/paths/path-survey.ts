@@ -9,7 +9,6 @@ import { sentOnce } from "../../../host/shell/repeated-passages.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { squattedTest } from "../../../host/shell/walk/squatted-test.ts";
 import { plainPath } from "../../../values/host-path.ts";
-import { slices } from "./at-once.ts";
 import inspectPathLibrary from "./inspect-path.sh";
 import surveyLibrary from "./path-survey.sh";
 import type { PathSubject } from "./subject.ts";
@@ -36,3 +35,12 @@ function directoriesAbove(paths: readonly string[]): readonly string[] {
 
 /** Defines `c3x_inspect_path PATH`, whose output `inspect-path.sh` describes. It must follow `walk` and `held`. */
 export const lookAtOne: Script = sentOnce(lines([squattedTest, raw(inspectPathLibrary)]));
+
+/** The number of paths that one process gets. It keeps the arguments far below the kernel's limit. */
+export const pathsAtOnce = 100;
+
+/** Splits paths into lists of at most {@link pathsAtOnce}, and keeps their order. */
+export const slices = <T>(paths: readonly T[]): readonly (readonly T[])[] =>
+  Array.from({ length: Math.ceil(paths.length / pathsAtOnce) }, (_, i) =>
+    paths.slice(i * pathsAtOnce, (i + 1) * pathsAtOnce),
+  );

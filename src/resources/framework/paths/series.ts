@@ -2,29 +2,29 @@
  * @module Which steps of a series change what a later one has found at its path.
  */
 
-import type { PlainObject } from "../../../values/plain.ts";
 import type { Found } from "../reading.ts";
-import { type DecidedStep, type InSeries, type ReadStep, resolvedKey } from "../series.ts";
+import { type DecidedStep, type ReadStep, resolvedKey } from "../series.ts";
+import type { OptionalSetting } from "./subject.ts";
 
-/** Without steps that run a command of the user's, or reach files under other names than their own. */
-export const filesFamily = ({
-  validate,
-  unsafe_write,
-  recurse,
-  purge,
-  kind,
-}: PlainObject): string | undefined =>
-  validate || unsafe_write || recurse || purge || kind === "hard" ? undefined : "files";
+/** The settings that exclude a step from a batch. A kind need not have any of them. */
+interface BatchSettings {
+  /** It has no effect. TypeScript rejects the settings of a kind that shares no member with this type. */
+  readonly on_remove?: unknown;
+  readonly validate?: OptionalSetting<string>;
+  readonly unsafe_write?: OptionalSetting<boolean>;
+  readonly recurse?: OptionalSetting<boolean>;
+  readonly purge?: OptionalSetting<boolean>;
+  readonly kind?: OptionalSetting<string>;
+}
 
-/** For kinds that own all that is at a path. */
-export const pathInSeries = <F>(): InSeries<F> => ({
-  family: filesFamily,
-  predict: (step, earlier) => (earlier.some((one) => affects(one, step)) ? undefined : step.found),
-});
+/** Returns the batch of a step, or undefined if it runs a user's command or may change files under other names than its own. */
+function selectBatch({ validate, unsafe_write, recurse, purge, kind }: BatchSettings): string | undefined {
+  return validate || unsafe_write || recurse || purge || kind === "hard" ? undefined : "files";
+}
 
 /** The hooks `execution.batch` of kinds that manage the whole object at a path. */
 export const pathBatch = {
-  group: ({ config }: { readonly config: Parameters<typeof filesFamily>[0] }) => filesFamily(config),
+  group: ({ config }: { readonly config: BatchSettings }) => selectBatch(config),
   predict: <F>({
     step,
     earlier,

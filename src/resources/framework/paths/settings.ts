@@ -5,10 +5,10 @@
 import { keepingCapabilities } from "../../../host/shell/capabilities.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { isAmbiguousMode, isOctalMode, setIdBits } from "../../../values/file-mode.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { type Occupies, type Show, string } from "../../../values/schema/schema.ts";
-import type { Identifier, NamedNeed } from "../kind.ts";
+import type { NamedNeed } from "../kind.ts";
 import type { ScriptOperation } from "../operation.ts";
+import { definite } from "../typed-settings.ts";
 import { canonicalPath } from "./checks.ts";
 import type { PathFacts } from "./path-facts.ts";
 import type { OptionalSetting } from "./subject.ts";
@@ -43,8 +43,6 @@ export const pathLock = ({ settings }: PathRequest): string => settings.path;
 export const pathId = {
   from: ["path"],
   format: pathLock,
-  /** For kinds that do not use `defineStep` yet. */
-  of: (object: PlainObject) => String(object.path),
 } as const;
 
 /** The hooks `import` of kinds whose import id is the path. */
@@ -61,15 +59,6 @@ export const realPathId = {
   ...pathId,
   alias: ({ facts }: { readonly facts: ResolvedDirectory }) => facts.realPath,
 };
-
-/** The untyped form of {@link realPathId}, for kinds that do not use `defineStep` yet. */
-export const resolvedPathId: Identifier = {
-  ...pathId,
-  alias: (facts) => (facts as ResolvedDirectory).realPath,
-};
-
-/** The untyped form of {@link pathImport}, for kinds that do not use `defineStep` yet. */
-export const importPath = (identity: string): PlainObject => ({ path: identity });
 
 /** Returns the validation message for a mode that may be a converted number, or undefined for any other string. */
 export function ambiguousModeProblem(mode: string, show: Show): string | undefined {
@@ -135,7 +124,7 @@ export type MetadataSettings = {
 /** Mode, owner and group as the host has them, in the prior object's spelling where that means the same. */
 export function observeMetadata(
   facts: PathFacts,
-  prior: MetadataSettings | PlainObject,
+  prior: MetadataSettings,
 ): { readonly mode: string; readonly owner: string; readonly group: string } {
   const mode = prior.mode;
   return {
@@ -148,7 +137,7 @@ export function observeMetadata(
 /** The other name of an object's owner and group: the number of a name, the name of a number. */
 export function exactPrincipals(
   facts: PathFacts,
-  observed: MetadataSettings | PlainObject,
+  observed: MetadataSettings,
 ): { readonly owner: string | null; readonly group: string | null } {
   const other = (shown: unknown, name: string, id: number) => {
     if (id === 0 || name === "UNKNOWN") return null;
@@ -166,9 +155,9 @@ function principal(prior: unknown, name: string, id: number): string {
 }
 
 /** The user and the group that an object is to belong to. Number 0 is the same everywhere. */
-export function namedOwners(object: MetadataSettings | PlainObject): readonly NamedNeed[] {
+export function namedOwners(settings: MetadataSettings): readonly NamedNeed[] {
   const need = (what: "user" | "group", attribute: "owner" | "group"): readonly NamedNeed[] => {
-    const name = setting(object as PlainObject, attribute);
+    const name = definite(settings[attribute]);
     return name === undefined || /^0+$/.test(name) ? [] : [{ what, name, attribute }];
   };
   return [...need("user", "owner"), ...need("group", "group")];
@@ -177,12 +166,6 @@ export function namedOwners(object: MetadataSettings | PlainObject): readonly Na
 /** A name is looked for first; digits are a number otherwise (POSIX `chown`). */
 export const isPrincipal = (wanted: string, name: string, id: number): boolean =>
   wanted === name || (/^\d+$/.test(wanted) && Number(wanted) === id);
-
-/** A wanted setting as text; undefined where it is left to the host. */
-export const setting = (want: PlainObject, name: string): string | undefined => {
-  const value = want[name];
-  return typeof value === "string" ? value : undefined;
-};
 
 /** Sets what differs of mode, owner and group of an object. */
 export interface MetadataChange {
@@ -212,12 +195,12 @@ export function classifyOperation(
  * capabilities from a file, which are put back where nothing else is asked for.
  */
 export function metadataChange(
-  want: MetadataSettings | PlainObject,
+  settings: MetadataSettings,
   facts: Omit<PathFacts, "size" | "names">,
 ): MetadataChange | undefined {
-  const mode = setting(want as PlainObject, "mode");
-  const user = setting(want as PlainObject, "owner");
-  const team = setting(want as PlainObject, "group");
+  const mode = definite(settings.mode);
+  const user = definite(settings.owner);
+  const team = definite(settings.group);
   const newOwner = user !== undefined && !isPrincipal(user, facts.owner, facts.uid) ? user : undefined;
   const newGroup = team !== undefined && !isPrincipal(team, facts.group, facts.gid) ? team : undefined;
   const newMode = mode !== undefined && parseMode(mode) !== facts.mode ? mode : undefined;
@@ -243,10 +226,10 @@ export function metadataChange(
 /** Sets what differs of mode, owner and group on an object that is there. */
 export function adjustMetadata(
   path: string,
-  want: MetadataSettings | PlainObject,
+  settings: MetadataSettings,
   facts: PathFacts,
 ): readonly ScriptOperation[] {
-  const change = metadataChange(want, facts);
+  const change = metadataChange(settings, facts);
   if (change === undefined) return [];
   return [{ do: "script", script: change.at(path), purpose: `set owner and mode of ${path}`, own: false }];
 }

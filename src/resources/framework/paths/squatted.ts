@@ -6,7 +6,6 @@
 
 import { type Script, script } from "../../../host/shell/script.ts";
 import { squattedReason, squattedTest } from "../../../host/shell/walk/squatted-test.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import type { Refusal } from "../operation.ts";
 import type { Sections } from "../sections.ts";
 import type { PathFacts } from "./path-facts.ts";
@@ -72,7 +71,7 @@ export function refuseSquatted(
 export function refuseSquattedFile(
   path: string,
   facts: Squatter | undefined,
-  { owner }: MetadataSettings | PlainObject,
+  { owner }: MetadataSettings,
 ): Refusal | undefined {
   if (owner === null) return refuseSquatted(path, facts, undefined);
   return typeof owner === "string" && facts?.parentSquatter ? refuseSquatted(path, facts, owner) : undefined;

@@ -6,12 +6,12 @@ import { createHash } from "node:crypto";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { lines } from "../../../host/shell/script.ts";
 import { sweepBeside } from "../../../host/shell/temporary-files.ts";
-import type { MaybeUnknown, PlainObject } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
 import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
 import type { PlanContext } from "../kind.ts";
 import { type Operation, type Refusal, reportKept } from "../operation.ts";
-import type { FactQuery, Found } from "../reading.ts";
+import type { FactQuery } from "../reading.ts";
 import { sharing } from "../reading.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definite } from "../typed-settings.ts";
@@ -43,10 +43,6 @@ export function hasDesiredHash(
   return sha256 === (secret === undefined ? settings.sha256 : hashOf(Buffer.from(secret, "utf8")));
 }
 
-/** The untyped form of the hash in {@link hasDesiredHash}. */
-export const hashWanted = ({ sha256, secret_content: secret }: PlainObject) =>
-  typeof secret === "string" ? hashOf(Buffer.from(secret, "utf8")) : (sha256 ?? null);
-
 /** Lower-case hexadecimal SHA-256. */
 export const hashOf = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
@@ -59,7 +55,7 @@ export interface FetchedContent {
 /** Metadata and hash, and the bytes where they were looked at. */
 export type FileFacts = (PathFacts & FetchedContent) | DanglingLink;
 
-export const fileFacts: FactQuery<FileFacts, PathSubject, PathSettings | PlainObject> = {
+export const fileFacts: FactQuery<FileFacts, PathSubject, PathSettings> = {
   subject: pathSubject,
   split: sharing(pathsQuery),
   ask: (subjects, acts) =>
@@ -68,17 +64,13 @@ export const fileFacts: FactQuery<FileFacts, PathSubject, PathSettings | PlainOb
 };
 
 /** Whether the wanted file is there. Without `follow`, a link to one is another thing. */
-export const isFile = (facts: FileFacts, object: PathSettings | PlainObject): boolean =>
-  facts.kind === "file" && !(facts.link && !follows(object));
+export const isFile = (facts: FileFacts, settings: PathSettings): boolean =>
+  facts.kind === "file" && !(facts.link && !follows(settings));
 
 /** Describes the object at the path if it is not a regular file. A symbolic link is no obstacle without `follow`: it is replaced. */
-export function describeNonFile(
-  path: string,
-  want: PathSettings | PlainObject,
-  facts: FileFacts,
-): string | undefined {
+export function describeNonFile(path: string, settings: PathSettings, facts: FileFacts): string | undefined {
   if (facts.kind === "file" || facts.kind === "dangling") return undefined;
-  if (facts.link && !follows(want)) return undefined;
+  if (facts.link && !follows(settings)) return undefined;
   return `${path} is ${facts.kind === "directory" ? "a directory" : "no regular file"}`;
 }
 
@@ -162,18 +154,4 @@ export function deleteWholeFile({
   return [
     { do: "script", script: isWritten ? remove : reportKept, purpose: `remove ${prior.path}`, own: false },
   ];
-}
-
-/** The untyped form of {@link checkWholeFile}, for kinds that do not use `defineStep` yet. */
-export const checkFilePlan = (object: PlainObject, found: Found<FileFacts>, context?: PlanContext) =>
-  found.state === "present"
-    ? checkWholeFile({ planned: object as WholeFileSettings, facts: found.facts, context })
-    : [];
-
-/** The untyped form of {@link deleteWholeFile}, for kinds that do not use `defineStep` yet. */
-export function removeFile(prior: PlainObject, found: Found<FileFacts>): readonly Operation[] {
-  if (found.state === "unreadable") return [refuseRemoval(`${String(prior.path)} ${found.why}`)];
-  return found.state === "absent"
-    ? []
-    : deleteWholeFile({ prior: prior as WholeFileSettings, facts: found.facts });
 }

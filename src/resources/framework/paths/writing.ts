@@ -5,7 +5,6 @@
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
 import { bool, string } from "../../../values/schema/schema.ts";
 import type { PathFacts } from "./path-facts.ts";
 import type { OptionalSetting } from "./subject.ts";
@@ -48,13 +47,13 @@ export const unsafeWrite = bool({
 type InPlaceSettings = { readonly path: string; readonly unsafe_write?: OptionalSetting<boolean> };
 
 /** What a plan says of a file with other hard links: a new file replaces one name only. */
-export function otherNames(object: InPlaceSettings | PlainObject, names: number): readonly Diagnostic[] {
-  if (names < 2 || object.unsafe_write === true) return [];
+export function otherNames(settings: InPlaceSettings, names: number): readonly Diagnostic[] {
+  if (names < 2 || settings.unsafe_write === true) return [];
   return [
     warningDiagnostic(
       "file-has-hard-links",
       "File has other names",
-      `On the host, ${String(object.path)} is one of ${names} hard links to the same file. It is replaced by a new file, and the other names keep the old content. Set unsafe_write = true to write into the file itself.`,
+      `On the host, ${settings.path} is one of ${names} hard links to the same file. It is replaced by a new file, and the other names keep the old content. Set unsafe_write = true to write into the file itself.`,
       { attribute: at("path") },
     ),
   ];
@@ -62,15 +61,15 @@ export function otherNames(object: InPlaceSettings | PlainObject, names: number)
 
 /** What is written over is not replaced at once: where others can change names, that can be turned against another file. */
 export function noWritingInPlace(
-  object: InPlaceSettings | PlainObject,
+  settings: InPlaceSettings,
   { shared }: Pick<PathFacts, "shared">,
 ): readonly Diagnostic[] {
-  if (shared !== true || object.unsafe_write !== true) return [];
+  if (shared !== true || settings.unsafe_write !== true) return [];
   return [
     errorDiagnostic(
       "unsafe-file-overwrite",
       "File cannot be written over safely",
-      `On the host, others than root and the acting user can change the directory of ${String(object.path)}, or one above it, and could turn the name to another file meanwhile. Leave out unsafe_write: the file is then replaced.`,
+      `On the host, others than root and the acting user can change the directory of ${settings.path}, or one above it, and could turn the name to another file meanwhile. Leave out unsafe_write: the file is then replaced.`,
       { attribute: at("unsafe_write") },
     ),
   ];

@@ -4,7 +4,7 @@
 import { posix } from "node:path";
 import { lines, type Script, script } from "../../../../host/shell/script.ts";
 import { walk } from "../../../../host/shell/walk/go.ts";
-import { mounts } from "../../../framework/directories/mounts.ts";
+import { mounts } from "../../../framework/directories/remove-tree.ts";
 import { requireTrustedLocation } from "../../../framework/paths/trusted.ts";
 import type { AccountTools, UserFields } from "./tools.ts";
 
