@@ -1,7 +1,3 @@
-/**
- * @module All kinds. A new one is a folder next to this file and a line here; those of plug-ins are added at the start.
- */
-import type { Plain } from "../values/plain.ts";
 import { absentKind } from "./files/absent/absent.ts";
 import { commandKind } from "./scripts/command/command.ts";
 import { commandActionKind } from "./scripts/command_action/command-action.ts";
@@ -21,7 +17,7 @@ import { containerVolumeKind } from "./containers/container_volume/container-vol
 import { directoryKind } from "./files/directory/directory.ts";
 import { factsKind } from "./data/facts/facts.ts";
 import { fileKind } from "./files/file/file.ts";
-import type { Kind, KindReference, StepKind } from "./framework/kind.ts";
+import type { Kind, KindReference } from "./framework/kind.ts";
 import { blockKind } from "./edits/block/block.ts";
 import { replaceKind } from "./edits/replace/replace.ts";
 import { iniKind } from "./edits/ini/ini.ts";
@@ -81,10 +77,6 @@ import { templateStep } from "./files/template/template.ts";
 import { factsData } from "./data/sources/facts.ts";
 import { fileData } from "./data/sources/file.ts";
 
-/** What a kind's facts say is known to the kind alone: others pass it from one of its functions to the next. */
-const opaque = <F, S extends Plain>(kind: StepKind<F, S>): Kind =>
-  kind as unknown as StepKind<unknown, Plain>;
-
 /** An `id` reveals the settings that it is made of, so it is as sensitive as they are. */
 function withShownId<K extends Kind>(kind: K): K {
   const { schema } = kind;
@@ -98,87 +90,87 @@ function withShownId<K extends Kind>(kind: K): K {
 const registered = new Map<string, Kind>(
   [
     // Files
-    opaque(fileKind),
-    opaque(directoryKind),
-    opaque(linkKind),
-    opaque(treeKind),
-    opaque(fragmentsKind),
-    opaque(permissionsKind),
-    opaque(absentKind),
+    fileKind,
+    directoryKind,
+    linkKind,
+    treeKind,
+    fragmentsKind,
+    permissionsKind,
+    absentKind,
     // Parts of files
-    opaque(lineKind),
-    opaque(blockKind),
-    opaque(replaceKind),
-    opaque(iniKind),
-    opaque(jsonValueKind),
-    opaque(yamlValueKind),
-    opaque(tomlValueKind),
-    opaque(hostsEntryKind),
-    opaque(limitsKind),
+    lineKind,
+    blockKind,
+    replaceKind,
+    iniKind,
+    jsonValueKind,
+    yamlValueKind,
+    tomlValueKind,
+    hostsEntryKind,
+    limitsKind,
     // Software
-    opaque(packageKind),
-    opaque(repositoryKind),
-    opaque(debconfKind),
-    opaque(alternativesKind),
-    opaque(divertKind),
-    opaque(flatpakKind),
-    opaque(snapKind),
-    opaque(pythonEnvironmentKind),
-    opaque(downloadKind),
-    opaque(archiveKind),
-    opaque(gitKind),
+    packageKind,
+    repositoryKind,
+    debconfKind,
+    alternativesKind,
+    divertKind,
+    flatpakKind,
+    snapKind,
+    pythonEnvironmentKind,
+    downloadKind,
+    archiveKind,
+    gitKind,
     // Services and schedules
-    opaque(serviceKind),
-    opaque(systemdUnitKind),
-    opaque(timerKind),
-    opaque(cronKind),
+    serviceKind,
+    systemdUnitKind,
+    timerKind,
+    cronKind,
     // System
-    opaque(sysctlKind),
-    opaque(kernelModuleKind),
-    opaque(hostnameKind),
-    opaque(timezoneKind),
-    opaque(localeKind),
-    opaque(selinuxKind),
-    opaque(apparmorProfileKind),
+    sysctlKind,
+    kernelModuleKind,
+    hostnameKind,
+    timezoneKind,
+    localeKind,
+    selinuxKind,
+    apparmorProfileKind,
     // Storage
-    opaque(mountKind),
-    opaque(swapKind),
-    opaque(filesystemKind),
-    opaque(lvmKind),
+    mountKind,
+    swapKind,
+    filesystemKind,
+    lvmKind,
     // Accounts and access
-    opaque(userKind),
-    opaque(groupKind),
-    opaque(authorizedKeyKind),
-    opaque(sudoersKind),
-    opaque(sshdKind),
-    opaque(sshConfigOptionKind),
-    opaque(knownHostKind),
-    opaque(firewallRuleKind),
-    opaque(aclKind),
-    opaque(capabilitiesKind),
-    opaque(certificateKind),
+    userKind,
+    groupKind,
+    authorizedKeyKind,
+    sudoersKind,
+    sshdKind,
+    sshConfigOptionKind,
+    knownHostKind,
+    firewallRuleKind,
+    aclKind,
+    capabilitiesKind,
+    certificateKind,
     // Databases
-    opaque(postgresqlDatabaseKind),
-    opaque(postgresqlRoleKind),
-    opaque(postgresqlGrantKind),
-    opaque(mysqlDatabaseKind),
-    opaque(mysqlUserKind),
-    opaque(mysqlGrantKind),
+    postgresqlDatabaseKind,
+    postgresqlRoleKind,
+    postgresqlGrantKind,
+    mysqlDatabaseKind,
+    mysqlUserKind,
+    mysqlGrantKind,
     // Containers
-    opaque(containerKind),
-    opaque(containerNetworkKind),
-    opaque(containerVolumeKind),
+    containerKind,
+    containerNetworkKind,
+    containerVolumeKind,
     // Scripts and APIs
-    opaque(commandKind),
-    opaque(customKind),
-    opaque(customFactsKind),
-    opaque(httpRequestKind),
+    commandKind,
+    customKind,
+    customFactsKind,
+    httpRequestKind,
     // Control of a run
-    opaque(assertKind),
-    opaque(waitForKind),
-    opaque(rebootKind),
+    assertKind,
+    waitForKind,
+    rebootKind,
     // Behind `host.facts`
-    opaque(factsKind),
+    factsKind,
     // Handlers
     serviceActionKind,
     commandActionKind,

@@ -2,10 +2,11 @@
  * @module The parts that `defineStep`, `defineAction` and `defineDataSource` share: the requests that their hooks receive, and
  * the members that every kind has.
  */
+
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import type { Kind } from "./kind.ts";
-import type { Identifier } from "./name-id.ts";
+import { Unknown } from "../../values/value.ts";
+import type { Identifier, Kind } from "./kind.ts";
 import type { ShownInPlan } from "./shown.ts";
 import type {
   CommonDefinition,
@@ -53,6 +54,7 @@ export class RequestBuilder<S extends SettingDeclarations> {
     return {
       planned: this.settings.typed(object),
       known: this.settings.known(object),
+      mayBeSkipped: object.when instanceof Unknown,
       isSet: this.isSet(object),
     };
   }

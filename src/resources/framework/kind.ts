@@ -1,8 +1,8 @@
 /**
- * @module The interface of a resource kind. A kind is pure: it declares settings, asks about its objects in one script,
- * reads the answer, and gives the operations to carry out as plain data. `src/core` does the rest for all kinds.
+ * @module The untyped interface through which the core calls a kind. Kinds do not implement it directly: `defineStep` and
+ * `defineAction` build it from a typed definition, and `src/plugins` builds it for a plug-in program.
  *
- * An object of a kind is a `PlainObject`: it has every attribute of the schema, null if unset.
+ * Each object has every attribute of the schema. An unset attribute is null, and no defaults are applied.
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -13,14 +13,38 @@ import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { Members } from "../../values/schema/members.ts";
 import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
-import type { Identifier } from "./name-id.ts";
 import type { CommandAnswer, Operation } from "./operation.ts";
 import type { DataLoss, PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
 import type { FactQuery, FollowUpQuery, Found } from "./reading.ts";
 import type { InSeries } from "./series.ts";
 import type { ShownInPlan } from "./shown.ts";
 
-export type { Identifier, PlanContext, PlannedRemovals, RunLogin, SideEffects };
+/** How an instance identifies its object: the computed `id`, and the name in messages. */
+export interface Identifier {
+  /** The attributes that the id is made of: it is known as soon as they are. */
+  readonly from: readonly string[];
+  readonly of: (object: PlainObject) => string;
+  /**
+   * Returns an id that is equal for all spellings of one object on a host, and different for all other objects.
+   *
+   * @param facts the kind's facts about the object
+   */
+  readonly canonical?: (object: PlainObject, facts: unknown) => string;
+  /**
+   * Returns the id that the same object has when it is declared with other settings. An equal one prevents a deletion, but is not
+   * reported as a conflict. Undefined if there is none, or it is unknown.
+   */
+  readonly equivalent?: (object: PlainObject) => string | undefined;
+  /**
+   * Like {@link canonical}, for a name that copies of the object have too, such as the UUID of a file system. An equal alias
+   * prevents a deletion, but is not reported as a conflict. Undefined if the object has none.
+   */
+  readonly alias?: (facts: unknown, object: PlainObject) => string | undefined;
+  /** Approximates {@link canonical} for an object that was not read. An equal result prevents the deletion of data. */
+  readonly presumed?: (object: PlainObject) => string;
+}
+
+export type { PlanContext, PlannedRemovals, RunLogin, SideEffects };
 
 /** A file on the controller that a setting names. */
 export type LocalFile =

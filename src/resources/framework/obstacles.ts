@@ -6,9 +6,7 @@ import { didYouMean } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { isUnsafePath } from "../../host/shell/failure-reasons.ts";
 import { at } from "../../values/path.ts";
-import type { PlainObject } from "../../values/plain.ts";
-import type { PlanContext, StepKind } from "./kind.ts";
-import type { Operation, Refusal } from "./operation.ts";
+import type { Refusal } from "./operation.ts";
 import type { Found } from "./reading.ts";
 
 /** What is found of an object whose settings do not yet say where to look. No plan reports it. */
@@ -133,51 +131,3 @@ export const unknownNames = (
       ),
       withoutValues: `${setting}: there is no such ${what}.`,
     }));
-
-type Changing = Parameters<StepKind<unknown>["operate"]>[3];
-
-/** A kind whose facts describe the surroundings of an object as well, and so are present without it. */
-interface Guarded<F> {
-  /** For messages: `role`. */
-  readonly noun: string;
-  /** The object may hold `Unknown`s. */
-  readonly obstacles?: (want: PlainObject, facts: F, prior?: PlainObject) => readonly Diagnostic[];
-  /** What a plan reports besides, where there is no obstacle. */
-  readonly planCheck?: (want: PlainObject, facts: F, around?: PlanContext) => readonly Diagnostic[];
-  /** Called only where there is no obstacle. */
-  readonly operate: (
-    want: PlainObject,
-    facts: F,
-    prior?: PlainObject,
-    changing?: Changing,
-  ) => readonly Operation[];
-  readonly remove: (prior: PlainObject, facts: F, holderMade: boolean) => readonly Operation[];
-}
-
-/** The parts of a kind that must not go on when the host cannot be read, or something is in the way. */
-export function guarded<F>(
-  kind: Guarded<F>,
-): Required<Pick<StepKind<F>, "planCheck" | "operate" | "remove">> {
-  const unread = (found: Found<F>): Diagnostic => {
-    const { code, summary, detail } = cannotRead(`The ${kind.noun}`, found);
-    return errorDiagnostic(code, summary, detail);
-  };
-  const obstacles = (want: PlainObject, found: Found<F>, prior?: PlainObject) =>
-    found.state === "present" ? (kind.obstacles?.(want, found.facts, prior) ?? []) : [unread(found)];
-  return {
-    planCheck(want, found, around) {
-      const problems = found === notKnownYet ? [] : obstacles(want, found, around?.prior);
-      const more =
-        found.state === "present" && problems.length === 0 && kind.planCheck?.(want, found.facts, around);
-      return more || problems;
-    },
-    operate(want, found, prior, changing) {
-      const refusals = obstacles(want, found, prior).map(asRefusal);
-      return found.state !== "present" || refusals.length > 0
-        ? refusals
-        : kind.operate(want, found.facts, prior, changing);
-    },
-    remove: (prior, found, holderMade = false) =>
-      found.state === "present" ? kind.remove(prior, found.facts, holderMade) : [asRefusal(unread(found))],
-  };
-}

@@ -164,3 +164,20 @@ export type Question =
       readonly timeout?: number;
       readonly written?: string;
     };
+
+type Extras = Pick<ScriptOperation, "advice" | "warns" | "work">;
+
+/** A script that ends at once. */
+export const quickScript = (purpose: string, script: Script, extras: Extras = {}): ScriptOperation => ({
+  do: "script",
+  purpose,
+  script,
+  own: false,
+  ...extras,
+});
+
+/** A script that may take long, or leave a process running. */
+export const slowScript = (purpose: string, script: Script, extras: Extras = {}): ScriptOperation => ({
+  ...quickScript(purpose, script, extras),
+  own: true,
+});

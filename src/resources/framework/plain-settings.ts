@@ -10,8 +10,10 @@ export function hasUnknown(value: Plain | undefined): boolean {
 }
 
 /** Whether the named settings, by default all, are wholly known. */
-export const areKnown = (object: PlainObject, names: readonly string[] = Object.keys(object)): boolean =>
-  !names.some((name) => hasUnknown(object[name]));
+export const areKnown = <O extends PlainObject>(
+  object: O,
+  names: readonly (keyof O & string)[] = Object.keys(object),
+): boolean => !names.some((name) => hasUnknown(object[name]));
 
 /** The type `T` without unknown values, also in the elements of a list or map. */
 export type Known<T> = T extends Unknown
@@ -40,7 +42,3 @@ export const entriesOf = (map: Plain | undefined): readonly (readonly [string, s
   Object.entries(isPlainObject(map) ? map : {})
     .filter((entry): entry is [string, string] => typeof entry[1] === "string")
     .sort(([a], [b]) => (a < b ? -1 : 1));
-
-/** A number that is set and known, otherwise the fallback. */
-export const numberOr = (value: Plain | undefined, fallback: number): number =>
-  typeof value === "number" ? value : fallback;

@@ -290,6 +290,8 @@ export interface PlanRequest<S> extends Explicitness<S> {
   readonly planned: Planned<S>;
   /** The same object, or undefined while a configured value is unknown. Unknown computed attributes are null. */
   readonly known: Settings<S> | undefined;
+  /** Whether the step's `when` is unknown, so that it may not be applied at all. */
+  readonly mayBeSkipped: boolean;
 }
 
 /** The input of {@link PlanHooks.check}. */

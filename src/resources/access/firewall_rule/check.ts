@@ -21,7 +21,7 @@ import type { FirewallFacts } from "./facts.ts";
 import { decidingRule, hasRule, isCatchAll, matchText, type Rule, ruleOf, settingsOfText } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
-export const firewallRuleType = "conn3x_firewall_rule";
+const firewallRuleType = "conn3x_firewall_rule";
 
 /** Returns whether the settings that determine the rule are known. */
 export const isDecided = (

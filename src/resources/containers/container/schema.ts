@@ -32,7 +32,7 @@ const engineVariables = [
 ];
 
 /** Checks that each multi-line secret has a name that is safe to export to the engine. */
-export function checkMultilineSecrets(secrets: Readonly<Record<string, string>>): string | undefined {
+function checkMultilineSecrets(secrets: Readonly<Record<string, string>>): string | undefined {
   const names = entriesOf(secrets).flatMap(([name, value]) => (hasLineEnd(value) ? [name] : []));
   if (!names.every((name) => /^[A-Za-z_]\w*$/.test(name)))
     return "can have a multi-line value only under a name of letters, digits and underscores";

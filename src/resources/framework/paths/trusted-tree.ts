@@ -7,9 +7,6 @@ import { posix } from "node:path";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import trustedTreeLibrary from "./trusted-tree.sh";
 
-/** A filter from names that end in NUL to lines. A line break in a name becomes a control character, which the checks refuse. */
-export const namesToLines: Script = raw(String.raw`tr '\n\000' '\001\n'`);
-
 /**
  * Defines `c3x_require_trusted PATH…`, `c3x_require_trusted_tree PATH…` and `c3x_require_trusted_list CHECK`. Each fails with a
  * message if a user other than root and the effective user can modify one of the objects. `trusted-tree.sh` has the details.

@@ -3,13 +3,13 @@
  */
 
 import { type Script, tidy } from "../../../host/shell/script.ts";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain.ts";
 import type { FactQuery } from "../reading.ts";
 import { askSections, parseSections, type Sections } from "../sections.ts";
 import { textFacts } from "../text/read.ts";
 import type { TextFile } from "../text/text-file.ts";
 
-export interface SystemQuery<F, S extends Plain, O = PlainObject> {
+export interface SystemQuery<F, S extends Plain, O = unknown> {
   readonly subject: (settings: O) => S;
   /** Paths of the files that the kind writes. Links of root are followed. */
   readonly files: (subject: S) => readonly string[];
@@ -21,7 +21,7 @@ export interface SystemQuery<F, S extends Plain, O = PlainObject> {
   readonly facts: (files: readonly TextFile[], sections: Sections, subject: S) => F;
 }
 
-export const systemFacts = <F, S extends Plain, O = PlainObject>(
+export const systemFacts = <F, S extends Plain, O = unknown>(
   query: SystemQuery<F, S, O>,
 ): FactQuery<F, S, O> =>
   textFacts<F, S, Sections, O>({

@@ -12,7 +12,7 @@ import { current, outlived } from "./unit-files.ts";
 const directories = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
 
 /** Prints a line `unit PATH` for each unit file of the host, only if one of the units has none. No process is started. */
-export const printUnitFiles = (units: readonly string[]): Script => script`[ ! -d /run/systemd/system ] ||
+const printUnitFiles = (units: readonly string[]): Script => script`[ ! -d /run/systemd/system ] ||
 for name in ${units.filter((unit) => !unit.includes("@"))}; do
   for d in ${directories}; do
     if [ -e "$d/$name" ] || [ -e "$d/$name.service" ]; then continue 2; fi
@@ -22,7 +22,7 @@ for name in ${units.filter((unit) => !unit.includes("@"))}; do
 done`;
 
 /** @param text has what {@link printUnitFiles} printed */
-export function similarUnit(unit: string, text: string): string | undefined {
+function similarUnit(unit: string, text: string): string | undefined {
   const short = (name: string) => name.replace(/\.service$/, "");
   const files = [...text.matchAll(/^unit .*\/([\w:.-]+)$/gm)].map(([, name = ""]) => name);
   const near = nearest(short(unit), files.map(short));

@@ -3,7 +3,7 @@
  */
 import { script } from "../../../host/shell/script.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { quickScript } from "../../framework/system/converge.ts";
+import { quickScript } from "../../framework/operation.ts";
 
 /** Fails the apply where no earlier step has created the user after all. */
 export const requireUser = (name: string | undefined): readonly Operation[] =>

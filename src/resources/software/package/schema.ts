@@ -17,7 +17,7 @@ import { sameSet } from "../../framework/string-sets.ts";
  * Letters, digits and what Debian, RPM, Alpine and Arch have beside them, with an architecture after a colon. A tool
  * would take a `-` at the end for "remove", and an asterisk for a pattern.
  */
-export function badName(name: string, show: Show): string | undefined {
+function badName(name: string, show: Show): string | undefined {
   if (/[=<>]/.test(name))
     return `is a name alone${show(`, and "${name}" has more`)}: write a version as version`;
   if (name.endsWith("-")) return `must not end with "-", which tells apt to remove${show(`: "${name}"`)}`;

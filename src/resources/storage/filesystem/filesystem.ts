@@ -14,7 +14,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { lines, type Script, script } from "../../../host/shell/script.ts";
 import { reportReadFailure } from "../../framework/define-step.ts";
 import { obstacle } from "../../framework/obstacles.ts";
-import { type Operation, reportKept } from "../../framework/operation.ts";
+import { type Operation, quickScript, reportKept, slowScript } from "../../framework/operation.ts";
 import { missingProgram } from "../../framework/programs.ts";
 import type {
   ApplyRequest,
@@ -23,7 +23,6 @@ import type {
   ReadRequest,
   ValidateRequest,
 } from "../../framework/step-definition.ts";
-import { quickScript, slowScript } from "../../framework/system/converge.ts";
 import type { Desired, Settings, SomeValues } from "../../framework/typed-settings.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
 import { type Device, requireBlank, requireTrustedPath } from "../shared/block-devices.ts";

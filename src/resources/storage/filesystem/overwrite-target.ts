@@ -7,7 +7,7 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { obstacle } from "../../framework/obstacles.ts";
-import { areKnown, hasUnknown } from "../../framework/plain-settings.ts";
+import { hasUnknown } from "../../framework/plain-settings.ts";
 import type { PlanRequest } from "../../framework/step-definition.ts";
 import type { Desired, Planned, SomeValues } from "../../framework/typed-settings.ts";
 import type { Device } from "../shared/block-devices.ts";
@@ -26,13 +26,13 @@ const describeTarget = (
 export function predictOverwriteTarget({
   planned,
   facts,
+  mayBeSkipped,
 }: PlanRequest<FilesystemSettings> & {
   readonly facts: FilesystemFacts | undefined;
 }): SomeValues<FilesystemSettings> {
   if (planned.overwrite === null) return { overwrite_target: null };
   if (facts === undefined || facts.device.state === "missing") return {};
-  // `when` is one of the settings that every kind has, so the type of `planned` does not list it.
-  if (hasUnknown([planned.type, planned.overwrite]) || !areKnown(planned, ["when"])) return {};
+  if (hasUnknown([planned.type, planned.overwrite]) || mayBeSkipped) return {};
   return { overwrite_target: describeTarget(planned, facts.device) };
 }
 

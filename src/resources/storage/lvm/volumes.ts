@@ -4,8 +4,8 @@
 
 import { type Script, script } from "../../../host/shell/script.ts";
 import type { Operation } from "../../framework/operation.ts";
+import { slowScript } from "../../framework/operation.ts";
 import { entriesOf } from "../../framework/plain-settings.ts";
-import { slowScript } from "../../framework/system/converge.ts";
 import type { Desired } from "../../framework/typed-settings.ts";
 import { parseSize } from "../shared/block-devices.ts";
 import type { VolumeGroup } from "./facts.ts";

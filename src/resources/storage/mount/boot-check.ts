@@ -8,7 +8,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { script } from "../../../host/shell/script.ts";
 import { lasting, obstacle } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { slowScript } from "../../framework/system/converge.ts";
+import { slowScript } from "../../framework/operation.ts";
 import type { FstabEntry } from "../../framework/system/fstab.ts";
 import { isRequiredAtBoot, overlayLayers } from "../../framework/system/fstab.ts";
 import { wordsOf } from "../../framework/tool-output.ts";

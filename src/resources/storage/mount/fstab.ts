@@ -4,8 +4,8 @@
 
 import { script } from "../../../host/shell/script.ts";
 import type { Operation } from "../../framework/operation.ts";
+import { quickScript, slowScript } from "../../framework/operation.ts";
 import { systemFile, withEntry } from "../../framework/system/config-files.ts";
-import { quickScript, slowScript } from "../../framework/system/converge.ts";
 import { parsedOnce } from "../../framework/system/facts.ts";
 import {
   type FstabEntry,

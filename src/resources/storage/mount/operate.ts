@@ -5,9 +5,9 @@
 import { script } from "../../../host/shell/script.ts";
 import { differingFrom } from "../../framework/compare-settings.ts";
 import type { Operation } from "../../framework/operation.ts";
+import { slowScript } from "../../framework/operation.ts";
 import { simplePath } from "../../framework/paths/settings.ts";
 import type { ApplyRequest, DeleteRequest } from "../../framework/step-definition.ts";
-import { slowScript } from "../../framework/system/converge.ts";
 import type { FstabEntry } from "../../framework/system/fstab.ts";
 import { isRequiredAtBoot } from "../../framework/system/fstab.ts";
 import { type Desired, definite, type SomeValues, type Stored } from "../../framework/typed-settings.ts";

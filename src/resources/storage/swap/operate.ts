@@ -5,10 +5,10 @@
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { sweep, sweepFunction, temporaryName } from "../../../host/shell/temporary-files.ts";
 import type { Operation } from "../../framework/operation.ts";
+import { quickScript, slowScript } from "../../framework/operation.ts";
 import { removeFileAt } from "../../framework/paths/remove-file.ts";
 import { simplePath } from "../../framework/paths/settings.ts";
 import type { ApplyRequest, DeleteRequest } from "../../framework/step-definition.ts";
-import { quickScript, slowScript } from "../../framework/system/converge.ts";
 import type { FstabEntry } from "../../framework/system/fstab.ts";
 import { definite, type Settings } from "../../framework/typed-settings.ts";
 import { writeFstab } from "../mount/fstab.ts";

@@ -4,8 +4,8 @@
 
 import { type Script, script } from "../../../host/shell/script.ts";
 import type { Operation } from "../../framework/operation.ts";
+import { quickScript, slowScript } from "../../framework/operation.ts";
 import { systemFile, withVariable } from "../../framework/system/config-files.ts";
-import { quickScript, slowScript } from "../../framework/system/converge.ts";
 import { writeText } from "../../framework/text/write.ts";
 import type { Stored } from "../../framework/typed-settings.ts";
 import { configPath, type SelinuxFacts } from "./facts.ts";

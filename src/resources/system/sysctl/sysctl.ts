@@ -13,6 +13,7 @@ import { driftedValues } from "../../framework/compare-settings.ts";
 import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
 import { lastingIfMisspelled, obstacle, warningAt } from "../../framework/obstacles.ts";
 import type { Operation } from "../../framework/operation.ts";
+import { quickScript } from "../../framework/operation.ts";
 import type { Found } from "../../framework/reading.ts";
 import type {
   ApplyRequest,
@@ -25,7 +26,6 @@ import type {
   ResultRequest,
 } from "../../framework/step-definition.ts";
 import { sharedFile, systemFile, withEntry } from "../../framework/system/config-files.ts";
-import { quickScript } from "../../framework/system/converge.ts";
 import { fileAfter } from "../../framework/text/series.ts";
 import { writeRemainder, writeText } from "../../framework/text/write.ts";
 import { type Desired, ignored, type Settings, type SomeValues } from "../../framework/typed-settings.ts";
