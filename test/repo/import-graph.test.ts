@@ -282,6 +282,33 @@ describe("src/resources", () => {
     expect(forbidden).toEqual([]);
   });
 
+  test("a kind imports only its own family and the API that conn3x/kind exports", () => {
+    const api = "src/resources/framework/index.ts";
+    const forbidden = findImports(({ file, target }) => {
+      const family = findFamily(file);
+      const isKind = ![undefined, "index.ts", "framework"].includes(family);
+      return isKind && target !== api && findFamily(target) !== family;
+    });
+    expect(forbidden).toEqual([]);
+    expect(read("src/sdk/kind/index.ts")).toContain('export * from "../../resources/framework/index.ts";');
+  });
+
+  test("no kind uses the untyped objects or hooks of the core", () => {
+    const kinds = sources.filter((file) => ![undefined, "index.ts", "framework"].includes(findFamily(file)));
+    expect(kinds.length).toBeGreaterThan(200);
+    expect(kinds.filter((file) => /\b(?:PlainObject|StepKind|ActionKind)\b/.test(read(file)))).toEqual([]);
+  });
+
+  test("every kind has unit tests in its folder", () => {
+    const definitions = sources.filter(
+      (file) => /^export const \w+Kind\b/m.test(read(file)) && findFamily(file),
+    );
+    expect(definitions.length).toBeGreaterThan(60);
+    const hasTests = (file: string) =>
+      readdirSync(join(root, dirname(file))).some((name) => name.endsWith(".test.ts"));
+    expect(definitions.filter((file) => !hasTests(file))).toEqual([]);
+  });
+
   test("other layers import only index.ts and the framework", () => {
     const forbidden = findImports(
       ({ file, target }) =>

@@ -8,25 +8,34 @@
  * Reported in ansible-collections/ansible.posix#592, #688.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { enter } from "../../framework/directories/enter.ts";
-import { toEachHeld } from "../../framework/directories/one-by-one.ts";
-import { asRefusal, cannotRead, obstacle } from "../../framework/obstacles.ts";
-import { type Operation, type Refusal, reportKept } from "../../framework/operation.ts";
-import { changeHeld } from "../../framework/paths/change-held.ts";
-import { pathLock } from "../../framework/paths/settings.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type {
-  CheckRequest,
-  DeleteRequest,
-  Problems,
-  ReadFailureRequest,
-  ReadRequest,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import { type Desired, definite, type Planned, type SomeValues } from "../../framework/typed-settings.ts";
+import {
+  asRefusal,
+  type CheckRequest,
+  cannotRead,
+  changeHeld,
+  type DeleteRequest,
+  type Desired,
+  type Diagnostic,
+  defineStep,
+  definite,
+  enter,
+  missingProgram,
+  type Operation,
+  obstacle,
+  type Planned,
+  type Problems,
+  pathLock,
+  type ReadFailureRequest,
+  type ReadRequest,
+  type Refusal,
+  raw,
+  reportKept,
+  type Script,
+  type SomeValues,
+  script,
+  toEachHeld,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import editLibrary from "./edit.sh";
 import { entryText, grants, parseEntry, permissionsText } from "./entry.ts";
 import { type AclFacts, aclBelow, aclFacts } from "./facts.ts";

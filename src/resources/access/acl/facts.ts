@@ -2,14 +2,22 @@
  * @module The access control lists of files, with one getfacl(1) for all; and whether a whole tree has an entry.
  */
 
-import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
-import { type Script, script } from "../../../host/shell/script.ts";
-import { askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
-import { enter } from "../../framework/directories/enter.ts";
-import { AnswerError, type FactQuery } from "../../framework/reading.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  askDatabase,
+  askSections,
+  type Database,
+  definite,
+  enter,
+  type FactQuery,
+  type FollowUpHooks,
+  type Planned,
+  parseDatabase,
+  parseSections,
+  reasonPhrases,
+  type Script,
+  script,
+} from "../../framework/index.ts";
 import { type Entry, entryText, parseEntry, permissionsText } from "./entry.ts";
 import type { AclSettings } from "./schema.ts";
 

@@ -1,9 +1,7 @@
 /**
  * @module Settings of `conn3x_acl`.
  */
-import { bool, string, stringMap } from "../../../values/schema/schema.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemove, presence } from "../../framework/settings.ts";
+import { absolutePath, bool, onRemove, presence, string, stringMap } from "../../framework/index.ts";
 import { entryText, parseEntry, permissionsText } from "./entry.ts";
 
 function badEntry(text: string): string | undefined {

@@ -11,25 +11,28 @@
  */
 
 import { createHash } from "node:crypto";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
-import { Unknown } from "../../../values/value.ts";
-import { needsNamed } from "../../framework/accounts/settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import type { SideEffects } from "../../framework/kind.ts";
-import { asRefusal, obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import type {
-  ApplyRequest,
-  CheckRequest,
-  DeleteRequest,
-  ReadRequest,
-} from "../../framework/step-definition.ts";
-import { sameSet } from "../../framework/string-sets.ts";
-import type { TextLine } from "../../framework/text/lines.ts";
-import { createsFile, refuseUnreadableFile } from "../../framework/text/write.ts";
-import type { Config, SomeValues } from "../../framework/typed-settings.ts";
-import { definite } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  asRefusal,
+  type CheckRequest,
+  type Config,
+  createsFile,
+  type DeleteRequest,
+  type Diagnostic,
+  defineStep,
+  definite,
+  needsNamed,
+  type Operation,
+  obstacle,
+  quoted,
+  type ReadRequest,
+  refuseUnreadableFile,
+  type SideEffects,
+  type SomeValues,
+  sameSet,
+  type TextLine,
+  Unknown,
+} from "../../framework/index.ts";
 import {
   fingerprintOf,
   formatKeyLine,

@@ -2,9 +2,7 @@
  * @module Edits the lines of an `authorized_keys` file. A key is known by its bytes, not by its options or comment.
  */
 
-import { without } from "../../framework/string-sets.ts";
-import type { TextLine } from "../../framework/text/lines.ts";
-import { definite } from "../../framework/typed-settings.ts";
+import { definite, type TextLine, without } from "../../framework/index.ts";
 import {
   formatKeyLine,
   isBlank,

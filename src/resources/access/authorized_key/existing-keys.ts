@@ -3,8 +3,7 @@
  * host could send an administrator's public key, so that the step restricts it, and revokes it when the host sends another one.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { blocking, obstacle } from "../../framework/obstacles.ts";
+import { blocking, type Diagnostic, obstacle } from "../../framework/index.ts";
 import { fingerprintOf } from "../shared/openssh/public-key.ts";
 import { entriesFor, keysOf, optionsOf } from "./edit.ts";
 import type { KeyFiles } from "./facts.ts";

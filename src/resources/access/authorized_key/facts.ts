@@ -2,11 +2,18 @@
  * @module Reads the file that an `authorized_key` step writes, and the other files that sshd reads for the same user.
  */
 
-import { lines, raw, script } from "../../../host/shell/script.ts";
-import { conventionalHome } from "../../framework/accounts/settings.ts";
-import { mostOfContents } from "../../framework/paths/file-contents.ts";
-import type { FactQuery, Found } from "../../framework/reading.ts";
-import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
+import {
+  askRecords,
+  conventionalHome,
+  type FactQuery,
+  type Found,
+  lines,
+  mostOfContents,
+  parseRecords,
+  raw,
+  type Sections,
+  script,
+} from "../../framework/index.ts";
 import {
   askSshFile,
   inHome,

@@ -2,7 +2,7 @@
  * @module The keys of a step as members that are tracked one by one. A member's name is `FILE FINGERPRINT`.
  */
 
-import type { MemberHooks } from "../../framework/step-definition.ts";
+import type { MemberHooks } from "../../framework/index.ts";
 import { fingerprintOf, formatKeyLine, type KeyLine } from "../shared/openssh/public-key.ts";
 import { keysIn, keysOf, optionsOf } from "./edit.ts";
 import { type KeyFiles, keyFileName } from "./facts.ts";

@@ -2,10 +2,7 @@
  * @module Revokes keys in the other files that sshd reads for a user, such as `authorized_keys2`. Keys are never added there.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
-import { warningAt } from "../../framework/obstacles.ts";
-import type { TextLine } from "../../framework/text/lines.ts";
+import { type Diagnostic, quoted, type TextLine, warningAt } from "../../framework/index.ts";
 import { formerKeys, revokeKeys } from "./edit.ts";
 import { type KeyFiles, locate, type OtherKeyFile } from "./facts.ts";
 import type { AuthorizedKey } from "./schema.ts";

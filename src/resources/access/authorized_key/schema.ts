@@ -2,13 +2,18 @@
  * @module Settings of `conn3x_authorized_key`.
  */
 
-import { bool, string } from "../../../values/schema/schema.ts";
-import { badAccountName, fileUnlessAbsent } from "../../framework/accounts/settings.ts";
-import { printablePath } from "../../framework/paths/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
-import { partPresence } from "../../framework/text/edit-settings.ts";
-import type { Desired, Planned } from "../../framework/typed-settings.ts";
+import {
+  badAccountName,
+  bool,
+  type Desired,
+  fileUnlessAbsent,
+  onRemove,
+  type Planned,
+  partPresence,
+  printablePath,
+  sameSet,
+  string,
+} from "../../framework/index.ts";
 import { badKeys, formatKeyLine, hasControlCharacter, parseKeyLines } from "../shared/openssh/public-key.ts";
 
 /** `NAME` or `NAME="VALUE"`, with commas between them. sshd ignores a line with anything else. `\"` never ends a value. */

@@ -2,13 +2,15 @@
  * @module Warns before a user's key is added to a file that also authorizes logins as root (canonical/cloud-init#3829).
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
-import { script } from "../../../host/shell/script.ts";
-import { warningAt } from "../../framework/obstacles.ts";
-import { isOfPlan } from "../../framework/reading.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { definite } from "../../framework/typed-settings.ts";
+import {
+  type Diagnostic,
+  definite,
+  type FollowUpHooks,
+  isOfPlan,
+  quoted,
+  script,
+  warningAt,
+} from "../../framework/index.ts";
 import { keysIn, keysOf } from "./edit.ts";
 import type { KeyFiles } from "./facts.ts";
 import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";

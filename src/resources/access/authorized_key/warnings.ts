@@ -2,10 +2,7 @@
  * @module Plan warnings about keys that a step removes: the key of the current login, and the keys of other steps.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { lockoutWarning } from "../../framework/accounts/connection.ts";
-import type { PlanContext } from "../../framework/kind.ts";
-import { warningAt } from "../../framework/obstacles.ts";
+import { type Diagnostic, lockoutWarning, type PlanContext, warningAt } from "../../framework/index.ts";
 import { fingerprintOf, type KeyLine } from "../shared/openssh/public-key.ts";
 import { editKeys, keysIn, revokeKeys } from "./edit.ts";
 import { type KeyFiles, keyFileName, locate } from "./facts.ts";

@@ -6,17 +6,26 @@
  * goes unseen (ansible/ansible#47156); a link such as `/usr/bin/python3` is an error.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { script } from "../../../host/shell/script.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { goToHolder } from "../../framework/directories/enter.ts";
-import { asRefusal, cannotRead, obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { pathId, pathImport, pathLock } from "../../framework/paths/settings.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import { sameSet } from "../../framework/string-sets.ts";
-import { definite, type Planned, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import {
+  asRefusal,
+  cannotRead,
+  type Diagnostic,
+  defineStep,
+  definite,
+  goToHolder,
+  missingProgram,
+  type Operation,
+  obstacle,
+  type Planned,
+  pathId,
+  pathImport,
+  pathLock,
+  type SomeValues,
+  type Stored,
+  sameSet,
+  script,
+  stringsOf,
+} from "../../framework/index.ts";
 import { type CapabilityFacts, capabilityFacts } from "./facts.ts";
 import { type CapabilitiesSettings, capabilitiesSettings } from "./schema.ts";
 import { fullName, sortedFlags } from "./text.ts";

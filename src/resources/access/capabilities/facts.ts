@@ -2,10 +2,7 @@
  * @module The capabilities of files, with one getcap(8) for all.
  */
 
-import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
-import { script } from "../../../host/shell/script.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
+import { askSections, type FactQuery, parseSections, reasonPhrases, script } from "../../framework/index.ts";
 import { parseCapabilities } from "./text.ts";
 
 export interface CapabilityFacts {

@@ -1,12 +1,16 @@
 /**
  * @module Settings of `conn3x_capabilities`.
  */
-import { nearest } from "../../../diagnostics/nearest.ts";
-import { type Show, string, stringList } from "../../../values/schema/schema.ts";
-import { each } from "../../framework/checks.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
+import {
+  absolutePath,
+  each,
+  nearest,
+  onRemove,
+  type Show,
+  sameSet,
+  string,
+  stringList,
+} from "../../framework/index.ts";
 import { capabilityNames, fullName, sortedFlags } from "./text.ts";
 
 function badCapability(name: string, show: Show): string | undefined {

@@ -8,27 +8,35 @@
  * Reported in ansible-collections/community.crypto#400, saltstack/salt#50680.
  */
 
-import type { Script } from "../../../host/shell/script.ts";
-import { Unknown } from "../../../values/value.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { changesAny, listRevertedDrift } from "../../framework/drift-list.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { removeFileAt } from "../../framework/paths/remove-file.ts";
-import { metadataChange, namedOwners, pathId, pathImport } from "../../framework/paths/settings.ts";
-import { refuseSquatted } from "../../framework/paths/squatted.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type {
-  ApplyRequest,
-  DeleteRequest,
-  ModifyRequest,
-  PreconditionRequest,
-  Problems,
-  ReadRequest,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import { type Displayed, definite, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  changesAny,
+  type DeleteRequest,
+  type Displayed,
+  defineStep,
+  definite,
+  listRevertedDrift,
+  type ModifyRequest,
+  metadataChange,
+  missingProgram,
+  namedOwners,
+  type Operation,
+  obstacle,
+  type PreconditionRequest,
+  type Problems,
+  pathId,
+  pathImport,
+  type ReadRequest,
+  refuseSquatted,
+  removeFileAt,
+  reportReadFailure,
+  type Script,
+  type SomeValues,
+  type Stored,
+  stringsOf,
+  Unknown,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { type CertificateFacts, certificateFacts, publicKey } from "./facts.ts";
 import { generateKey, issue, keyMetadata, rewriteKey } from "./issue.ts";
 import { validDaysOf } from "./profile.ts";

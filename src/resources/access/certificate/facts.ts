@@ -3,16 +3,25 @@
  * leave the host.
  */
 
-import { lines, type Script, script } from "../../../host/shell/script.ts";
-import { printHeld } from "../../framework/paths/held.ts";
-import { askPaths, type DanglingLink, type PathFacts, takePaths } from "../../framework/paths/path-facts.ts";
-import type { Squatter } from "../../framework/paths/squatted.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
-import { AnswerError, type Found } from "../../framework/reading.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { textFacts } from "../../framework/text/read.ts";
-import { textOf } from "../../framework/text/text-file.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  askPaths,
+  type DanglingLink,
+  definite,
+  type FollowUpHooks,
+  type Found,
+  lines,
+  type PathFacts,
+  type PathSubject,
+  type Planned,
+  printHeld,
+  type Script,
+  type Squatter,
+  script,
+  takePaths,
+  textFacts,
+  textOf,
+} from "../../framework/index.ts";
 import type { CertificateSettings } from "./schema.ts";
 
 export interface CertificateFacts {

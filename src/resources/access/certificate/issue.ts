@@ -3,11 +3,18 @@
  * reach openssl by pipes, and the host's `openssl.cnf` adds nothing.
  */
 
-import { produceFile } from "../../../host/shell/put-script.ts";
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { checkAuthorityFiles } from "../../framework/paths/owned-inputs.ts";
-import { putRequest, toWriteOptions } from "../../framework/text/write.ts";
-import type { Desired, Planned } from "../../framework/typed-settings.ts";
+import {
+  checkAuthorityFiles,
+  type Desired,
+  lines,
+  type Planned,
+  produceFile,
+  putRequest,
+  raw,
+  type Script,
+  script,
+  toWriteOptions,
+} from "../../framework/index.ts";
 import { printKey } from "./facts.ts";
 import { type Profile, profileOf } from "./profile.ts";
 import type { CertificateSettings } from "./schema.ts";

@@ -3,8 +3,7 @@
  */
 
 import { isIP } from "node:net";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
-import type { Stored } from "../../framework/typed-settings.ts";
+import { entriesOf, type Stored, stringsOf } from "../../framework/index.ts";
 import type { CertificateSettings } from "./schema.ts";
 import { subjectFields, usageIds } from "./schema.ts";
 

@@ -3,8 +3,7 @@
  */
 
 import { X509Certificate } from "node:crypto";
-import { sameSet } from "../../framework/string-sets.ts";
-import type { Stored } from "../../framework/typed-settings.ts";
+import { type Stored, sameSet } from "../../framework/index.ts";
 import { type CertificateFacts, derOf } from "./facts.ts";
 import { alternativeName, profileOf } from "./profile.ts";
 import type { CertificateSettings } from "./schema.ts";

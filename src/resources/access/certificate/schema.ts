@@ -3,14 +3,25 @@
  */
 
 import { isIP } from "node:net";
-import { bool, number, oneOf, string, stringList, stringMap } from "../../../values/schema/schema.ts";
-import { each, entries, matching, wholeNumber } from "../../framework/checks.ts";
-import { driftList } from "../../framework/drift-list.ts";
-import { hostPath } from "../../framework/paths/checks.ts";
-import { absolutePath, ambiguousModeProblem } from "../../framework/paths/settings.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
-import { stepTriggers } from "../../framework/triggers.ts";
+import {
+  absolutePath,
+  ambiguousModeProblem,
+  bool,
+  driftList,
+  each,
+  entries,
+  hostPath,
+  matching,
+  number,
+  oneOf,
+  onRemove,
+  sameSet,
+  stepTriggers,
+  string,
+  stringList,
+  stringMap,
+  wholeNumber,
+} from "../../framework/index.ts";
 
 /** In the order in which a subject has them. */
 export const subjectFields = ["C", "ST", "L", "O", "OU", "emailAddress"];

@@ -2,20 +2,25 @@
  * @module What is wrong with a firewall rule, and what a plan says about it.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { lockoutWarning } from "../../framework/accounts/connection.ts";
-import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { PlanContext } from "../../framework/kind.ts";
-import { cannotRead, obstacle, warningAt } from "../../framework/obstacles.ts";
-import type { Refusal } from "../../framework/operation.ts";
-import { knownSettings } from "../../framework/plain-settings.ts";
-import type {
-  CheckRequest,
-  Problems,
-  ReadFailureRequest,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import { type Displayed, definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type CheckRequest,
+  cannotRead,
+  type Diagnostic,
+  type Displayed,
+  definite,
+  knownSettings,
+  lockoutWarning,
+  obstacle,
+  type PlanContext,
+  type Planned,
+  type Problems,
+  type ReadFailureRequest,
+  type Refusal,
+  type Stored,
+  type ValidateRequest,
+  wantsAbsent,
+  warningAt,
+} from "../../framework/index.ts";
 import { editFor } from "./edit.ts";
 import type { FirewallFacts } from "./facts.ts";
 import { decidingRule, hasRule, isCatchAll, matchText, type Rule, ruleOf, settingsOfText } from "./rule.ts";

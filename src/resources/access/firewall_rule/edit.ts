@@ -2,10 +2,14 @@
  * @module What has to change in a firewall for one step, and the operations that do it.
  */
 
-import { lines, script } from "../../../host/shell/script.ts";
-import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { Operation } from "../../framework/operation.ts";
-import type { Planned, Stored } from "../../framework/typed-settings.ts";
+import {
+  lines,
+  type Operation,
+  type Planned,
+  type Stored,
+  script,
+  wantsAbsent,
+} from "../../framework/index.ts";
 import type { Edit, Firewall } from "./firewall.ts";
 import { hasRule, matchText, type Rule, ruleOf, ruleText } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";

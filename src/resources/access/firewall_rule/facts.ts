@@ -2,18 +2,23 @@
  * @module Which firewall a host uses, and its rules.
  */
 
-import { script } from "../../../host/shell/script.ts";
 import {
   askConnection,
+  askSections,
   askTrial,
+  definite,
+  type FactQuery,
+  type FollowUpHooks,
+  type Found,
+  isOfPlan,
+  type Planned,
   parseConnection,
+  parseSections,
   parseTrial,
+  type Sections,
   type SshConnection,
-} from "../../framework/accounts/connection.ts";
-import { type FactQuery, type Found, isOfPlan } from "../../framework/reading.ts";
-import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+  script,
+} from "../../framework/index.ts";
 import type { Backend, Firewall } from "./firewall.ts";
 import { firewalld } from "./firewalld.ts";
 import { askChains, droppingTable, nftables } from "./nftables.ts";

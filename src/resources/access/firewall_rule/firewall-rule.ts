@@ -9,15 +9,22 @@
  * - loading the rules flushes those of Docker and fail2ban.
  */
 
-import { at } from "../../../values/path.ts";
-import { isPlainObject } from "../../../values/plain.ts";
-import { trialLock } from "../../framework/accounts/connection.ts";
-import { asAbsent, wantsAbsent } from "../../framework/accounts/settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { asRefusal } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import type { ModifyRequest, ReadRequest } from "../../framework/step-definition.ts";
-import type { Desired, Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
+import {
+  asAbsent,
+  asRefusal,
+  at,
+  type Desired,
+  defineStep,
+  isPlainObject,
+  type ModifyRequest,
+  type Operation,
+  type Planned,
+  type ReadRequest,
+  type SomeValues,
+  type Stored,
+  trialLock,
+  wantsAbsent,
+} from "../../framework/index.ts";
 import { checkRule, checkRulePlan, isDecided, noFirewall, reportUnreadableFirewall } from "./check.ts";
 import { editFor, isInSync, operationsFor, rulesFor } from "./edit.ts";
 import { type FirewallFacts, firewallFacts, firewallFollowUp } from "./facts.ts";

@@ -2,9 +2,7 @@
  * @module What nftables, ufw and firewalld have in common.
  */
 
-import type { Script } from "../../../host/shell/script.ts";
-import type { Operation } from "../../framework/operation.ts";
-import type { Sections } from "../../framework/sections.ts";
+import type { Operation, Script, Sections } from "../../framework/index.ts";
 import type { Rule } from "./rule.ts";
 
 export interface Backend {

@@ -2,8 +2,7 @@
  * @module Rules in a zone of firewalld: ports, and rich rules with priorities (firewalld.richlanguage(5)). The running and the
  * permanent configuration are each changed, since a reload would drop what others have added at run time.
  */
-import { suggestion } from "../../../diagnostics/nearest.ts";
-import { lines, type Script, script } from "../../../host/shell/script.ts";
+import { lines, type Script, script, suggestion } from "../../framework/index.ts";
 import type { Backend, Change, Edit } from "./firewall.ts";
 import {
   actionOf,

@@ -2,9 +2,7 @@
  * @module Rules in a table of their own, `inet conn3x` (nft(8)), which is replaced as a whole in one transaction. The tables of
  * Docker, fail2ban or the administrator are never touched.
  */
-import { type Script, script } from "../../../host/shell/script.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { putContent } from "../../framework/text/write.ts";
+import { type Operation, putContent, type Script, script } from "../../framework/index.ts";
 import type { Backend } from "./firewall.ts";
 import { actionOf, hasRule, inOrder, isCatchAll, isIPv6, networkText, type Rule, verdictOf } from "./rule.ts";
 

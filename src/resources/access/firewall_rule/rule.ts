@@ -3,9 +3,7 @@
  * does not depend on the order in which steps were added over the years.
  */
 
-import { addressText, parseAddress } from "../../../values/ip-address.ts";
-import type { MaybeUnknown } from "../../../values/plain.ts";
-import { definite } from "../../framework/typed-settings.ts";
+import { addressText, definite, type MaybeUnknown, parseAddress } from "../../framework/index.ts";
 
 export type Action = "allow" | "deny" | "reject";
 

@@ -1,8 +1,7 @@
 /**
  * @module Settings of `conn3x_firewall_rule`.
  */
-import { bool, oneOf, type Show, string } from "../../../values/schema/schema.ts";
-import { onRemove, presence } from "../../framework/settings.ts";
+import { bool, oneOf, onRemove, presence, type Show, string } from "../../framework/index.ts";
 import { networkText, parseNetwork } from "./rule.ts";
 
 function badPort(text: string, show: Show): string | undefined {

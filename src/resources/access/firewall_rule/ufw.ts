@@ -3,8 +3,7 @@
  * disabled and starts no Python. The rule for everything else is its default policy, and turns it on.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { trialDirectory } from "../../../host/shell/trial.ts";
+import { lines, raw, type Script, script, trialDirectory } from "../../framework/index.ts";
 import type { Backend, Change, Edit } from "./firewall.ts";
 import {
   type Action,

@@ -8,26 +8,37 @@
  * Reported in ansible/ansible#29808, #85565.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { tidy } from "../../../host/shell/script.ts";
-import { lockoutWarning } from "../../framework/accounts/connection.ts";
 import {
+  asAbsent,
   askDatabase,
+  askSections,
+  asRefusal,
+  type CheckRequest,
   type Database,
+  type Desired,
+  type Diagnostic,
+  defineStep,
+  definite,
+  type FactQuery,
   type Group,
   groupWithId,
+  lasting,
+  lockoutWarning,
+  needsNamed,
+  type Operation,
+  obstacle,
+  type Planned,
+  type Problems,
   parseDatabase,
+  parseSections,
+  type ReadRequest,
+  type SomeValues,
+  sameSet,
+  tidy,
   usersWithGroup,
-} from "../../framework/accounts/database.ts";
-import { asAbsent, needsNamed, wantsAbsent } from "../../framework/accounts/settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { asRefusal, lasting, obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
-import type { CheckRequest, Problems, ReadRequest } from "../../framework/step-definition.ts";
-import { sameSet, without } from "../../framework/string-sets.ts";
-import { type Desired, definite, type Planned, type SomeValues } from "../../framework/typed-settings.ts";
+  wantsAbsent,
+  without,
+} from "../../framework/index.ts";
 import { planHostChoices, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
 import { accountOperations, accountsLock, toolsFor } from "../shared/accounts/tools.ts";
 import { type GroupSettings, groupSettings } from "./schema.ts";

@@ -1,11 +1,18 @@
 /**
  * @module Settings of `conn3x_group`.
  */
-import { bool, number, string, stringList } from "../../../values/schema/schema.ts";
-import { badAccountId, badAccountName } from "../../framework/accounts/settings.ts";
-import { each } from "../../framework/checks.ts";
-import { onRemoveUnused, presence } from "../../framework/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
+import {
+  badAccountId,
+  badAccountName,
+  bool,
+  each,
+  number,
+  onRemoveUnused,
+  presence,
+  sameSet,
+  string,
+  stringList,
+} from "../../framework/index.ts";
 
 export type GroupSettings = typeof groupSettings;
 

@@ -3,9 +3,7 @@
  * authority where they are one's.
  */
 import { randomBytes } from "node:crypto";
-import { hashHostName, isHashOf } from "../../../host/shell/ssh-keys.ts";
-import { without } from "../../framework/string-sets.ts";
-import { newLine, type TextLine } from "../../framework/text/lines.ts";
+import { hashHostName, isHashOf, newLine, type TextLine, without } from "../../framework/index.ts";
 import { formatKeyLine, type KeyLine, parseKeyLine, parseKeyLines } from "../shared/openssh/public-key.ts";
 import { withLines } from "../shared/openssh/ssh-file.ts";
 

@@ -8,13 +8,19 @@
  * Reported in ansible/ansible#29363, #29224, #29343, #85637.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { needsNamed } from "../../framework/accounts/settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { sameSet, without } from "../../framework/string-sets.ts";
-import { createsFile, refuseUnreadableFile } from "../../framework/text/write.ts";
-import { type Config, definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  type Config,
+  createsFile,
+  type Diagnostic,
+  defineStep,
+  definite,
+  needsNamed,
+  obstacle,
+  type Planned,
+  refuseUnreadableFile,
+  sameSet,
+  without,
+} from "../../framework/index.ts";
 import {
   editSshFile,
   expandHome,

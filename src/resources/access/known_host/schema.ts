@@ -2,11 +2,7 @@
  * @module Settings of `conn3x_known_host`.
  */
 
-import { canonicalHostName } from "../../../host/shell/known-hosts-name.ts";
-import { bool, string } from "../../../values/schema/schema.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
-import { partPresence } from "../../framework/text/edit-settings.ts";
+import { bool, canonicalHostName, onRemove, partPresence, sameSet, string } from "../../framework/index.ts";
 import { badKeys } from "../shared/openssh/public-key.ts";
 import { locationSettings } from "../shared/openssh/ssh-file.ts";
 import { wantedKeys } from "./edit.ts";

@@ -2,7 +2,7 @@
  * @module Reads and edits one option in the `Host` blocks of an ssh_config(5) file.
  */
 
-import type { TextLine } from "../../framework/text/lines.ts";
+import type { TextLine } from "../../framework/index.ts";
 import { parseOption, startsBlock } from "../shared/openssh/config-line.ts";
 import { withLines } from "../shared/openssh/ssh-file.ts";
 

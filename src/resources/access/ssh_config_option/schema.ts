@@ -2,10 +2,7 @@
  * @module Settings of `conn3x_ssh_config_option`.
  */
 
-import { string } from "../../../values/schema/schema.ts";
-import { hasLineBreak } from "../../framework/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { partPresence } from "../../framework/text/edit-settings.ts";
+import { hasLineBreak, onRemove, partPresence, string } from "../../framework/index.ts";
 import { badKeyword, badValue, valuesOf } from "../shared/openssh/config-line.ts";
 import { locationSettings } from "../shared/openssh/ssh-file.ts";
 

@@ -7,17 +7,24 @@
  * Reported in saz/puppet-ssh#182.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { script } from "../../../host/shell/script.ts";
-import { needsNamed } from "../../framework/accounts/settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { asRefusal, lastingObstacle, obstacle, warningAt } from "../../framework/obstacles.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import type { CheckRequest } from "../../framework/step-definition.ts";
-import { without } from "../../framework/string-sets.ts";
-import type { TextLine } from "../../framework/text/lines.ts";
-import { createsFile, refuseUnreadableFile } from "../../framework/text/write.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  asRefusal,
+  type CheckRequest,
+  createsFile,
+  type Diagnostic,
+  defineStep,
+  definite,
+  type FactQuery,
+  lastingObstacle,
+  needsNamed,
+  obstacle,
+  type Planned,
+  refuseUnreadableFile,
+  script,
+  type TextLine,
+  warningAt,
+  without,
+} from "../../framework/index.ts";
 import { askVerdict, parseVerdict, valuesOf } from "../shared/openssh/config-line.ts";
 import {
   editSshFile,

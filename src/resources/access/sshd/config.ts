@@ -2,9 +2,7 @@
  * @module sshd's configuration as it reads it (sshd_config(5)): the main file with its drop-ins, where the first value counts.
  */
 
-import { groupBy } from "../../../values/group-by.ts";
-import { Unknown } from "../../../values/value.ts";
-import type { Planned, SomeValues } from "../../framework/typed-settings.ts";
+import { groupBy, type Planned, type SomeValues, Unknown } from "../../framework/index.ts";
 import { type Option, parseOption, valuesOf } from "../shared/openssh/config-line.ts";
 import type { SshdSettings } from "./schema.ts";
 

@@ -2,20 +2,25 @@
  * @module What is known of a host's sshd: its configuration, and for a plan what decides about the run's own login.
  */
 
-import { raw, script } from "../../../host/shell/script.ts";
 import {
   askConnection,
+  askDatabase,
+  askSections,
   askTrial,
+  type Database,
+  type FactQuery,
+  type FollowUpHooks,
+  isOfPlan,
+  knownSettings,
+  type Planned,
   parseConnection,
+  parseDatabase,
+  parseSections,
   parseTrial,
+  raw,
   type SshConnection,
-} from "../../framework/accounts/connection.ts";
-import { askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
-import { knownSettings } from "../../framework/plain-settings.ts";
-import { type FactQuery, isOfPlan } from "../../framework/reading.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+  script,
+} from "../../framework/index.ts";
 import { askVerdict, parseVerdict } from "../shared/openssh/config-line.ts";
 import { type ConfigFiles, renderConfig } from "./config.ts";
 import configQuery from "./facts.sh";

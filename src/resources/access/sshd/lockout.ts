@@ -1,8 +1,7 @@
 /**
  * @module Which of sshd's global settings would refuse the run's login. It serves a plan's warning: the trial has the last word.
  */
-import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
-import type { RunLogin } from "../../framework/kind.ts";
+import { type RunLogin, wildcardRegExp } from "../../framework/index.ts";
 import { type ConfigFiles, globalOptions } from "./config.ts";
 
 /** PATTERNS of ssh_config(5), without the `@HOST` that a user's may have. */

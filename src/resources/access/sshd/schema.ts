@@ -2,10 +2,7 @@
  * @module Settings of `conn3x_sshd`.
  */
 
-import { type Show, string, stringMap } from "../../../values/schema/schema.ts";
-import { hasLineBreak } from "../../framework/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
+import { hasLineBreak, onRemove, type Show, sameSet, string, stringMap } from "../../framework/index.ts";
 import { badKeyword, badValue, valuesOf } from "../shared/openssh/config-line.ts";
 
 function badSettings(settings: Readonly<Record<string, string>>, show: Show): string | undefined {

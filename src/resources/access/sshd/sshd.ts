@@ -1,14 +1,21 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { lockoutWarning, trialLock } from "../../framework/accounts/connection.ts";
-import { allGroupsOf } from "../../framework/accounts/database.ts";
-import { fileUnlessAbsent } from "../../framework/accounts/settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import type { RunLogin } from "../../framework/kind.ts";
-import { asRefusal, cannotRead, lasting, obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import type { CheckRequest, Problems } from "../../framework/step-definition.ts";
-import { without } from "../../framework/string-sets.ts";
+import {
+  allGroupsOf,
+  asRefusal,
+  type CheckRequest,
+  cannotRead,
+  type Diagnostic,
+  defineStep,
+  fileUnlessAbsent,
+  lasting,
+  lockoutWarning,
+  type Operation,
+  obstacle,
+  type Problems,
+  type RunLogin,
+  trialLock,
+  without,
+} from "../../framework/index.ts";
 import {
   type ConfigFiles,
   type DropIn,

@@ -2,9 +2,7 @@
  * @module The trial of new settings of sshd: write, check, restart; and the way back.
  */
 
-import { cloneFile } from "../../../host/shell/preserve-attributes.ts";
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { TrialOperation } from "../../framework/operation.ts";
+import { cloneFile, lines, raw, type Script, script, type TrialOperation } from "../../framework/index.ts";
 import { type ConfigFiles, includeLine, listeningPorts, mainFile } from "./config.ts";
 import trialLibrary from "./trial.sh";
 

@@ -2,9 +2,7 @@
  * @module The text of a sudoers(5) file from settings, and the accounts that it names.
  */
 
-import type { NamedNeed } from "../../framework/kind.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type { Planned, Settings } from "../../framework/typed-settings.ts";
+import { type NamedNeed, type Planned, type Settings, stringsOf } from "../../framework/index.ts";
 import type { SudoersSettings } from "./schema.ts";
 
 export const ruleSettings = ["users", "commands", "run_as", "nopasswd", "setenv", "defaults"] as const;

@@ -1,10 +1,17 @@
 /**
  * @module Settings of `conn3x_sudoers`.
  */
-import { bool, type Show, string, stringList } from "../../../values/schema/schema.ts";
-import { each, hasLineBreak } from "../../framework/checks.ts";
-import { onRemove, presence } from "../../framework/settings.ts";
-import { renderedText } from "../../framework/text/rendered.ts";
+import {
+  bool,
+  each,
+  hasLineBreak,
+  onRemove,
+  presence,
+  renderedText,
+  type Show,
+  string,
+  stringList,
+} from "../../framework/index.ts";
 import { renderedFrom } from "./rules.ts";
 
 /** sudo continues a line after a backslash, even if blanks follow it. */

@@ -8,32 +8,46 @@
  * Reported in ansible-collections/community.general#4745, chef-boneyard/sudo#71.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { script } from "../../../host/shell/script.ts";
-import { lockoutWarning } from "../../framework/accounts/connection.ts";
-import { allGroupsOf, askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
-import { fileUnlessAbsent, wantsAbsent } from "../../framework/accounts/settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import type { PlanContext } from "../../framework/kind.ts";
-import { asOptional } from "../../framework/needs/need.ts";
-import { lastingObstacle, obstacle, warningAt } from "../../framework/obstacles.ts";
-import type { Operation, Refusal } from "../../framework/operation.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
-import { knownSettings } from "../../framework/plain-settings.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import { type FactQuery, isOfPlan } from "../../framework/reading.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
-import type {
-  CheckRequest,
-  FollowUpHooks,
-  Problems,
-  ReadFailureRequest,
-  ReadRequest,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import { planRenderedText, renderedFileHooks } from "../../framework/text/rendered.ts";
-import { type TextFile, textOf, withheldText } from "../../framework/text/text-file.ts";
-import { definite, type Planned, type SomeValues } from "../../framework/typed-settings.ts";
+import {
+  allGroupsOf,
+  askDatabase,
+  askSections,
+  asOptional,
+  type CheckRequest,
+  type Database,
+  type Diagnostic,
+  defineStep,
+  definite,
+  type FactQuery,
+  type FollowUpHooks,
+  fileUnlessAbsent,
+  isOfPlan,
+  knownSettings,
+  lastingObstacle,
+  lockoutWarning,
+  missingProgram,
+  type Operation,
+  obstacle,
+  type PathSubject,
+  type PlanContext,
+  type Planned,
+  type Problems,
+  parseDatabase,
+  parseSections,
+  planRenderedText,
+  type ReadFailureRequest,
+  type ReadRequest,
+  type Refusal,
+  renderedFileHooks,
+  type SomeValues,
+  script,
+  type TextFile,
+  textOf,
+  type ValidateRequest,
+  wantsAbsent,
+  warningAt,
+  withheldText,
+} from "../../framework/index.ts";
 import { findGrant } from "./grant.ts";
 import { accountsOfRule, renderedFrom, renderSudoers, ruleSettings } from "./rules.ts";
 import { type SudoersSettings, sudoersSettings } from "./schema.ts";

@@ -2,16 +2,24 @@
  * @module What stops the change of a user, and what a plan says about it.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../../diagnostics/nearest.ts";
-import { lockoutWarning } from "../../framework/accounts/connection.ts";
-import { userWithId } from "../../framework/accounts/database.ts";
-import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import type { PlanContext } from "../../framework/kind.ts";
-import { lasting, lastingAsWarnings, obstacle, warningAt } from "../../framework/obstacles.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type { CheckRequest, Problems } from "../../framework/step-definition.ts";
-import { definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type CheckRequest,
+  type Diagnostic,
+  definite,
+  didYouMean,
+  lasting,
+  lastingAsWarnings,
+  lockoutWarning,
+  obstacle,
+  type PlanContext,
+  type Planned,
+  type Problems,
+  type Stored,
+  stringsOf,
+  userWithId,
+  wantsAbsent,
+  warningAt,
+} from "../../framework/index.ts";
 import { changedFields, changedGroups, hasAny, needsNoProcesses } from "./differences.ts";
 import type { UserFacts } from "./facts.ts";
 import { expiryDay, hasPassed, type UserSettings } from "./schema.ts";

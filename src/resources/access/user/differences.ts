@@ -2,11 +2,16 @@
  * @module What differs between a wanted user and the host's. Settings that are unset or not known yet make no difference.
  */
 
-import type { Database, User } from "../../framework/accounts/database.ts";
-import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
-import { without } from "../../framework/string-sets.ts";
-import { definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type Database,
+  definite,
+  type Planned,
+  type Stored,
+  simplePath,
+  type User,
+  wantsAbsent,
+  without,
+} from "../../framework/index.ts";
 import type { UserFields } from "../shared/accounts/tools.ts";
 import type { UserSettings } from "./schema.ts";
 

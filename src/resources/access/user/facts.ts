@@ -2,13 +2,24 @@
  * @module What is known of a user: its entries in passwd(5) and shadow(5), and before some changes whether it has processes.
  */
 
-import { lines, raw, script, tidy } from "../../../host/shell/script.ts";
-import { askDatabase, type Database, parseDatabase, type User } from "../../framework/accounts/database.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import { type FactQuery, isOfPlan } from "../../framework/reading.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  askDatabase,
+  askSections,
+  type Database,
+  definite,
+  type FactQuery,
+  type FollowUpHooks,
+  isOfPlan,
+  lines,
+  type Planned,
+  parseDatabase,
+  parseSections,
+  raw,
+  script,
+  stringsOf,
+  tidy,
+  type User,
+} from "../../framework/index.ts";
 import { needsNoProcesses } from "./differences.ts";
 import type { UserSettings } from "./schema.ts";
 import shadowLibrary from "./shadow.sh";

@@ -2,10 +2,7 @@
  * @module Refuses a home directory that another user may have prepared. Files such as `.profile` and `.ssh/authorized_keys` in
  * it decide who can act as the account. Also refuses to move or delete a home that another account uses.
  */
-import { type Script, script } from "../../../host/shell/script.ts";
-import { walk } from "../../../host/shell/walk/go.ts";
-import type { User } from "../../framework/accounts/database.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
+import { type Script, script, simplePath, type User, walk } from "../../framework/index.ts";
 
 const reason =
   "is not accepted as a home: other users can create or replace it, or add files such as .profile to it. Choose a path in a directory that only root can write to. If you trust those users, create the home in an earlier step and set allow_shared_home = true.";

@@ -2,11 +2,15 @@
  * @module The operations that make a user as wanted. Only what differs is passed to the host's tools.
  */
 
-import { type Script, script } from "../../../host/shell/script.ts";
-import { wantsAbsent } from "../../framework/accounts/settings.ts";
-import { asRefusal } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import type { Desired, Stored } from "../../framework/typed-settings.ts";
+import {
+  asRefusal,
+  type Desired,
+  type Operation,
+  type Script,
+  type Stored,
+  script,
+  wantsAbsent,
+} from "../../framework/index.ts";
 import { type AccountTools, accountOperations, toolsFor } from "../shared/accounts/tools.ts";
 import { findMissingGroup, findUserProblem } from "./check.ts";
 import { changedFields, changedGroups, hasAny } from "./differences.ts";

@@ -2,13 +2,22 @@
  * @module Settings of `conn3x_user`.
  */
 
-import { bool, number, type Show, string, stringList } from "../../../values/schema/schema.ts";
-import { badAccountId, badAccountName } from "../../framework/accounts/settings.ts";
-import { each, hasLineBreak } from "../../framework/checks.ts";
-import { printablePath } from "../../framework/paths/checks.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
-import { onRemoveUnused, presence } from "../../framework/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
+import {
+  badAccountId,
+  badAccountName,
+  bool,
+  each,
+  hasLineBreak,
+  number,
+  onRemoveUnused,
+  presence,
+  printablePath,
+  type Show,
+  sameSet,
+  simplePath,
+  string,
+  stringList,
+} from "../../framework/index.ts";
 
 const dayLength = 86_400_000;
 

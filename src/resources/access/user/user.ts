@@ -13,14 +13,20 @@
  */
 
 import { createHash } from "node:crypto";
-import { groupWithId } from "../../framework/accounts/database.ts";
-import { asAbsent, mayWantAbsent, needsNamed, wantsAbsent } from "../../framework/accounts/settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
-import type { Found } from "../../framework/reading.ts";
-import type { BatchPredictRequest, ReadRequest } from "../../framework/step-definition.ts";
-import { without } from "../../framework/string-sets.ts";
-import type { SomeValues } from "../../framework/typed-settings.ts";
+import {
+  asAbsent,
+  type BatchPredictRequest,
+  defineStep,
+  type Found,
+  groupWithId,
+  mayWantAbsent,
+  needsNamed,
+  type ReadRequest,
+  type SomeValues,
+  simplePath,
+  wantsAbsent,
+  without,
+} from "../../framework/index.ts";
 import { planHostChoices, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
 import { accountsLock } from "../shared/accounts/tools.ts";
 import { checkUserPlan, describeSideEffects } from "./check.ts";

@@ -4,15 +4,18 @@
  */
 
 import { posix } from "node:path";
-import { lines, script } from "../../../host/shell/script.ts";
-import { walk } from "../../../host/shell/walk/go.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { checkUserLinks } from "../../framework/paths/owned-inputs.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
-import { requireTrustedLocation } from "../../framework/paths/trusted.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import { pathsInOptions } from "../../framework/system/fstab.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+import {
+  checkUserLinks,
+  type Desired,
+  entriesOf,
+  lines,
+  type Operation,
+  pathsInOptions,
+  requireTrustedLocation,
+  script,
+  simplePath,
+  walk,
+} from "../../framework/index.ts";
 import { engineOperation } from "./engine.ts";
 import type { ContainerSettings } from "./schema.ts";
 

@@ -7,9 +7,7 @@
  * are left behind with the data; secrets in the engine's arguments; a daemon that is down counts as "no container".
  */
 
-import { defineStep } from "../../framework/define-step.ts";
-import { textOf } from "../../framework/text/text-file.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import { defineStep, type Planned, textOf } from "../../framework/index.ts";
 import { assignments, engineObjectId, engineObjectImport, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisites, quadletPaths } from "./facts.ts";
 import { imagesNamed, readContainer, secretsOf } from "./observe.ts";

@@ -3,19 +3,27 @@
  * objects of a kind with one run of it.
  */
 
-import { warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { groupBy } from "../../../values/group-by.ts";
-import type { Plain } from "../../../values/plain.ts";
-import { oneOf, string } from "../../../values/schema/schema.ts";
-import { reportReadFailure } from "../../framework/define-step.ts";
-import type { CommandAnswer, ScriptOperation } from "../../framework/operation.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import { AnswerError } from "../../framework/reading.ts";
-import { askRecords, parseRecords } from "../../framework/sections.ts";
-import type { ReadFailureRequest } from "../../framework/step-definition.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  askRecords,
+  type CommandAnswer,
+  definite,
+  entriesOf,
+  groupBy,
+  oneOf,
+  type Plain,
+  type Planned,
+  parseRecords,
+  type ReadFailureRequest,
+  raw,
+  reportReadFailure,
+  rowsOf,
+  type Script,
+  type ScriptOperation,
+  script,
+  string,
+  warningDiagnostic,
+} from "../../framework/index.ts";
 import engineLibrary from "./engine.sh";
 
 /** The type is not narrower because the engine in an import id is not validated. */

@@ -2,12 +2,17 @@
  * @module Reads all containers of a host with their images, in two runs of the engine, and the files of quadlets.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { textFacts } from "../../framework/text/read.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  type FollowUpHooks,
+  lines,
+  type Planned,
+  raw,
+  type Script,
+  script,
+  stringsOf,
+  type TextFile,
+  textFacts,
+} from "../../framework/index.ts";
 import { type EngineSubject, engineSubject, type Inspection, inspections, listed } from "./engine.ts";
 import type { ContainerSettings } from "./schema.ts";
 

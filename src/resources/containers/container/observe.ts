@@ -3,12 +3,16 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { observedValues } from "../../framework/compare-settings.ts";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
-import type { ReadRequest } from "../../framework/step-definition.ts";
-import { sameSet } from "../../framework/string-sets.ts";
-import { textOf } from "../../framework/text/text-file.ts";
-import type { Planned, SomeValues } from "../../framework/typed-settings.ts";
+import {
+  entriesOf,
+  observedValues,
+  type Planned,
+  type ReadRequest,
+  type SomeValues,
+  sameSet,
+  stringsOf,
+  textOf,
+} from "../../framework/index.ts";
 import type { Container, ContainerFacts, Image, Mount } from "./facts.ts";
 import { type CreationRecord, recordOf } from "./record.ts";
 import { type ContainerSettings, containerSettings, isNetworkMode } from "./schema.ts";

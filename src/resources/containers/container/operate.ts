@@ -3,17 +3,22 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { script } from "../../../host/shell/script.ts";
-import { topName } from "../../../revision/comparison.ts";
-import type { Changing } from "../../../revision/decide.ts";
-import { unmetBy } from "../../framework/compare-settings.ts";
-import { obstacle, unknownNames } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
-import type { ApplyRequest, DeleteRequest } from "../../framework/step-definition.ts";
-import { textOf } from "../../framework/text/text-file.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type Changing,
+  type DeleteRequest,
+  type Diagnostic,
+  entriesOf,
+  type Operation,
+  obstacle,
+  type Planned,
+  script,
+  stringsOf,
+  textOf,
+  topName,
+  unknownNames,
+  unmetBy,
+} from "../../framework/index.ts";
 import { checkBindSources, containerPaths } from "./bind-sources.ts";
 import { engineOperation, sameEntries } from "./engine.ts";
 import type { ContainerFacts } from "./facts.ts";

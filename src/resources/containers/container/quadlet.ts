@@ -2,12 +2,15 @@
  * @module A container that systemd runs, from a file as podman-systemd.unit(5) describes it. Only keys of Podman 4.4 are used.
  */
 
-import { type Script, script } from "../../../host/shell/script.ts";
-import type { Operation } from "../../framework/operation.ts";
-import type { ModifyRequest } from "../../framework/step-definition.ts";
-import { planRenderedText } from "../../framework/text/rendered.ts";
-import { writeText } from "../../framework/text/write.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  type ModifyRequest,
+  type Operation,
+  planRenderedText,
+  type Script,
+  script,
+  writeText,
+} from "../../framework/index.ts";
 import { assignments, engineOperation } from "./engine.ts";
 import { type ContainerFacts, quadletPaths } from "./facts.ts";
 import { type ContainerSpec, recordLabel } from "./record.ts";

@@ -6,8 +6,7 @@
  * so a record made at its creation stays true. Values of variables are not in it.
  */
 
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+import { type Desired, entriesOf, stringsOf } from "../../framework/index.ts";
 import type { Container } from "./facts.ts";
 import type { ContainerSettings } from "./schema.ts";
 

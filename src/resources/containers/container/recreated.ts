@@ -3,15 +3,27 @@
  * where that costs nothing.
  */
 
-import { lines, type Script, script } from "../../../host/shell/script.ts";
-import { stringMap } from "../../../values/schema/schema.ts";
-import { observedValues, unmetBy } from "../../framework/compare-settings.ts";
-import { lastingObstacle } from "../../framework/obstacles.ts";
-import type { CommandAnswer, Operation, Question } from "../../framework/operation.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import type { FactQuery, Look } from "../../framework/reading.ts";
-import type { Explicitness, Problems } from "../../framework/step-definition.ts";
-import type { Desired, Planned, SettingDeclarations, SomeValues } from "../../framework/typed-settings.ts";
+import {
+  type CommandAnswer,
+  type Desired,
+  type Explicitness,
+  entriesOf,
+  type FactQuery,
+  type Look,
+  lastingObstacle,
+  lines,
+  type Operation,
+  observedValues,
+  type Planned,
+  type Problems,
+  type Question,
+  type Script,
+  type SettingDeclarations,
+  type SomeValues,
+  script,
+  stringMap,
+  unmetBy,
+} from "../../framework/index.ts";
 import { checkBindSources, volumePaths } from "./bind-sources.ts";
 import {
   assignments,

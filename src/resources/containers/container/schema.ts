@@ -2,15 +2,23 @@
  * @module Settings of `conn3x_container`.
  */
 
-import { bool, oneOf, string, stringList, stringMap } from "../../../values/schema/schema.ts";
-import { allOf } from "../../framework/checks.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
-import { onRemove } from "../../framework/settings.ts";
-import type { Problems, ValidateRequest } from "../../framework/step-definition.ts";
-import { sameSet } from "../../framework/string-sets.ts";
-import { renderedText } from "../../framework/text/rendered.ts";
-import { stepTriggers } from "../../framework/triggers.ts";
+import {
+  allOf,
+  bool,
+  entriesOf,
+  obstacle,
+  oneOf,
+  onRemove,
+  type Problems,
+  renderedText,
+  sameSet,
+  stepTriggers,
+  string,
+  stringList,
+  stringMap,
+  stringsOf,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { badKeys, engineSettings, sameEntries } from "./engine.ts";
 import { badImage, badPort, badVolume, plainVolume, singlePorts } from "./spellings.ts";
 

@@ -1,7 +1,7 @@
 /**
  * @module Scripts that create, start, stop and remove a container.
  */
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../framework/index.ts";
 import { assignments } from "./engine.ts";
 import { type Container, type ContainerFacts, previousName } from "./facts.ts";
 import { isAnonymous } from "./observe.ts";

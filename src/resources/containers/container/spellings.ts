@@ -2,9 +2,7 @@
  * @module The forms of images, ports and volumes in docker-run(1) and podman-run(1), and which of them mean the same.
  */
 
-import type { Show } from "../../../values/schema/schema.ts";
-import { hasLineBreak } from "../../framework/checks.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
+import { hasLineBreak, type Show, simplePath } from "../../framework/index.ts";
 
 export const badImage = (image: string, show: Show): string | undefined =>
   /^(?:\w[\w.-]*(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]*(?::\w[\w.-]*)?(?:@sha256:[0-9a-f]{64})?$/.test(image)

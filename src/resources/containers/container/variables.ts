@@ -3,8 +3,7 @@
  * another way: an argument, or for a secret the environment of the engine's own process.
  */
 
-import { lines, type Script, script } from "../../../host/shell/script.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
+import { entriesOf, lines, type Script, script } from "../../framework/index.ts";
 import type { ContainerSpec } from "./record.ts";
 import { hasLineEnd } from "./schema.ts";
 

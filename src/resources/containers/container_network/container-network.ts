@@ -8,13 +8,18 @@
  */
 
 import { isIP, isIPv4, isIPv6 } from "node:net";
-import { canonicalIPv6 } from "../../../values/ip-address.ts";
-import { bool, string, stringList } from "../../../values/schema/schema.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { onRemove } from "../../framework/settings.ts";
-import type { Problems, ValidateRequest } from "../../framework/step-definition.ts";
-import { sameSet } from "../../framework/string-sets.ts";
+import {
+  bool,
+  canonicalIPv6,
+  defineStep,
+  obstacle,
+  onRemove,
+  type Problems,
+  sameSet,
+  string,
+  stringList,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { engineSettings } from "../container/engine.ts";
 import { driverSettings, type InspectedValues, recreatedHooks } from "../container/recreated.ts";
 

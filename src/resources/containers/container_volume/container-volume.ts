@@ -7,10 +7,7 @@
  * Reported in ansible/ansible#33534, #50663.
  */
 
-import { script } from "../../../host/shell/script.ts";
-import { string } from "../../../values/schema/schema.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { onRemoveUnused } from "../../framework/settings.ts";
+import { defineStep, onRemoveUnused, script, string } from "../../framework/index.ts";
 import { engineSettings } from "../container/engine.ts";
 import { driverSettings, recreatedHooks } from "../container/recreated.ts";
 import { allowReplaceablePaths } from "../container/schema.ts";

@@ -7,10 +7,7 @@
  * Reported in grafana/grafana-ansible-collection#398.
  */
 
-import { bool, string } from "../../../values/schema/schema.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { nothingToRead } from "../../framework/reading.ts";
-import { definite } from "../../framework/typed-settings.ts";
+import { bool, defineStep, definite, nothingToRead, string } from "../../framework/index.ts";
 
 const assertSettings = {
   condition: bool({

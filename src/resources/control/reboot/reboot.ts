@@ -7,13 +7,20 @@
  * answers and counts as the new one (ansible/ansible#78007); a login that is refused while the host boots ends the waiting.
  */
 
-import { raw, script } from "../../../host/shell/script.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import type { CommandAnswer, Operation, Refusal } from "../../framework/operation.ts";
-import { AnswerError, type FactQuery } from "../../framework/reading.ts";
-import { runsWhenChanged } from "../../framework/run-condition.ts";
-import type { ApplyRequest, FollowUpHooks } from "../../framework/step-definition.ts";
-import { rebootRequired } from "../../framework/system/detection.ts";
+import {
+  AnswerError,
+  type ApplyRequest,
+  type CommandAnswer,
+  defineStep,
+  type FactQuery,
+  type FollowUpHooks,
+  type Operation,
+  type Refusal,
+  raw,
+  rebootRequired,
+  runsWhenChanged,
+  script,
+} from "../../framework/index.ts";
 import { type RebootSettings, rebootSettings, standardTimeout } from "./schema.ts";
 
 /** The members are only read right before an apply. */

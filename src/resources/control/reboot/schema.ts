@@ -1,8 +1,7 @@
 /**
  * @module Settings of `conn3x_reboot`.
  */
-import { bool, number, string } from "../../../values/schema/schema.ts";
-import { stepTriggers } from "../../framework/triggers.ts";
+import { bool, number, stepTriggers, string } from "../../framework/index.ts";
 
 /** Seconds. */
 export const standardTimeout = 600;

@@ -1,7 +1,7 @@
 /**
  * @module Requests a URL from the host, with the client that it has: curl(1), wget(1) or busybox's.
  */
-import { raw, type Script, script } from "../../../host/shell/script.ts";
+import { raw, type Script, script } from "../../framework/index.ts";
 
 /** Statuses that count as an answer where none are named. */
 export const standardStatuses = [200];

@@ -2,12 +2,17 @@
  * @module Settings of `conn3x_wait_for`.
  */
 
-import { number, numberList, oneOf, string } from "../../../values/schema/schema.ts";
-import { checkHttpUrl } from "../../framework/checks.ts";
-import { anyPath } from "../../framework/paths/checks.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
-import { stepTriggers } from "../../framework/triggers.ts";
+import {
+  anyPath,
+  checkHttpUrl,
+  number,
+  numberList,
+  oneOf,
+  sameSet,
+  simplePath,
+  stepTriggers,
+  string,
+} from "../../framework/index.ts";
 import { standardStatuses } from "./http.ts";
 
 const seconds = (standard: number, describe: string) =>

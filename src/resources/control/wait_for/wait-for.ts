@@ -6,16 +6,21 @@
  * ansible-modules-core#400); one attempt that hangs outlasts the timeout (ansible/ansible#12305).
  */
 
-import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type Script, script } from "../../../host/shell/script.ts";
-import { at } from "../../../values/path.ts";
-import { Unknown } from "../../../values/value.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import type { Operation, Question } from "../../framework/operation.ts";
-import { nothingToRead } from "../../framework/reading.ts";
-import { runsWhenChanged } from "../../framework/run-condition.ts";
-import type { Problems, ValidateRequest } from "../../framework/step-definition.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+import {
+  at,
+  type Desired,
+  defineStep,
+  errorDiagnostic,
+  nothingToRead,
+  type Operation,
+  type Problems,
+  type Question,
+  runsWhenChanged,
+  type Script,
+  script,
+  Unknown,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { answers, noClient } from "./http.ts";
 import { standard, type WaitForSettings, waitForSettings } from "./schema.ts";
 

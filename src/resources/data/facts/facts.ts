@@ -5,11 +5,17 @@
  * an NFS server that is down (ansible/ansible#25046, #48312) and sets off automounts (#11005).
  */
 
-import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { detectInitSystem, detectPackageManager, rebootRequired } from "../../framework/system/detection.ts";
-import type { SomeValues } from "../../framework/typed-settings.ts";
+import {
+  defineStep,
+  detectInitSystem,
+  detectPackageManager,
+  type FactQuery,
+  raw,
+  rebootRequired,
+  type Script,
+  type SomeValues,
+  script,
+} from "../../framework/index.ts";
 import printFacts from "./facts.sh";
 import { parseFacts } from "./parse.ts";
 import { type FactsSettings, factsSettings } from "./schema.ts";

@@ -2,7 +2,7 @@
  * @module Facts about a host's machine: processors, memory, disks, and who runs it.
  */
 
-import type { SomeValues } from "../../framework/typed-settings.ts";
+import type { SomeValues } from "../../framework/index.ts";
 import type { FactsSettings } from "./schema.ts";
 import { clouds } from "./schema.ts";
 import { isName, nameOrEmpty } from "./syntax.ts";

@@ -3,8 +3,7 @@
  */
 
 import { isIP, isIPv4 } from "node:net";
-import { groupBy } from "../../../values/group-by.ts";
-import type { SomeValues } from "../../framework/typed-settings.ts";
+import { groupBy, type SomeValues } from "../../framework/index.ts";
 import type { FactsSettings } from "./schema.ts";
 import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./syntax.ts";
 

@@ -2,9 +2,7 @@
  * @module Parses the output of `facts.sh`.
  */
 
-import { groupBy } from "../../../values/group-by.ts";
-import { AnswerError } from "../../framework/reading.ts";
-import type { SomeValues } from "../../framework/typed-settings.ts";
+import { AnswerError, groupBy, type SomeValues } from "../../framework/index.ts";
 import { hardwareFacts } from "./hardware.ts";
 import { networkFacts } from "./network.ts";
 import type { FactsSettings } from "./schema.ts";

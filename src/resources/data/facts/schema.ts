@@ -1,8 +1,19 @@
 /**
  * @module Attributes of `conn3x_facts`.
  */
-import { bool, number, ofType, string, stringList } from "../../../values/schema/schema.ts";
-import { boolType, listOf, mapOf, numberType, objectOf, stringType } from "../../../values/type.ts";
+import {
+  bool,
+  boolType,
+  listOf,
+  mapOf,
+  number,
+  numberType,
+  objectOf,
+  ofType,
+  string,
+  stringList,
+  stringType,
+} from "../../framework/index.ts";
 
 /** By vendor, product, asset tag and BIOS version, each followed by a `|`: the marks that cloud-init's documentation names. */
 export const clouds: Readonly<Record<string, RegExp>> = {

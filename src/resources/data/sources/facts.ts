@@ -1,7 +1,7 @@
 /**
  * @module `data "conn3x_facts"`: facts about a host, outside of circuits.
  */
-import { defineDataSource } from "../../framework/data-source.ts";
+import { defineDataSource } from "../../framework/index.ts";
 import { factsQuery } from "../facts/facts.ts";
 import { factsSettings } from "../facts/schema.ts";
 

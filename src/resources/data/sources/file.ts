@@ -3,11 +3,16 @@
  */
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
-import { bool, number, string } from "../../../values/schema/schema.ts";
-import { defineDataSource } from "../../framework/data-source.ts";
-import { absolutePath, observeMetadata } from "../../framework/paths/settings.ts";
-import { findSquatted } from "../../framework/paths/squatted.ts";
-import { textFileFacts } from "../../framework/text/read.ts";
+import {
+  absolutePath,
+  bool,
+  defineDataSource,
+  findSquatted,
+  number,
+  observeMetadata,
+  string,
+  textFileFacts,
+} from "../../framework/index.ts";
 
 const computed = (describe: string) => string({ computed: true, describe });
 

@@ -7,16 +7,22 @@
  * Reported in ansible/ansible#10093, #8419.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { string } from "../../../values/schema/schema.ts";
-import { observedValues, unmetBy } from "../../framework/compare-settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { unknownNames } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { knownSettings, stringsOf } from "../../framework/plain-settings.ts";
-import { onRemoveUnused } from "../../framework/settings.ts";
-import type { Problems } from "../../framework/step-definition.ts";
-import type { Desired, Planned, Stored } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  type Diagnostic,
+  defineStep,
+  knownSettings,
+  type Operation,
+  observedValues,
+  onRemoveUnused,
+  type Planned,
+  type Problems,
+  type Stored,
+  string,
+  stringsOf,
+  unknownNames,
+  unmetBy,
+} from "../../framework/index.ts";
 import { execute, queryFacts } from "../shared/client.ts";
 import {
   databaseDataLoss,

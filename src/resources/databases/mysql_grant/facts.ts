@@ -3,8 +3,7 @@
  * each version.
  */
 
-import { knownSettings } from "../../framework/plain-settings.ts";
-import type { Planned, Stored } from "../../framework/typed-settings.ts";
+import { knownSettings, type Planned, type Stored } from "../../framework/index.ts";
 import { queryFacts } from "../shared/client.ts";
 import { columnsOf, hostOfAccount, literal, mysql, rowsByTag } from "../shared/mysql.ts";
 import { without } from "../shared/privileges.ts";

@@ -6,12 +6,18 @@
  * misspelt user is created by the grant, without a password.
  */
 
-import { observedValues } from "../../framework/compare-settings.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle, unknownNames } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { sameSet } from "../../framework/string-sets.ts";
-import { type Desired, definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  defineStep,
+  definite,
+  type Operation,
+  observedValues,
+  obstacle,
+  type Planned,
+  reportReadFailure,
+  sameSet,
+  unknownNames,
+} from "../../framework/index.ts";
 import { execute } from "../shared/client.ts";
 import { account, hostOfAccount, identifier, mysql, parseAccount } from "../shared/mysql.ts";
 import { expandPrivileges, unknownPrivileges, without } from "../shared/privileges.ts";

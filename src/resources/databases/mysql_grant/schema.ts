@@ -1,8 +1,7 @@
 /**
  * @module Settings of `conn3x_mysql_grant`.
  */
-import { string } from "../../../values/schema/schema.ts";
-import { onRemove } from "../../framework/settings.ts";
+import { onRemove, string } from "../../framework/index.ts";
 import { accountHost, badMysqlName, mysqlLogin } from "../shared/mysql.ts";
 import { privilegeSettings } from "../shared/privileges.ts";
 

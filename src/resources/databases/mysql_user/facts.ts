@@ -2,8 +2,7 @@
  * @module Reads accounts from `mysql.user`.
  */
 
-import { knownSettings } from "../../framework/plain-settings.ts";
-import { definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
+import { definite, knownSettings, type Planned, type Stored } from "../../framework/index.ts";
 import { queryFacts } from "../shared/client.ts";
 import { byDialect, columnsOf, hostOfAccount, literal, mysql, rowsByTag } from "../shared/mysql.ts";
 import { loginNames } from "../shared/settings.ts";

@@ -8,14 +8,20 @@
  * Reported in ansible-collections/ansible.mysql#241, saltstack/salt#35353.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { observedValues, unmetBy } from "../../framework/compare-settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { lastingObstacle, obstacle, unknownNames, warningAt } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type { ApplyRequest } from "../../framework/step-definition.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type Diagnostic,
+  defineStep,
+  lastingObstacle,
+  type Operation,
+  observedValues,
+  obstacle,
+  type Planned,
+  stringsOf,
+  unknownNames,
+  unmetBy,
+  warningAt,
+} from "../../framework/index.ts";
 import { execute } from "../shared/client.ts";
 import { isDropped, observeDropped, reportUnlessDropped, unlessRefused } from "../shared/dropping.ts";
 import { account, hostOfAccount, identifier, literal, mysql, parseAccount } from "../shared/mysql.ts";

@@ -2,8 +2,7 @@
  * @module Settings of `conn3x_mysql_user`.
  */
 
-import { bool, number, string } from "../../../values/schema/schema.ts";
-import { onRemoveUnused } from "../../framework/settings.ts";
+import { bool, number, onRemoveUnused, string } from "../../framework/index.ts";
 import { droppableState } from "../shared/dropping.ts";
 import { accountHost, badMysqlName, mysqlLogin } from "../shared/mysql.ts";
 import { passwordSettings } from "../shared/password.ts";

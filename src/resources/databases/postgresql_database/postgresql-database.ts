@@ -8,13 +8,21 @@
  * Reported in ReinerNippes/nextcloud#121, geerlingguy/ansible-role-postgresql#151.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { observedValues, unmetBy } from "../../framework/compare-settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { lastingObstacle, unknownNames } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { knownSettings, stringsOf } from "../../framework/plain-settings.ts";
-import type { Desired, Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  type Diagnostic,
+  defineStep,
+  knownSettings,
+  lastingObstacle,
+  type Operation,
+  observedValues,
+  type Planned,
+  type SomeValues,
+  type Stored,
+  stringsOf,
+  unknownNames,
+  unmetBy,
+} from "../../framework/index.ts";
 import { execute } from "../shared/client.ts";
 import {
   databaseDataLoss,

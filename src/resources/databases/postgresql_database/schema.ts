@@ -2,9 +2,7 @@
  * @module Settings of `conn3x_postgresql_database`.
  */
 
-import { number, string, stringList } from "../../../values/schema/schema.ts";
-import { onRemoveUnused } from "../../framework/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
+import { number, onRemoveUnused, sameSet, string, stringList } from "../../framework/index.ts";
 import { droppableState } from "../shared/dropping.ts";
 import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";
 import { badCount, keptUnlessSet } from "../shared/settings.ts";

@@ -8,19 +8,22 @@
  * Reported in hashicorp/terraform-provider-postgresql#72, ansible/ansible#51073.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle, unknownNames } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { knownSettings, stringsOf } from "../../framework/plain-settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
 import {
   type Desired,
+  type Diagnostic,
+  defineStep,
   ignored,
+  knownSettings,
+  type Operation,
+  obstacle,
   type Planned,
+  reportReadFailure,
   type SomeValues,
   type Stored,
-} from "../../framework/typed-settings.ts";
+  sameSet,
+  stringsOf,
+  unknownNames,
+} from "../../framework/index.ts";
 import { execute } from "../shared/client.ts";
 import { expandPrivileges, unknownPrivileges, without } from "../shared/privileges.ts";
 import {

@@ -2,11 +2,14 @@
  * @module Settings of `conn3x_postgresql_grant`.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { oneOf, string } from "../../../values/schema/schema.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { onRemove } from "../../framework/settings.ts";
-import type { ValidateRequest } from "../../framework/step-definition.ts";
+import {
+  type Diagnostic,
+  obstacle,
+  oneOf,
+  onRemove,
+  string,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { privilegeSettings } from "../shared/privileges.ts";
 import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";
 import { type TargetName, targets } from "./targets.ts";

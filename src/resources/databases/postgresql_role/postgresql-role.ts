@@ -5,14 +5,24 @@
  * (community.postgresql#301), or where `pg_authid` may not be read; the password in the server's log; a `search_path` of several
  * schemas stored as one name; a driver for Python needed on the host.
  */
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { observedValues, unmetBy } from "../../framework/compare-settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { lastingObstacle, unknownNames } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { entriesOf, knownSettings, stringsOf } from "../../framework/plain-settings.ts";
-import type { ApplyRequest, Problems } from "../../framework/step-definition.ts";
-import type { Desired, Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type Desired,
+  type Diagnostic,
+  defineStep,
+  entriesOf,
+  knownSettings,
+  lastingObstacle,
+  type Operation,
+  observedValues,
+  type Planned,
+  type Problems,
+  type SomeValues,
+  type Stored,
+  stringsOf,
+  unknownNames,
+  unmetBy,
+} from "../../framework/index.ts";
 import { execute } from "../shared/client.ts";
 import { isDropped, observeDropped, reportUnlessDropped, unlessRefused } from "../shared/dropping.ts";
 import { isPasswordUnchanged } from "../shared/password.ts";

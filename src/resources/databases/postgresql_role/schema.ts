@@ -2,10 +2,16 @@
  * @module Settings of `conn3x_postgresql_role`.
  */
 
-import { bool, number, string, stringList, stringMap } from "../../../values/schema/schema.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import { onRemoveUnused } from "../../framework/settings.ts";
-import { sameSet as sameNames } from "../../framework/string-sets.ts";
+import {
+  bool,
+  entriesOf,
+  number,
+  onRemoveUnused,
+  sameSet as sameNames,
+  string,
+  stringList,
+  stringMap,
+} from "../../framework/index.ts";
 import { droppableState } from "../shared/dropping.ts";
 import { passwordSettings } from "../shared/password.ts";
 import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";

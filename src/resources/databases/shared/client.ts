@@ -3,13 +3,19 @@
  * argument, and one run of it reads all objects of a kind on a server.
  */
 
-import { lines, type Script, script } from "../../../host/shell/script.ts";
-import { groupBy } from "../../../values/group-by.ts";
-import type { Plain } from "../../../values/plain.ts";
-import { notKnownYet } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { checkServerSocket } from "../../framework/paths/owned-inputs.ts";
-import { AnswerError, type FactQuery, type Found } from "../../framework/reading.ts";
+import {
+  AnswerError,
+  checkServerSocket,
+  type FactQuery,
+  type Found,
+  groupBy,
+  lines,
+  notKnownYet,
+  type Operation,
+  type Plain,
+  type Script,
+  script,
+} from "../../framework/index.ts";
 import { type Login, loginNames, type ServerIdentity } from "./settings.ts";
 
 /** Runs SQL on the server that `login` names, prints a line for each row, and stops at the first error. */

@@ -1,14 +1,17 @@
 /**
  * @module The hooks that databases and their accounts share, because they can be dropped with `state = "absent"`.
  */
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { MaybeUnknown } from "../../../values/plain.ts";
-import { Unknown } from "../../../values/value.ts";
-import { reportReadFailure } from "../../framework/define-step.ts";
-import { asRefusal, lastingObstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { presence } from "../../framework/settings.ts";
-import type { ReadFailureRequest } from "../../framework/step-definition.ts";
+import {
+  asRefusal,
+  type Diagnostic,
+  lastingObstacle,
+  type MaybeUnknown,
+  type Operation,
+  presence,
+  type ReadFailureRequest,
+  reportReadFailure,
+  Unknown,
+} from "../../framework/index.ts";
 
 type State = { readonly state: MaybeUnknown<"present" | "absent"> };
 

@@ -2,9 +2,7 @@
  * @module MySQL (5.7 and newer) and MariaDB (10.4 and newer) through their client: logging in, quoting, and rows.
  */
 
-import { raw, script } from "../../../host/shell/script.ts";
-import { groupBy } from "../../../values/group-by.ts";
-import { string } from "../../../values/schema/schema.ts";
+import { groupBy, raw, script, string } from "../../framework/index.ts";
 import type { Client } from "./client.ts";
 import { requireServerSocket } from "./client.ts";
 import { badName, loginSettings } from "./settings.ts";

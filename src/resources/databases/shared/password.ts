@@ -1,9 +1,7 @@
 /**
  * @module The write-only password of an account in a database.
  */
-import { topName } from "../../../revision/comparison.ts";
-import type { Changing } from "../../../revision/decide.ts";
-import { bool, string } from "../../../values/schema/schema.ts";
+import { bool, type Changing, string, topName } from "../../framework/index.ts";
 
 export const passwordSettings = (describe: string, check?: (password: string) => string | undefined) => ({
   password: string({

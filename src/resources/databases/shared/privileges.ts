@@ -1,13 +1,16 @@
 /**
  * @module Lists of privileges, in any order and letter case, with `ALL` for whatever the server has.
  */
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../../diagnostics/nearest.ts";
-import type { MaybeUnknown } from "../../../values/plain.ts";
-import { bool, stringList } from "../../../values/schema/schema.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
+import {
+  bool,
+  type Diagnostic,
+  type MaybeUnknown,
+  obstacle,
+  sameSet,
+  stringList,
+  stringsOf,
+  suggestion,
+} from "../../framework/index.ts";
 
 const spelled = (privilege: string): string => privilege.toUpperCase().replace(/^ALL PRIVILEGES$/, "ALL");
 

@@ -2,10 +2,7 @@
  * @module PostgreSQL through psql(1): logging in, quoting, and queries whose rows are JSON.
  */
 
-import { lines, raw, script } from "../../../host/shell/script.ts";
-import type { Plain } from "../../../values/plain.ts";
-import { asUser } from "../../framework/as-user.ts";
-import { AnswerError } from "../../framework/reading.ts";
+import { AnswerError, asUser, lines, type Plain, raw, script } from "../../framework/index.ts";
 import { type Client, queryFacts, requireServerSocket } from "./client.ts";
 import { badName, type Login, loginSettings, type ServerIdentity } from "./settings.ts";
 

@@ -2,10 +2,17 @@
  * @module Settings that the kinds for PostgreSQL and MySQL share: how the server is reached, and names in it.
  */
 
-import { type Attribute, number, string } from "../../../values/schema/schema.ts";
-import { lastingObstacle } from "../../framework/obstacles.ts";
-import type { IdHooks, ModifyRequest } from "../../framework/step-definition.ts";
-import type { SettingDeclarations, SettingName, Stored } from "../../framework/typed-settings.ts";
+import {
+  type Attribute,
+  type IdHooks,
+  lastingObstacle,
+  type ModifyRequest,
+  number,
+  type SettingDeclarations,
+  type SettingName,
+  type Stored,
+  string,
+} from "../../framework/index.ts";
 
 /** Flags of a setting that stays as the server has it unless it is set. */
 export const keptUnlessSet = { optional: true, computed: true, observed: true } as const;

@@ -7,11 +7,16 @@
  * lines lost after one marker was deleted.
  */
 
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { at } from "../../../values/path.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { checkPresence, filePartHooks, splitImportId } from "../../framework/text/file-part.ts";
-import type { Config } from "../../framework/typed-settings.ts";
+import {
+  at,
+  type Config,
+  checkPresence,
+  type Diagnostic,
+  defineStep,
+  errorDiagnostic,
+  filePartHooks,
+  splitImportId,
+} from "../../framework/index.ts";
 import { blockPart, contentLines, markersOf } from "./edit.ts";
 import { type BlockSettings, blockSettings } from "./schema.ts";
 

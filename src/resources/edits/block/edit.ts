@@ -1,7 +1,13 @@
-import { type Anchors, insertionIndex } from "../../framework/text/anchors.ts";
-import type { FilePart } from "../../framework/text/file-part.ts";
-import { joinLines, spliceLines, splitLines, type TextLine } from "../../framework/text/lines.ts";
-import { EditError } from "../../framework/text/text-file.ts";
+import {
+  type Anchors,
+  EditError,
+  type FilePart,
+  insertionIndex,
+  joinLines,
+  spliceLines,
+  splitLines,
+  type TextLine,
+} from "../../framework/index.ts";
 
 export const standardMarker = "# {mark} {name} (managed by Conn3x)";
 

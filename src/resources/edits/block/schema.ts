@@ -2,17 +2,17 @@
  * @module Settings of `conn3x_block`.
  */
 
-import { string } from "../../../values/schema/schema.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemove } from "../../framework/settings.ts";
 import {
+  absolutePath,
   anchorSettings,
   badName,
   createSettings,
+  fileOfPart,
+  onRemove,
   partPresence,
+  string,
   writeSettings,
-} from "../../framework/text/edit-settings.ts";
-import { fileOfPart } from "../../framework/text/file-part.ts";
+} from "../../framework/index.ts";
 import { blockPart, sameContent, standardMarker } from "./edit.ts";
 
 export type BlockSettings = typeof blockSettings;

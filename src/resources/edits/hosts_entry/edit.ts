@@ -2,9 +2,15 @@
  * @module Finds, sets and removes one name in `/etc/hosts`, whose lines are `ADDRESS NAME ALIAS… # COMMENT`: hosts(5).
  */
 import { isIPv6 } from "node:net";
-import { canonicalIPv6 } from "../../../values/ip-address.ts";
-import type { FilePart } from "../../framework/text/file-part.ts";
-import { joinLines, newLine, spliceLines, splitLines, type TextLine } from "../../framework/text/lines.ts";
+import {
+  canonicalIPv6,
+  type FilePart,
+  joinLines,
+  newLine,
+  spliceLines,
+  splitLines,
+  type TextLine,
+} from "../../framework/index.ts";
 
 export const hostsFile = "/etc/hosts";
 

@@ -7,12 +7,16 @@
  * Reported in saltstack/salt#29313, #49392, ansible/ansible#4926.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import { checkPresence, fileOfPart, filePartHooks } from "../../framework/text/file-part.ts";
-import type { Config } from "../../framework/typed-settings.ts";
+import {
+  type Config,
+  checkPresence,
+  type Diagnostic,
+  defineStep,
+  fileOfPart,
+  filePartHooks,
+  obstacle,
+  stringsOf,
+} from "../../framework/index.ts";
 import { hostsFile, hostsPart, sameWords } from "./edit.ts";
 import { type HostsEntrySettings, hostsEntrySettings } from "./schema.ts";
 

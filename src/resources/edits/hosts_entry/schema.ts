@@ -3,10 +3,15 @@
  */
 
 import { isIP } from "node:net";
-import { type Show, string, stringList } from "../../../values/schema/schema.ts";
-import { backup, unsafeWrite } from "../../framework/paths/writing.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { partPresence } from "../../framework/text/edit-settings.ts";
+import {
+  backup,
+  onRemove,
+  partPresence,
+  type Show,
+  string,
+  stringList,
+  unsafeWrite,
+} from "../../framework/index.ts";
 import { sameWords } from "./edit.ts";
 
 const badHostName = (name: string, show: Show): string | undefined =>

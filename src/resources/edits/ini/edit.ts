@@ -1,5 +1,4 @@
-import type { FilePart } from "../../framework/text/file-part.ts";
-import { joinLines, spliceLines, splitLines, type TextLine } from "../../framework/text/lines.ts";
+import { type FilePart, joinLines, spliceLines, splitLines, type TextLine } from "../../framework/index.ts";
 import { type Assignment, type Dialect, type Entry, headerOf, parseIni } from "./syntax.ts";
 
 /** The settings that locate a key. The flags are null in the check for contradictions, which gets no defaults. */

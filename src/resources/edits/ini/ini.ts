@@ -7,13 +7,19 @@
  * other spacing.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { obstacle, warningAt } from "../../framework/obstacles.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import { checkLineLength } from "../../framework/text/edit-settings.ts";
-import { checkPresence, filePartHooks, splitImportId } from "../../framework/text/file-part.ts";
-import type { Config, Displayed } from "../../framework/typed-settings.ts";
+import {
+  type Config,
+  checkLineLength,
+  checkPresence,
+  type Diagnostic,
+  type Displayed,
+  defineStep,
+  filePartHooks,
+  obstacle,
+  splitImportId,
+  stringsOf,
+  warningAt,
+} from "../../framework/index.ts";
 import { iniPart } from "./edit.ts";
 import { type IniSettings, iniSettings } from "./schema.ts";
 

@@ -2,12 +2,19 @@
  * @module Settings of `conn3x_ini`.
  */
 
-import { bool, string, stringList } from "../../../values/schema/schema.ts";
-import { hasLineBreak } from "../../framework/checks.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { badName, createSettings, partPresence, writeSettings } from "../../framework/text/edit-settings.ts";
-import { fileOfPart } from "../../framework/text/file-part.ts";
+import {
+  absolutePath,
+  badName,
+  bool,
+  createSettings,
+  fileOfPart,
+  hasLineBreak,
+  onRemove,
+  partPresence,
+  string,
+  stringList,
+  writeSettings,
+} from "../../framework/index.ts";
 import { iniPart } from "./edit.ts";
 
 /** Git reads the text after a header's closing bracket as further sections and keys (git-config(1), "Syntax"). */

@@ -2,7 +2,7 @@
  * @module The lines of an INI file as sections and entries. There is no standard: this is what PHP, MySQL, Samba, Git, systemd
  * and Python's `configparser` have in common.
  */
-import type { TextLine } from "../../framework/text/lines.ts";
+import type { TextLine } from "../../framework/index.ts";
 
 export interface Dialect {
   /** What ends a key; a blank stands for any white space. */

@@ -8,21 +8,32 @@
  * Reported in ansible/ansible-modules-extras#1083.
  */
 
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { script } from "../../../host/shell/script.ts";
-import { at } from "../../../values/path.ts";
-import type { Plain } from "../../../values/plain.ts";
-import { Unknown } from "../../../values/value.ts";
-import { askDatabase, type Database, parseDatabase } from "../../framework/accounts/database.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import type { NamedNeed } from "../../framework/kind.ts";
-import type { Refusal } from "../../framework/operation.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
-import { type FactQuery, isOfPlan } from "../../framework/reading.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
-import { planRenderedText, renderedFileHooks } from "../../framework/text/rendered.ts";
-import { type TextFile, textOf } from "../../framework/text/text-file.ts";
-import type { Config, Planned, Settings } from "../../framework/typed-settings.ts";
+import {
+  askDatabase,
+  askSections,
+  at,
+  type Config,
+  type Database,
+  type Diagnostic,
+  defineStep,
+  errorDiagnostic,
+  type FactQuery,
+  isOfPlan,
+  type NamedNeed,
+  type PathSubject,
+  type Plain,
+  type Planned,
+  parseDatabase,
+  parseSections,
+  planRenderedText,
+  type Refusal,
+  renderedFileHooks,
+  type Settings,
+  script,
+  type TextFile,
+  textOf,
+  Unknown,
+} from "../../framework/index.ts";
 import { findLockouts } from "./lockout.ts";
 import { type LimitsSettings, limitsPath, limitsSettings, renderedFrom } from "./schema.ts";
 

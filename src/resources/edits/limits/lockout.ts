@@ -2,12 +2,15 @@
  * @module Warns about limits that lock out the run's own login: limits.conf(5).
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { lockoutWarning } from "../../framework/accounts/connection.ts";
-import { allGroupsOf, type Database } from "../../framework/accounts/database.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import type { RunLogin } from "../../framework/plan-context.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  allGroupsOf,
+  type Database,
+  type Diagnostic,
+  entriesOf,
+  lockoutWarning,
+  type Planned,
+  type RunLogin,
+} from "../../framework/index.ts";
 import type { LimitsSettings } from "./schema.ts";
 
 /** Returns whether a domain covers a user: by name, wildcard, group, or range of user or group IDs. */

@@ -2,11 +2,15 @@
  * @module Settings of `conn3x_limits`, after limits.conf(5).
  */
 
-import { suggestion } from "../../../diagnostics/nearest.ts";
-import { type Show, string, stringMap } from "../../../values/schema/schema.ts";
-import { hasLineBreak } from "../../framework/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { renderedText } from "../../framework/text/rendered.ts";
+import {
+  hasLineBreak,
+  onRemove,
+  renderedText,
+  type Show,
+  string,
+  stringMap,
+  suggestion,
+} from "../../framework/index.ts";
 
 export const limitsPath = (name: string): string => `/etc/security/limits.d/${name}.conf`;
 

@@ -2,13 +2,17 @@
  * @module Warnings of a plan about an edit: removed lines, anchors that match nothing, and side effects on the file.
  */
 
-import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { at } from "../../../values/path.ts";
-import type { PathFacts } from "../../framework/paths/path-facts.ts";
-import { noWritingInPlace, otherNames } from "../../framework/paths/writing.ts";
-import { isPrivate } from "../../framework/shown.ts";
-import { nothingMatches } from "../../framework/text/anchors.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  at,
+  type Diagnostic,
+  isPrivate,
+  nothingMatches,
+  noWritingInPlace,
+  otherNames,
+  type PathFacts,
+  type Planned,
+  warningDiagnostic,
+} from "../../framework/index.ts";
 import { consequences } from "./edit.ts";
 import type { LineSettings } from "./schema.ts";
 

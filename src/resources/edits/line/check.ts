@@ -2,11 +2,16 @@
  * @module Settings of a line that exclude each other.
  */
 
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { at } from "../../../values/path.ts";
-import { compile, unknownReference } from "../../framework/regexp.ts";
-import { checkLineLength } from "../../framework/text/edit-settings.ts";
-import type { Config } from "../../framework/typed-settings.ts";
+import {
+  at,
+  type Config,
+  checkLineLength,
+  compile,
+  type Diagnostic,
+  errorDiagnostic,
+  unknownReference,
+  warningDiagnostic,
+} from "../../framework/index.ts";
 import type { LineSettings } from "./schema.ts";
 
 export function checkLine(config: Config<LineSettings>): readonly Diagnostic[] {

@@ -2,10 +2,19 @@
  * @module Editing one line of a text file: whether it is as wanted, and the edited file.
  */
 
-import type { MaybeUnknown } from "../../../values/plain.ts";
-import { compile, expand } from "../../framework/regexp.ts";
-import { type Anchors, insertionIndex, missedAnchor } from "../../framework/text/anchors.ts";
-import { insertLine, joinLines, replaceLine, splitLines, type TextLine } from "../../framework/text/lines.ts";
+import {
+  type Anchors,
+  compile,
+  expand,
+  insertionIndex,
+  insertLine,
+  joinLines,
+  type MaybeUnknown,
+  missedAnchor,
+  replaceLine,
+  splitLines,
+  type TextLine,
+} from "../../framework/index.ts";
 
 /** The settings that determine the edit. A plan also looks for a line whose settings are partly unknown. */
 export type Line = Anchors & {

@@ -6,25 +6,30 @@
  */
 
 import { createHash } from "node:crypto";
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { JsonObject } from "../../../values/json/json-tree.ts";
-import { at } from "../../../values/path.ts";
-import { Unknown } from "../../../values/value.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import type { Operation } from "../../framework/operation.ts";
-import type { CheckRequest, DeleteRequest, ReadRequest } from "../../framework/step-definition.ts";
-import { importByRegexp } from "../../framework/text/file-part.ts";
-import { textFileFacts } from "../../framework/text/read.ts";
-import { editBatch } from "../../framework/text/series.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
 import {
+  at,
+  type CheckRequest,
   createsFile,
+  type DeleteRequest,
+  type Diagnostic,
+  defineStep,
+  editBatch,
+  errorDiagnostic,
+  importByRegexp,
+  type JsonObject,
+  type Operation,
+  type Planned,
+  type ReadRequest,
   refuseUnreadableFile,
+  type SomeValues,
+  type Stored,
+  type TextFile,
+  textFileFacts,
   toWriteOptions,
+  Unknown,
   writeRemainder,
   writeText,
-} from "../../framework/text/write.ts";
-import type { Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
+} from "../../framework/index.ts";
 import { checkLine } from "./check.ts";
 import { checkEdit } from "./check-edit.ts";
 import { findLine, hasUnwanted, withLine, withoutUnwanted } from "./edit.ts";

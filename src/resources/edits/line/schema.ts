@@ -2,12 +2,20 @@
  * @module Settings of `conn3x_line`.
  */
 
-import type { Plain } from "../../../values/plain.ts";
-import { bool, hideValues, type Occupant, type Occupies, string } from "../../../values/schema/schema.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { badRegexp } from "../../framework/regexp.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { anchorSettings, partPresence, writeSettings } from "../../framework/text/edit-settings.ts";
+import {
+  absolutePath,
+  anchorSettings,
+  badRegexp,
+  bool,
+  hideValues,
+  type Occupant,
+  type Occupies,
+  onRemove,
+  type Plain,
+  partPresence,
+  string,
+  writeSettings,
+} from "../../framework/index.ts";
 import { changes, type Line } from "./edit.ts";
 
 /** A line that must not be there needs no file. */

@@ -1,10 +1,7 @@
 /**
  * @module Replaces every match of a regular expression in a text.
  */
-import type { Plain } from "../../../values/plain.ts";
-import { compile, expandMatch } from "../../framework/regexp.ts";
-import { withPlainEnds } from "../../framework/text/lines.ts";
-import { EditError } from "../../framework/text/text-file.ts";
+import { compile, EditError, expandMatch, type Plain, withPlainEnds } from "../../framework/index.ts";
 
 /** The settings that determine the edit. */
 export type Replacement = {

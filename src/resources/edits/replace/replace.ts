@@ -8,23 +8,33 @@
  * Reported in ansible/ansible#31354, #31891, #82720.
  */
 
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { at } from "../../../values/path.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { compile, unknownReference } from "../../framework/regexp.ts";
-import type { CheckRequest } from "../../framework/step-definition.ts";
-import { checkWrite, importByRegexp, refuseEdit } from "../../framework/text/file-part.ts";
-import { textFileFacts } from "../../framework/text/read.ts";
-import { editBatch } from "../../framework/text/series.ts";
-import { attempt, decodeUtf8, EditError, type TextFile, textOf } from "../../framework/text/text-file.ts";
 import {
+  at,
+  attempt,
+  type CheckRequest,
+  type Config,
+  checkWrite,
+  compile,
+  type Diagnostic,
+  decodeUtf8,
+  defineStep,
+  EditError,
+  editBatch,
+  errorDiagnostic,
+  importByRegexp,
+  type Operation,
+  type Planned,
+  refuseEdit,
   refuseUnreadableFile,
+  type TextFile,
+  textFileFacts,
+  textOf,
   toWriteOptions,
+  unknownReference,
   type WriteSettings,
+  warningDiagnostic,
   writeText,
-} from "../../framework/text/write.ts";
-import type { Config, Planned } from "../../framework/typed-settings.ts";
+} from "../../framework/index.ts";
 import { linesGo } from "../line/check-edit.ts";
 import { knownReplacement, type Replacement, replaceAll, replaceForGood } from "./edit.ts";
 import { editSettings, type ReplaceSettings, replaceSettings } from "./schema.ts";

@@ -2,10 +2,15 @@
  * @module Settings of `conn3x_replace`.
  */
 
-import { hideValues, number, type Occupies, string } from "../../../values/schema/schema.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { badRegexp } from "../../framework/regexp.ts";
-import { writeSettings } from "../../framework/text/edit-settings.ts";
+import {
+  absolutePath,
+  badRegexp,
+  hideValues,
+  number,
+  type Occupies,
+  string,
+  writeSettings,
+} from "../../framework/index.ts";
 import { knownReplacement, replaceAll } from "./edit.ts";
 
 export const editSettings = ["regexp", "replacement", "after", "before"] as const;

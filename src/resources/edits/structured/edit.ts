@@ -5,10 +5,15 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type Context, createContext, runInContext } from "node:vm";
-import { isPlainObject, type Plain } from "../../../values/plain.ts";
-import type { FilePart } from "../../framework/text/file-part.ts";
-import { withPlainEnds } from "../../framework/text/lines.ts";
-import { attempt, decodeUtf8, EditError } from "../../framework/text/text-file.ts";
+import {
+  attempt,
+  decodeUtf8,
+  EditError,
+  type FilePart,
+  isPlainObject,
+  type Plain,
+  withPlainEnds,
+} from "../../framework/index.ts";
 import { type Key, nested, type Parse } from "./format.ts";
 
 export const valuePart = (parse: Parse): FilePart<{ readonly key: Key }, { readonly value: Plain }> => ({

@@ -2,8 +2,7 @@
  * @module What JSON, YAML and TOML have in common. A library parses; an edit splices the original text at the positions that the
  * parser reports, so that comments, order, quotes and numbers elsewhere keep their bytes.
  */
-import type { Plain } from "../../../values/plain.ts";
-import { EditError } from "../../framework/text/text-file.ts";
+import { EditError, type Plain } from "../../framework/index.ts";
 
 /** Names from the top of a document down to a value; digits for an element of a list. */
 export type Key = readonly string[];

@@ -2,7 +2,7 @@
  * @module JSON (RFC 8259), with the comments and trailing commas that many programs accept in their settings.
  */
 import type { MemberNode, Node, ObjectNode, ValueNode } from "@humanwhocodes/momoa";
-import { isPlainObject, type Plain } from "../../../values/plain.ts";
+import { isPlainObject, type Plain } from "../../framework/index.ts";
 import { addMember, type Braces, removeMember } from "./braces.ts";
 import {
   hang,

@@ -9,12 +9,21 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { dynamic, type Occupies, stringList } from "../../../values/schema/schema.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { createSettings, partPresence, writeSettings } from "../../framework/text/edit-settings.ts";
-import { checkPresence, fileOfPart, filePartHooks, splitImportId } from "../../framework/text/file-part.ts";
+import {
+  absolutePath,
+  checkPresence,
+  createSettings,
+  defineStep,
+  dynamic,
+  fileOfPart,
+  filePartHooks,
+  type Occupies,
+  onRemove,
+  partPresence,
+  splitImportId,
+  stringList,
+  writeSettings,
+} from "../../framework/index.ts";
 import { valuePart } from "./edit.ts";
 import type { Parse } from "./format.ts";
 import { parseJson } from "./json.ts";

@@ -2,9 +2,7 @@
  * @module TOML: read as version 1.1, written as 1.0. Dates and times are strings here.
  */
 import type { AST } from "toml-eslint-parser";
-import { groupBy } from "../../../values/group-by.ts";
-import { isPlainObject, type Plain } from "../../../values/plain.ts";
-import { EditError } from "../../framework/text/text-file.ts";
+import { EditError, groupBy, isPlainObject, type Plain } from "../../framework/index.ts";
 import { addMember, type Braces, removeMember } from "./braces.ts";
 import {
   appendLines,

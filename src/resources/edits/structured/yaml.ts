@@ -2,8 +2,7 @@
  * @module YAML: read as version 1.2 with merge keys, written so that readers of 1.1 see the same (`"no"`, `"0755"`).
  */
 import type { Pair, ParsedNode, YAMLMap, YAMLSeq } from "yaml";
-import type { Plain } from "../../../values/plain.ts";
-import { EditError } from "../../framework/text/text-file.ts";
+import { EditError, type Plain } from "../../framework/index.ts";
 import { addMember, type Braces, removeMember } from "./braces.ts";
 import {
   appendLines,

@@ -6,19 +6,28 @@
  * user may not see; a user's link on the way makes root delete elsewhere.
  */
 
-import { lines, raw } from "../../../host/shell/script.ts";
-import { plainPath } from "../../../values/host-path.ts";
-import { bool } from "../../../values/schema/schema.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { goToHolder } from "../../framework/directories/enter.ts";
-import { removeWithContents } from "../../framework/directories/remove-tree.ts";
-import { lastingObstacle, obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { removeFileAt } from "../../framework/paths/remove-file.ts";
-import { absolutePath, pathId, pathLock } from "../../framework/paths/settings.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import type { Problems, ValidateRequest } from "../../framework/step-definition.ts";
-import { type Config, definite } from "../../framework/typed-settings.ts";
+import {
+  absolutePath,
+  bool,
+  type Config,
+  defineStep,
+  definite,
+  type FactQuery,
+  goToHolder,
+  lastingObstacle,
+  lines,
+  type Operation,
+  obstacle,
+  type Problems,
+  pathId,
+  pathLock,
+  plainPath,
+  raw,
+  removeFileAt,
+  removeWithContents,
+  reportReadFailure,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { describeEntry, type LinkFacts, type LinkSubject, linkFacts } from "../link/facts.ts";
 
 type AbsentSettings = typeof absentSettings;

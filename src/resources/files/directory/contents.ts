@@ -2,25 +2,32 @@
  * @module The content of a directory for `recurse` and `purge`: one question for both.
  */
 
-import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
-import { lines, raw, script } from "../../../host/shell/script.ts";
-import { at } from "../../../values/path.ts";
-import { Unknown } from "../../../values/value.ts";
-import type { CommandAnswer, Question } from "../../framework/operation.ts";
-import { askNames, hasOtherNames, takeNames } from "../../framework/paths/owner-names.ts";
-import type { PathFacts } from "../../framework/paths/path-facts.ts";
-import { hasUnknown } from "../../framework/plain-settings.ts";
-import { AnswerError } from "../../framework/reading.ts";
-import type { Detail } from "../../framework/shown.ts";
-import type { ModifyRequest, SettingsDiff } from "../../framework/step-definition.ts";
 import {
+  AnswerError,
+  askNames,
+  at,
+  type CommandAnswer,
+  type Detail,
+  type Diagnostic,
   type Displayed,
   definite,
+  hasOtherNames,
+  hasUnknown,
+  lines,
+  type ModifyRequest,
+  type PathFacts,
   type Planned,
+  type Question,
+  quoted,
+  raw,
+  type SettingsDiff,
   type SomeValues,
   type Stored,
-} from "../../framework/typed-settings.ts";
+  script,
+  takeNames,
+  Unknown,
+  warningDiagnostic,
+} from "../../framework/index.ts";
 import { findAll, findExtra } from "./purge.ts";
 import { findOthers, recursive } from "./recurse.ts";
 import type { DirectorySettings } from "./schema.ts";

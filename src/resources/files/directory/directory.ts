@@ -5,47 +5,53 @@
  * mode of what is new (#9902); a removal goes on into a mounted file system.
  */
 
-import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { lines, raw, type Script } from "../../../host/shell/script.ts";
-import { sweepIn } from "../../../host/shell/temporary-files.ts";
-import { at } from "../../../values/path.ts";
-import { findKeyPathLockout } from "../../framework/accounts/key-path-lockout.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { goToHolder } from "../../framework/directories/enter.ts";
-import { removeWithContents } from "../../framework/directories/remove-tree.ts";
-import type { PlanContext, SideEffects } from "../../framework/kind.ts";
-import { keptAnswer, type Operation, type Refusal, reportKept } from "../../framework/operation.ts";
-import { inTheWay, refusedFor } from "../../framework/paths/in-the-way.ts";
 import {
+  type ApplyRequest,
   askPaths,
+  at,
   type DanglingLink,
-  type PathFacts,
-  parsePaths,
-  pathsQuery,
-} from "../../framework/paths/path-facts.ts";
-import { pathBatch } from "../../framework/paths/series.ts";
-import {
+  type DeleteRequest,
+  type Desired,
+  defineStep,
+  errorDiagnostic,
   exactPrincipals,
+  type FactQuery,
+  findKeyPathLockout,
+  goToHolder,
+  inTheWay,
+  keptAnswer,
+  lines,
   metadataChange,
   namedOwners,
+  type Operation,
   observeMetadata,
+  type PathFacts,
+  type PathSubject,
+  type PlanContext,
+  type Planned,
+  type Problems,
+  parsePaths,
+  pathBatch,
   pathId,
   pathImport,
   pathLock,
-} from "../../framework/paths/settings.ts";
-import { refuseSquatted } from "../../framework/paths/squatted.ts";
-import { type PathSubject, pathSubject } from "../../framework/paths/subject.ts";
-import { refuseUnreadablePath } from "../../framework/paths/whole-file.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { sharing } from "../../framework/reading.ts";
-import type {
-  ApplyRequest,
-  DeleteRequest,
-  Problems,
-  ReadRequest,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import type { Desired, Planned, SomeValues } from "../../framework/typed-settings.ts";
+  pathSubject,
+  pathsQuery,
+  type ReadRequest,
+  type Refusal,
+  raw,
+  refusedFor,
+  refuseSquatted,
+  refuseUnreadablePath,
+  removeWithContents,
+  reportKept,
+  type Script,
+  type SideEffects,
+  type SomeValues,
+  sharing,
+  sweepIn,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import {
   askContents,
   type Contents,

@@ -5,16 +5,22 @@
  * there.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { plainPath } from "../../../values/host-path.ts";
-import { allBelow } from "../../../values/schema/attribute-flags.ts";
-import { enter } from "../../framework/directories/enter.ts";
-import { temporaryNamePattern } from "../../framework/directories/one-by-one.ts";
-import { mounts } from "../../framework/directories/remove-tree.ts";
-import { slices } from "../../framework/paths/path-survey.ts";
-import { follows, type PathSettings } from "../../framework/paths/subject.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  allBelow,
+  enter,
+  follows,
+  lines,
+  mounts,
+  type PathSettings,
+  type Planned,
+  plainPath,
+  raw,
+  type Script,
+  script,
+  slices,
+  stringsOf,
+  temporaryNamePattern,
+} from "../../framework/index.ts";
 import type { DirectorySettings } from "./schema.ts";
 import spareMounts from "./spare-mounts.sh";
 import { type Sparing, sparePaths } from "./spared-paths.ts";

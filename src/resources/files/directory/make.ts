@@ -2,19 +2,25 @@
  * @module Makes a directory, and sets owner and mode of one: from inside, so that nothing else can replace it meanwhile.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { held } from "../../../host/shell/walk/held.ts";
-import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
-import { enter, goToHolder, into } from "../../framework/directories/enter.ts";
-import type { ScriptOperation } from "../../framework/operation.ts";
 import {
   changeMode,
   changeOwner,
+  definite,
+  enter,
+  follows,
+  goToHolder,
+  held,
+  into,
+  lines,
   type MetadataChange,
   type MetadataSettings,
-} from "../../framework/paths/settings.ts";
-import { follows, type PathSettings } from "../../framework/paths/subject.ts";
-import { definite } from "../../framework/typed-settings.ts";
+  type PathSettings,
+  raw,
+  requireNoSquattedParent,
+  type Script,
+  type ScriptOperation,
+  script,
+} from "../../framework/index.ts";
 
 /** One script, so that a directory is never there with the wrong owner and mode for longer than it takes to set them. */
 export const makeDirectory = (settings: PathSettings & MetadataSettings): ScriptOperation => ({

@@ -5,10 +5,15 @@
  * elsewhere meanwhile. Spared is what steps put there, by whatever path they name it, what `keep` has, and what is
  * mounted there.
  */
-import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { enter } from "../../framework/directories/enter.ts";
-import { toEach } from "../../framework/directories/one-by-one.ts";
-import { noneMovedBelow, notMovedHere } from "../../framework/directories/remove-tree.ts";
+import {
+  enter,
+  noneMovedBelow,
+  notMovedHere,
+  raw,
+  type Script,
+  script,
+  toEach,
+} from "../../framework/index.ts";
 import { inside, type SearchSettings } from "./inside.ts";
 
 /** Prints what would go, each name after `./` and before a NUL: all but directories, and directories that are empty. */

@@ -3,11 +3,21 @@
  * is mounted there is left alone, as is what other steps manage.
  */
 
-import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { sweepFunction, temporaryFamily } from "../../../host/shell/temporary-files.ts";
-import { temporaryNamePattern, toEach, toEachHeld } from "../../framework/directories/one-by-one.ts";
-import { classifyOperation, formatMode, parseMode } from "../../framework/paths/settings.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  classifyOperation,
+  definite,
+  formatMode,
+  type Planned,
+  parseMode,
+  raw,
+  type Script,
+  script,
+  sweepFunction,
+  temporaryFamily,
+  temporaryNamePattern,
+  toEach,
+  toEachHeld,
+} from "../../framework/index.ts";
 import { inside, type SearchSettings } from "./inside.ts";
 import type { DirectorySettings } from "./schema.ts";
 

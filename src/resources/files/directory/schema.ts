@@ -2,11 +2,18 @@
  * @module Settings of `conn3x_directory`.
  */
 
-import { bool, type Show, stringList } from "../../../values/schema/schema.ts";
-import { absolutePath, fileMode, group, owner } from "../../framework/paths/settings.ts";
-import { follow } from "../../framework/paths/writing.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
+import {
+  absolutePath,
+  bool,
+  fileMode,
+  follow,
+  group,
+  onRemove,
+  owner,
+  type Show,
+  sameSet,
+  stringList,
+} from "../../framework/index.ts";
 
 const badNames = (names: readonly string[], show: Show): string | undefined => {
   const bad = names.find((name) => name === "" || name.includes("\0") || /(^|\/)\.\.?(\/|$)/.test(name));

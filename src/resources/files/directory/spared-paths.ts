@@ -6,9 +6,7 @@
  * purge spares the directories above, too, so that none goes just before something is written into it.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { groupBy } from "../../../values/group-by.ts";
-import { plainPath } from "../../../values/host-path.ts";
+import { groupBy, lines, plainPath, raw, type Script, script } from "../../framework/index.ts";
 import locateLibrary from "./spared-paths.sh";
 
 /** What the search is for. */

@@ -2,17 +2,25 @@
  * @module Derives the content of a file, its hash and its size from the settings.
  */
 import { isUtf8 } from "node:buffer";
-import type { Contents } from "../../../revision/decision.ts";
-import { otherContent, standInFor } from "../../../revision/other-content.ts";
-import { Unknown } from "../../../values/value.ts";
-import type { LocalFiles, Need } from "../../framework/kind.ts";
-import { largeContent } from "../../framework/needs/need.ts";
-import type { LocalContent } from "../../framework/operation.ts";
-import { namedOwners } from "../../framework/paths/settings.ts";
-import { type FileFacts, hasDesiredHash, hashOf } from "../../framework/paths/whole-file.ts";
-import { isPrivate } from "../../framework/shown.ts";
-import type { ModifyRequest } from "../../framework/step-definition.ts";
-import { type Desired, definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  type Contents,
+  type Desired,
+  definite,
+  type FileFacts,
+  hasDesiredHash,
+  hashOf,
+  isPrivate,
+  type LocalContent,
+  type LocalFiles,
+  largeContent,
+  type ModifyRequest,
+  type Need,
+  namedOwners,
+  otherContent,
+  type Planned,
+  standInFor,
+  Unknown,
+} from "../../framework/index.ts";
 import { hasOtherContent } from "./facts.ts";
 import { contentSettings, type FileSettings } from "./schema.ts";
 

@@ -3,20 +3,33 @@
  */
 
 import { isUtf8 } from "node:buffer";
-import { isBinary } from "../../../diagnostics/visible.ts";
-import { lines, raw } from "../../../host/shell/script.ts";
-import { otherContent } from "../../../revision/other-content.ts";
-import { printHeld } from "../../framework/paths/held.ts";
-import { askNames, hasOtherNames, takeNames } from "../../framework/paths/owner-names.ts";
-import type { PathFacts } from "../../framework/paths/path-facts.ts";
-import { observeMetadata } from "../../framework/paths/settings.ts";
-import { follows } from "../../framework/paths/subject.ts";
-import type { FetchedContent, FileFacts } from "../../framework/paths/whole-file.ts";
-import { hasDesiredHash, hashOf } from "../../framework/paths/whole-file.ts";
-import { isOfPlan, type Look } from "../../framework/reading.ts";
-import { isPrivate, largestCompared } from "../../framework/shown.ts";
-import type { FollowUpHooks, ReadRequest } from "../../framework/step-definition.ts";
-import { definite, type Planned, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import {
+  askNames,
+  definite,
+  type FetchedContent,
+  type FileFacts,
+  type FollowUpHooks,
+  follows,
+  hasDesiredHash,
+  hashOf,
+  hasOtherNames,
+  isBinary,
+  isOfPlan,
+  isPrivate,
+  type Look,
+  largestCompared,
+  lines,
+  observeMetadata,
+  otherContent,
+  type PathFacts,
+  type Planned,
+  printHeld,
+  type ReadRequest,
+  raw,
+  type SomeValues,
+  type Stored,
+  takeNames,
+} from "../../framework/index.ts";
 import type { FileSettings } from "./schema.ts";
 
 /** Bytes; what is larger is not fetched to be shown: only its hash shows that it differs. */

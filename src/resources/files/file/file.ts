@@ -6,25 +6,32 @@
  * (saltstack/salt#24169).
  */
 
-import { defineStep } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { Operation, Refusal } from "../../framework/operation.ts";
-import { refusedFor } from "../../framework/paths/in-the-way.ts";
-import { pathBatch } from "../../framework/paths/series.ts";
-import { adjustMetadata, pathId, pathImport, pathLock } from "../../framework/paths/settings.ts";
-import { refuseSquattedFile } from "../../framework/paths/squatted.ts";
 import {
+  type ApplyRequest,
+  adjustMetadata,
   checkWholeFile,
+  type Desired,
+  defineStep,
   deleteWholeFile,
   describeNonFile,
   type FileFacts,
   isFile,
+  leftRunningBy,
+  type Operation,
+  obstacle,
+  type Problems,
+  pathBatch,
+  pathId,
+  pathImport,
+  pathLock,
+  putContent,
+  type Refusal,
+  refusedFor,
+  refuseSquattedFile,
+  toWriteOptions,
+  type ValidateRequest,
   wholeFileRead,
-} from "../../framework/paths/whole-file.ts";
-import type { ApplyRequest, Problems, ValidateRequest } from "../../framework/step-definition.ts";
-import { leftRunningBy } from "../../framework/systemd-units.ts";
-import { putContent, toWriteOptions } from "../../framework/text/write.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+} from "../../framework/index.ts";
 import { compareContents, desiredContent, fileNeeds, planHash } from "./content.ts";
 import { differingContent, readValues } from "./facts.ts";
 import { contentSettings, type FileSettings, fileSettings } from "./schema.ts";

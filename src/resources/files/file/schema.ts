@@ -2,11 +2,22 @@
  * @module Settings of `conn3x_file`.
  */
 
-import { isPlainObject } from "../../../values/plain.ts";
-import { bool, type Occupant, type Occupies, string } from "../../../values/schema/schema.ts";
-import { absolutePath, fileMode, group, owner } from "../../framework/paths/settings.ts";
-import { backup, follow, unsafeWrite, validate } from "../../framework/paths/writing.ts";
-import { onRemove } from "../../framework/settings.ts";
+import {
+  absolutePath,
+  backup,
+  bool,
+  fileMode,
+  follow,
+  group,
+  isPlainObject,
+  type Occupant,
+  type Occupies,
+  onRemove,
+  owner,
+  string,
+  unsafeWrite,
+  validate,
+} from "../../framework/index.ts";
 
 /** The settings of which a file needs exactly one. */
 export const contentSettings = ["content", "content_base64", "source", "secret_content"] as const;

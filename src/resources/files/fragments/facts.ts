@@ -3,19 +3,28 @@
  */
 
 import { posix } from "node:path";
-import { lines, raw, script } from "../../../host/shell/script.ts";
-import { walk } from "../../../host/shell/walk/go.ts";
-import { plainPath } from "../../../values/host-path.ts";
-import { askContents, mostOfContents, parseContents } from "../../framework/paths/file-contents.ts";
-import { checkSourcesOfFile } from "../../framework/paths/owned-inputs.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
-import { type PathSubject, pathSubject } from "../../framework/paths/subject.ts";
-import { AnswerError } from "../../framework/reading.ts";
-import { compileGlob } from "../../framework/regexp.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { textFacts } from "../../framework/text/read.ts";
-import { asTextFile, type TextFile } from "../../framework/text/text-file.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  askContents,
+  asTextFile,
+  checkSourcesOfFile,
+  compileGlob,
+  definite,
+  type FollowUpHooks,
+  lines,
+  mostOfContents,
+  type PathSubject,
+  type Planned,
+  parseContents,
+  pathSubject,
+  plainPath,
+  raw,
+  script,
+  simplePath,
+  type TextFile,
+  textFacts,
+  walk,
+} from "../../framework/index.ts";
 import listLibrary from "./facts.sh";
 import type { FragmentsSettings } from "./schema.ts";
 

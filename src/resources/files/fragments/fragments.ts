@@ -8,24 +8,32 @@
  * Reported in ansible/ansible#6353.
  */
 
-import { defineStep } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
 import {
+  checkWrite,
+  defineStep,
+  definite,
   exactPrincipals,
+  type ModifyRequest,
   namedOwners,
+  type Operation,
   observeMetadata,
+  obstacle,
+  type Planned,
   pathId,
   pathImport,
   pathLock,
-} from "../../framework/paths/settings.ts";
-import { refuseSquattedFile } from "../../framework/paths/squatted.ts";
-import type { ModifyRequest, ReadRequest } from "../../framework/step-definition.ts";
-import { checkWrite } from "../../framework/text/file-part.ts";
-import { planRenderedText } from "../../framework/text/rendered.ts";
-import { textOf, withheldText } from "../../framework/text/text-file.ts";
-import { refuseUnreadableFile, removeText, toWriteOptions, writeText } from "../../framework/text/write.ts";
-import { definite, type Planned, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+  planRenderedText,
+  type ReadRequest,
+  refuseSquattedFile,
+  refuseUnreadableFile,
+  removeText,
+  type SomeValues,
+  type Stored,
+  textOf,
+  toWriteOptions,
+  withheldText,
+  writeText,
+} from "../../framework/index.ts";
 import { type FragmentFacts, fragmentFacts, otherParts } from "./facts.ts";
 import { type FragmentsSettings, fragmentsSettings, renderedFrom } from "./schema.ts";
 

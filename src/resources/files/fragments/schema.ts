@@ -1,12 +1,19 @@
 /**
  * @module Settings of `conn3x_fragments`.
  */
-import { bool, string, stringMap } from "../../../values/schema/schema.ts";
-import { absolutePath, fileMode, group, owner } from "../../framework/paths/settings.ts";
-import { badGlob } from "../../framework/regexp.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { writeSettings } from "../../framework/text/edit-settings.ts";
-import { renderedText } from "../../framework/text/rendered.ts";
+import {
+  absolutePath,
+  badGlob,
+  bool,
+  fileMode,
+  group,
+  onRemove,
+  owner,
+  renderedText,
+  string,
+  stringMap,
+  writeSettings,
+} from "../../framework/index.ts";
 
 export const renderedFrom = ["parts", "header", "separator"] as const;
 

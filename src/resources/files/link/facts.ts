@@ -3,16 +3,25 @@
  * target's inode.
  */
 
-import { quoted } from "../../../diagnostics/quoted.ts";
-import { lines, raw, script, tidy } from "../../../host/shell/script.ts";
-import { sweepBeside } from "../../../host/shell/temporary-files.ts";
-import { walk } from "../../../host/shell/walk/go.ts";
-import { squattedTest } from "../../../host/shell/walk/squatted-test.ts";
-import { groupBy } from "../../../values/group-by.ts";
-import { plainPath } from "../../../values/host-path.ts";
-import { realPath } from "../../framework/paths/path-facts.ts";
-import { AnswerError, type FactQuery, type Found, foundAs } from "../../framework/reading.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  definite,
+  type FactQuery,
+  type Found,
+  foundAs,
+  groupBy,
+  lines,
+  type Planned,
+  plainPath,
+  quoted,
+  raw,
+  realPath,
+  script,
+  squattedTest,
+  sweepBeside,
+  tidy,
+  walk,
+} from "../../framework/index.ts";
 import linksLibrary from "./facts.sh";
 import type { LinkSettings } from "./schema.ts";
 

@@ -6,25 +6,34 @@
  * that exists fails the second run (ansible/ansible#3830), or cannot become a symbolic link (#5282).
  */
 
-import { defineStep } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { type Operation, type Refusal, reportKept } from "../../framework/operation.ts";
-import { inTheWay, refusedFor } from "../../framework/paths/in-the-way.ts";
-import { makeLink, removeLinkAt } from "../../framework/paths/make-link.ts";
-import { pathBatch } from "../../framework/paths/series.ts";
-import { pathId, pathImport, pathLock } from "../../framework/paths/settings.ts";
-import { refuseUnreadablePath } from "../../framework/paths/whole-file.ts";
-import { hasUnknown } from "../../framework/plain-settings.ts";
-import type {
-  ApplyRequest,
-  CheckRequest,
-  DeleteRequest,
-  Problems,
-  ReadRequest,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import { leftRunningBy } from "../../framework/systemd-units.ts";
-import { definite, type Planned, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type CheckRequest,
+  type DeleteRequest,
+  defineStep,
+  definite,
+  hasUnknown,
+  inTheWay,
+  leftRunningBy,
+  makeLink,
+  type Operation,
+  obstacle,
+  type Planned,
+  type Problems,
+  pathBatch,
+  pathId,
+  pathImport,
+  pathLock,
+  type ReadRequest,
+  type Refusal,
+  refusedFor,
+  refuseUnreadablePath,
+  removeLinkAt,
+  reportKept,
+  type SomeValues,
+  type Stored,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { describeEntry, type LinkFacts, linkFacts } from "./facts.ts";
 import { type LinkSettings, linkSettings } from "./schema.ts";
 

@@ -1,10 +1,7 @@
 /**
  * @module Settings of `conn3x_link`.
  */
-import { bool, oneOf, string } from "../../../values/schema/schema.ts";
-import { unexpandedHome } from "../../framework/paths/checks.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemove } from "../../framework/settings.ts";
+import { absolutePath, bool, oneOf, onRemove, string, unexpandedHome } from "../../framework/index.ts";
 
 export type LinkSettings = typeof linkSettings;
 

@@ -2,15 +2,23 @@
  * @module Sets mode, owner and group of something whose content may be a hostile user's.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { parseModeChange, setIdBits } from "../../../values/file-mode.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { changeHeld } from "../../framework/paths/change-held.ts";
-import type { PathFacts } from "../../framework/paths/path-facts.ts";
-import { formatMode, metadataChange } from "../../framework/paths/settings.ts";
-import { requireTrustedContent } from "../../framework/paths/trusted.ts";
-import type { Desired, Planned } from "../../framework/typed-settings.ts";
-import { definite } from "../../framework/typed-settings.ts";
+import {
+  changeHeld,
+  type Desired,
+  definite,
+  formatMode,
+  lines,
+  metadataChange,
+  type Operation,
+  type PathFacts,
+  type Planned,
+  parseModeChange,
+  raw,
+  requireTrustedContent,
+  type Script,
+  script,
+  setIdBits,
+} from "../../framework/index.ts";
 import type { PermissionsSettings } from "./schema.ts";
 
 /** Computed here, so that a symbolic mode means the same whichever chmod a host has. */

@@ -5,23 +5,30 @@
  * the old mode and not at what the clauses before them left (#80128); `2755` is read as a decimal number (#18952).
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findKeyPathLockout } from "../../framework/accounts/key-path-lockout.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { askPaths, type DanglingLink, type PathFacts, parsePaths } from "../../framework/paths/path-facts.ts";
 import {
+  askPaths,
+  type DanglingLink,
+  type Diagnostic,
+  defineStep,
   exactPrincipals,
+  type FactQuery,
+  type Found,
+  findKeyPathLockout,
+  foundAs,
   namedOwners,
   observeMetadata,
+  obstacle,
+  type PathFacts,
+  type PathSubject,
+  type Planned,
+  parsePaths,
   pathId,
   pathImport,
   pathLock,
-} from "../../framework/paths/settings.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
-import { type FactQuery, type Found, foundAs } from "../../framework/reading.ts";
-import type { ReadRequest } from "../../framework/step-definition.ts";
-import type { Planned, SomeValues } from "../../framework/typed-settings.ts";
+  type ReadRequest,
+  reportReadFailure,
+  type SomeValues,
+} from "../../framework/index.ts";
 import { desiredBits, setPermissions } from "./operate.ts";
 import { type PermissionsSettings, permissionsSettings } from "./schema.ts";
 

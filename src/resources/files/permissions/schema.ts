@@ -2,15 +2,20 @@
  * @module Settings of `conn3x_permissions`.
  */
 
-import { areCompatibleModes, isIdempotent, isOctalMode, parseModeChange } from "../../../values/file-mode.ts";
-import { bool, type Show, string } from "../../../values/schema/schema.ts";
 import {
   absolutePath,
   ambiguousModeProblem,
+  areCompatibleModes,
+  bool,
   group,
+  isIdempotent,
+  isOctalMode,
   owner,
   parseMode,
-} from "../../framework/paths/settings.ts";
+  parseModeChange,
+  type Show,
+  string,
+} from "../../framework/index.ts";
 
 function badMode(mode: string, show: Show): string | undefined {
   const change = parseModeChange(mode);

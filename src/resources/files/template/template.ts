@@ -7,8 +7,7 @@
  * found only when the task runs; a last line end that is trimmed or added (ansible/ansible#4633, #69270); two lines run together
  * after an `endif` (#22531, #16344). Tested in test/contract/template.test.ts.
  */
-import { bool, dynamic, string } from "../../../values/schema/schema.ts";
-import type { KindReference } from "../../framework/kind.ts";
+import { bool, dynamic, type KindReference, string } from "../../framework/index.ts";
 import { fileKind } from "../file/file.ts";
 
 const { path, content, content_base64, secret_content, source, ...shared } = fileKind.schema.attributes;

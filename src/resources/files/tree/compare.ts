@@ -2,12 +2,17 @@
  * @module How a tree on a host differs from the wanted one.
  */
 
-import { excludedBy } from "../../framework/local-tree.ts";
-import { formatMode, metadataChange } from "../../framework/paths/settings.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type { Detail } from "../../framework/shown.ts";
-import type { ReadRequest } from "../../framework/step-definition.ts";
-import type { Displayed, Planned, SomeValues } from "../../framework/typed-settings.ts";
+import {
+  type Detail,
+  type Displayed,
+  excludedBy,
+  formatMode,
+  metadataChange,
+  type Planned,
+  type ReadRequest,
+  type SomeValues,
+  stringsOf,
+} from "../../framework/index.ts";
 import { listNames, onOneLine } from "../directory/contents.ts";
 import type { EntryFacts, TreeFacts } from "./facts.ts";
 import { type Entry, manifestOf, storedEntries } from "./manifest.ts";

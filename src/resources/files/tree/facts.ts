@@ -5,21 +5,35 @@
  * user who turns a name into a link meanwhile gets nothing out of the host; what is written goes by the safe walk again.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { reportSlowRead } from "../../../host/shell/slowly.ts";
-import { walk } from "../../../host/shell/walk/go.ts";
-import { held } from "../../../host/shell/walk/held.ts";
-import { into } from "../../framework/directories/enter.ts";
-import type { PathFacts } from "../../framework/paths/path-facts.ts";
-import { slices } from "../../framework/paths/path-survey.ts";
-import { type ResolvedDirectory, simplePath } from "../../framework/paths/settings.ts";
-import { parseSquatter, reportSquatter, type Squatter } from "../../framework/paths/squatted.ts";
-import { follows } from "../../framework/paths/subject.ts";
-import { hasUnknown } from "../../framework/plain-settings.ts";
-import { AnswerError, type FactQuery, type Found } from "../../framework/reading.ts";
-import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  askRecords,
+  definite,
+  type FactQuery,
+  type FollowUpHooks,
+  type Found,
+  follows,
+  hasUnknown,
+  held,
+  into,
+  lines,
+  type PathFacts,
+  type Planned,
+  parseRecords,
+  parseSquatter,
+  type ResolvedDirectory,
+  raw,
+  reportSlowRead,
+  reportSquatter,
+  type Script,
+  type Sections,
+  type Squatter,
+  type Stored,
+  script,
+  simplePath,
+  slices,
+  walk,
+} from "../../framework/index.ts";
 import { findExtra } from "../directory/purge.ts";
 import treeLibrary from "./facts.sh";
 import { manifestOf, parentsOf } from "./manifest.ts";

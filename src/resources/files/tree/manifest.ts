@@ -3,11 +3,17 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import type { LocalEntry, LocalTree } from "../../framework/local-tree.ts";
-import { formatMode, parseMode } from "../../framework/paths/settings.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import type { SettingsDiff } from "../../framework/step-definition.ts";
-import { type Displayed, definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  type Displayed,
+  definite,
+  entriesOf,
+  formatMode,
+  type LocalEntry,
+  type LocalTree,
+  type Planned,
+  parseMode,
+  type SettingsDiff,
+} from "../../framework/index.ts";
 import { onOneLine } from "../directory/contents.ts";
 import type { TreeSettings } from "./schema.ts";
 

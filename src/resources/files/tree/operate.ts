@@ -3,21 +3,33 @@
  * step would write it.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { plainPath } from "../../../values/host-path.ts";
-import { enter } from "../../framework/directories/enter.ts";
-import { toEach } from "../../framework/directories/one-by-one.ts";
-import { noneMovedBelow, notMovedHere } from "../../framework/directories/remove-tree.ts";
-import type { Operation, Refusal } from "../../framework/operation.ts";
-import { refusedFor } from "../../framework/paths/in-the-way.ts";
-import { makeLink } from "../../framework/paths/make-link.ts";
-import { metadataChange, simplePath } from "../../framework/paths/settings.ts";
-import { refuseSquatted, refuseSquattedFile } from "../../framework/paths/squatted.ts";
-import { follows } from "../../framework/paths/subject.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type { DeleteRequest } from "../../framework/step-definition.ts";
-import { putContent, toWriteOptions } from "../../framework/text/write.ts";
-import { definite, type Planned, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type DeleteRequest,
+  definite,
+  enter,
+  follows,
+  lines,
+  makeLink,
+  metadataChange,
+  noneMovedBelow,
+  notMovedHere,
+  type Operation,
+  type Planned,
+  plainPath,
+  putContent,
+  type Refusal,
+  raw,
+  refusedFor,
+  refuseSquatted,
+  refuseSquattedFile,
+  type Script,
+  type Stored,
+  script,
+  simplePath,
+  stringsOf,
+  toEach,
+  toWriteOptions,
+} from "../../framework/index.ts";
 import { onlyWhenEmpty } from "../directory/directory.ts";
 import { inside } from "../directory/inside.ts";
 import { makeDirectory, setDirectory } from "../directory/make.ts";

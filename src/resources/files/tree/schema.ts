@@ -1,10 +1,18 @@
 /**
  * @module Settings of `conn3x_tree`.
  */
-import { bool, string, stringList, stringMap } from "../../../values/schema/schema.ts";
-import { absolutePath, fileMode, group, owner } from "../../framework/paths/settings.ts";
-import { badGlob } from "../../framework/regexp.ts";
-import { onRemove } from "../../framework/settings.ts";
+import {
+  absolutePath,
+  badGlob,
+  bool,
+  fileMode,
+  group,
+  onRemove,
+  owner,
+  string,
+  stringList,
+  stringMap,
+} from "../../framework/index.ts";
 import { directorySettings } from "../directory/schema.ts";
 
 const { follow, managed, extra } = directorySettings;

@@ -9,22 +9,27 @@
  * Reported in ansible/ansible#21513, #4899.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { at } from "../../../values/path.ts";
-import { findKeyPathLockout } from "../../framework/accounts/key-path-lockout.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import type { PlanContext } from "../../framework/kind.ts";
-import { lastingObstacle } from "../../framework/obstacles.ts";
-import type { Refusal } from "../../framework/operation.ts";
-import { namedOwners, pathImport, pathLock, realPathId } from "../../framework/paths/settings.ts";
-import { hasUnknown } from "../../framework/plain-settings.ts";
-import type {
-  ApplyRequest,
-  CheckRequest,
-  Problems,
-  ReadFailureRequest,
-} from "../../framework/step-definition.ts";
-import { type Desired, definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  at,
+  type CheckRequest,
+  type Desired,
+  type Diagnostic,
+  defineStep,
+  definite,
+  findKeyPathLockout,
+  hasUnknown,
+  lastingObstacle,
+  namedOwners,
+  type PlanContext,
+  type Planned,
+  type Problems,
+  pathImport,
+  pathLock,
+  type ReadFailureRequest,
+  type Refusal,
+  realPathId,
+} from "../../framework/index.ts";
 import { plannedNames, purgedNames, willBeRemoved } from "../directory/contents.ts";
 import { changedPaths, extraOf, readValues } from "./compare.ts";
 import { otherLeaves, type TreeFacts, treeFacts } from "./facts.ts";

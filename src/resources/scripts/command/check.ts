@@ -2,10 +2,14 @@
  * @module Settings of a command that exclude each other, or that look like a mistake.
  */
 
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { at } from "../../../values/path.ts";
-import { Unknown } from "../../../values/value.ts";
-import type { ValidateRequest } from "../../framework/step-definition.ts";
+import {
+  at,
+  type Diagnostic,
+  errorDiagnostic,
+  Unknown,
+  type ValidateRequest,
+  warningDiagnostic,
+} from "../../framework/index.ts";
 import type { CommonCommandSettings } from "./settings.ts";
 
 export function checkCommand({

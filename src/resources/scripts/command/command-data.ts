@@ -2,8 +2,7 @@
  * @module `data "conn3x_command"`: what a command prints on a host.
  */
 
-import { defineDataSource } from "../../framework/data-source.ts";
-import { nothingToRead } from "../../framework/reading.ts";
+import { defineDataSource, nothingToRead } from "../../framework/index.ts";
 import { checkCommand } from "./check.ts";
 import { configuredCommand, resultOf, runCommand } from "./operation.ts";
 import { commandStepSettings } from "./schema.ts";

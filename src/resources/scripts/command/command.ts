@@ -5,14 +5,18 @@
  * in the process list or in an error; it runs again on every run; a `creates` that it never creates goes unnoticed.
  */
 
-import { needsNamed } from "../../framework/accounts/settings.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { asOptional } from "../../framework/needs/need.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { compile } from "../../framework/regexp.ts";
-import { runsWhenChanged } from "../../framework/run-condition.ts";
-import type { ApplyRequest, ApplyResult, ResultRequest } from "../../framework/step-definition.ts";
-import { definite } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type ApplyResult,
+  asOptional,
+  compile,
+  defineStep,
+  definite,
+  needsNamed,
+  type Operation,
+  type ResultRequest,
+  runsWhenChanged,
+} from "../../framework/index.ts";
 import { checkCommand } from "./check.ts";
 import {
   findUntrustedResult,

@@ -2,14 +2,25 @@
  * @module Whether a command has to run: `creates`, `unless` and `only_if`.
  */
 
-import { quote, raw } from "../../../host/shell/script.ts";
-import { askPaths, type DanglingLink, type PathFacts, parsePaths } from "../../framework/paths/path-facts.ts";
-import { findSquatted, type Squatter } from "../../framework/paths/squatted.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
-import { knownSettings } from "../../framework/plain-settings.ts";
-import { AnswerError, type FactQuery, isOfPlan } from "../../framework/reading.ts";
-import type { ExistsRequest, FollowUpHooks } from "../../framework/step-definition.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  askPaths,
+  type DanglingLink,
+  definite,
+  type ExistsRequest,
+  type FactQuery,
+  type FollowUpHooks,
+  findSquatted,
+  isOfPlan,
+  knownSettings,
+  type PathFacts,
+  type PathSubject,
+  type Planned,
+  parsePaths,
+  quote,
+  raw,
+  type Squatter,
+} from "../../framework/index.ts";
 import { invocation, writtenInvocation } from "./invocation.ts";
 import type { CommandStepSettings } from "./schema.ts";
 

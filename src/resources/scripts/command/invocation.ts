@@ -4,9 +4,7 @@
  * Neither the text nor a variable's value is ever an argument of a process, where others could see it.
  */
 
-import { quote, raw } from "../../../host/shell/script.ts";
-import { asUser } from "../../framework/as-user.ts";
-import { requireUnsquattedCwd } from "../../framework/paths/squatted-cwd.ts";
+import { asUser, quote, raw, requireUnsquattedCwd } from "../../framework/index.ts";
 import { mask } from "./secrets.ts";
 
 /** Environment variables. One with a null value is left out. */

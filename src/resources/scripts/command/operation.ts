@@ -1,4 +1,4 @@
-import type { CommandAnswer, CommandOperation } from "../../framework/operation.ts";
+import type { CommandAnswer, CommandOperation } from "../../framework/index.ts";
 import {
   type CommandSource,
   commandText,

@@ -2,10 +2,7 @@
  * @module Settings of `conn3x_command`.
  */
 
-import { bool, number, string } from "../../../values/schema/schema.ts";
-import { anyPath } from "../../framework/paths/checks.ts";
-import { badRegexp } from "../../framework/regexp.ts";
-import { stepTriggers } from "../../framework/triggers.ts";
+import { anyPath, badRegexp, bool, number, stepTriggers, string } from "../../framework/index.ts";
 import { commandSettings } from "./settings.ts";
 
 const guard = (describe: string) => string({ optional: true, hostEffect: false, describe });

@@ -1,8 +1,7 @@
 /**
  * @module Keeps secrets out of what a command printed.
  */
-import { createHiddenTexts, type HiddenTexts, shortestHidden } from "../../../diagnostics/hidden-texts.ts";
-import { secretForms } from "../../../diagnostics/secret-forms.ts";
+import { createHiddenTexts, type HiddenTexts, secretForms, shortestHidden } from "../../framework/index.ts";
 
 export const mask = "(secret)";
 

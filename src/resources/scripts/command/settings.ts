@@ -3,17 +3,16 @@
  */
 
 import {
+  anyPath,
   bool,
   number,
   numberList,
   type Show,
+  simplePath,
   string,
   stringList,
   stringMap,
-} from "../../../values/schema/schema.ts";
-import { anyPath } from "../../framework/paths/checks.ts";
-
-import { simplePath } from "../../framework/paths/settings.ts";
+} from "../../framework/index.ts";
 
 /** Names as POSIX has them: what a shell can export. */
 const badNames = (environment: { readonly [name: string]: unknown }, show: Show): string | undefined => {

@@ -2,7 +2,7 @@
  * @module What a plan calls a command, and what it says of its guards.
  */
 
-import type { Displayed } from "../../framework/typed-settings.ts";
+import type { Displayed } from "../../framework/index.ts";
 import type { CommandStepSettings } from "./schema.ts";
 import type { CommonCommandSettings } from "./settings.ts";
 

@@ -2,8 +2,7 @@
  * @module `conn3x_command_action`: what a handler with a `command` block runs (C6–C10).
  */
 
-import { defineAction } from "../../framework/define-action.ts";
-import { actionTriggers, runAgainOnTriggers } from "../../framework/triggers.ts";
+import { actionTriggers, defineAction, runAgainOnTriggers } from "../../framework/index.ts";
 import { checkCommand } from "../command/check.ts";
 import { configuredCommand, runCommand } from "../command/operation.ts";
 import { commandSettings } from "../command/settings.ts";

@@ -2,14 +2,21 @@
  * @module Compares a wanted state with a present one, as text or as JSON. Numbers keep all of their digits.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
-import { isJsonArray, isJsonObject, type Json } from "../../../values/json/json-tree.ts";
-import type { MaybeUnknown } from "../../../values/plain.ts";
-import { oneOf, stringList } from "../../../values/schema/schema.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type { Config, Settings } from "../../framework/typed-settings.ts";
+import {
+  type Config,
+  type Diagnostic,
+  isJsonArray,
+  isJsonObject,
+  type Json,
+  jsonText,
+  type MaybeUnknown,
+  obstacle,
+  oneOf,
+  type Settings,
+  stringList,
+  stringsOf,
+  tryParseJson,
+} from "../../framework/index.ts";
 import { badPath, child, graft, parsePath } from "./json-path.ts";
 
 /** The settings `compare` and `ignore`. @param standard the default of `compare` */

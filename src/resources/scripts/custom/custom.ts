@@ -8,16 +8,24 @@
  * Reported in saltstack/salt#15350.
  */
 
-import { quoted } from "../../../diagnostics/quoted.ts";
-import type { Show } from "../../../values/schema/schema.ts";
-import { needsNamed } from "../../framework/accounts/settings.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { entriesOf, knownSettings } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
-import type { ApplyRequest, Problems, ValidateRequest } from "../../framework/step-definition.ts";
-import type { Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  defineStep,
+  entriesOf,
+  type Found,
+  knownSettings,
+  needsNamed,
+  type Operation,
+  obstacle,
+  type Planned,
+  type Problems,
+  quoted,
+  reportReadFailure,
+  type Show,
+  type SomeValues,
+  type Stored,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { invocation } from "../command/invocation.ts";
 import { type Command, runCommand } from "../command/operation.ts";
 import { masker } from "../command/secrets.ts";

@@ -2,9 +2,7 @@
  * @module Paths into JSON documents: `spec.ports[0].name`, `labels["app.example/tier"]`, `items[*].id`.
  */
 
-import { tryParseJson } from "../../../values/json/json-text.ts";
-import { isJsonArray, isJsonObject, type Json } from "../../../values/json/json-tree.ts";
-import type { Show } from "../../../values/schema/schema.ts";
+import { isJsonArray, isJsonObject, type Json, type Show, tryParseJson } from "../../framework/index.ts";
 
 /** Stands for every element of an array, and every member of an object. */
 const every = Symbol("every");

@@ -2,11 +2,18 @@
  * @module Runs the reading scripts of all objects of a kind in one request, each in a subshell, and separates their answers.
  */
 
-import { raw, type Script, script } from "../../../host/shell/script.ts";
-import type { Plain } from "../../../values/plain.ts";
-import { notKnownYet } from "../../framework/obstacles.ts";
-import { AnswerError, type FactQuery, type Found } from "../../framework/reading.ts";
-import { askRecords, parseRecords } from "../../framework/sections.ts";
+import {
+  AnswerError,
+  askRecords,
+  type FactQuery,
+  type Found,
+  notKnownYet,
+  type Plain,
+  parseRecords,
+  raw,
+  type Script,
+  script,
+} from "../../framework/index.ts";
 import { masker, type Secrets } from "../command/secrets.ts";
 import readFunction from "./read-scripts.sh";
 

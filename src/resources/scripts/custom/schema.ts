@@ -1,8 +1,7 @@
 /**
  * @module Settings of `conn3x_custom`.
  */
-import { bool, string } from "../../../values/schema/schema.ts";
-import { onRemove } from "../../framework/settings.ts";
+import { bool, onRemove, string } from "../../framework/index.ts";
 import { commandSettings, notEmpty } from "../command/settings.ts";
 import { comparisonSettings } from "./comparison.ts";
 import { readTimeout } from "./read-scripts.ts";

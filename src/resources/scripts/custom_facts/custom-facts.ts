@@ -7,19 +7,28 @@
  * Reported in ansible/ansible#41609.
  */
 
-import { BigFloat } from "../../../values/big-float.ts";
-import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
-import { isJsonArray, isJsonObject, type Json } from "../../../values/json/json-tree.ts";
-import { type Plain, toPlain } from "../../../values/plain.ts";
-import { dynamic, string } from "../../../values/schema/schema.ts";
-import { numberValue } from "../../../values/value.ts";
-import { needsNamed } from "../../framework/accounts/settings.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { knownSettings } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
-import { runsWhenChanged } from "../../framework/run-condition.ts";
-import { stepTriggers } from "../../framework/triggers.ts";
-import type { Planned, Stored } from "../../framework/typed-settings.ts";
+import {
+  BigFloat,
+  defineStep,
+  dynamic,
+  type Found,
+  isJsonArray,
+  isJsonObject,
+  type Json,
+  jsonText,
+  knownSettings,
+  needsNamed,
+  numberValue,
+  type Plain,
+  type Planned,
+  reportReadFailure,
+  runsWhenChanged,
+  type Stored,
+  stepTriggers,
+  string,
+  toPlain,
+  tryParseJson,
+} from "../../framework/index.ts";
 import { invocation } from "../command/invocation.ts";
 import { masker } from "../command/secrets.ts";
 import { notEmpty } from "../command/settings.ts";

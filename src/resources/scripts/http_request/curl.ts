@@ -2,12 +2,18 @@
  * @module Requests by the host's curl(1). URL, headers and body reach it through pipes: none is an argument or in a file.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { squattedTest } from "../../../host/shell/walk/squatted-test.ts";
-import { printHeld } from "../../framework/paths/held.ts";
-import { checkAuthorityFiles, checkOwnedPath } from "../../framework/paths/owned-inputs.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import type { Stored } from "../../framework/typed-settings.ts";
+import {
+  checkAuthorityFiles,
+  checkOwnedPath,
+  entriesOf,
+  lines,
+  printHeld,
+  raw,
+  type Script,
+  type Stored,
+  script,
+  squattedTest,
+} from "../../framework/index.ts";
 import type { HttpRequestSettings } from "./schema.ts";
 
 export interface Request {

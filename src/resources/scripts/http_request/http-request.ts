@@ -8,15 +8,22 @@
  * Reported in ansible/ansible#18935, #84386.
  */
 
-import { quoted } from "../../../diagnostics/quoted.ts";
-import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
-import type { Show } from "../../../values/schema/schema.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { entriesOf, knownSettings } from "../../framework/plain-settings.ts";
-import type { Found } from "../../framework/reading.ts";
-import type { ApplyRequest } from "../../framework/step-definition.ts";
-import { ignored, type Planned, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  defineStep,
+  entriesOf,
+  type Found,
+  ignored,
+  jsonText,
+  knownSettings,
+  type Operation,
+  type Planned,
+  quoted,
+  reportReadFailure,
+  type Show,
+  type Stored,
+  tryParseJson,
+} from "../../framework/index.ts";
 import { masker, type Secrets } from "../command/secrets.ts";
 import { checkComparison, comparisonOf } from "../custom/comparison.ts";
 import { child, parsePath } from "../custom/json-path.ts";

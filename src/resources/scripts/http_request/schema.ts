@@ -2,10 +2,17 @@
  * @module Settings of `conn3x_http_request`.
  */
 
-import { bool, oneOf, type Show, string, stringMap } from "../../../values/schema/schema.ts";
-import { checkHttpUrl, hasLineBreak } from "../../framework/checks.ts";
-import { anyPath } from "../../framework/paths/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
+import {
+  anyPath,
+  bool,
+  checkHttpUrl,
+  hasLineBreak,
+  oneOf,
+  onRemove,
+  type Show,
+  string,
+  stringMap,
+} from "../../framework/index.ts";
 import { comparisonSettings } from "../custom/comparison.ts";
 import { badPath } from "../custom/json-path.ts";
 import { readTimeout } from "../custom/read-scripts.ts";

@@ -8,23 +8,30 @@
  * - A `%` cuts the command short without a word.
  */
 
-import { raw, script } from "../../../host/shell/script.ts";
-import { needsNamed } from "../../framework/accounts/settings.ts";
-import { differingFrom, driftedValues } from "../../framework/compare-settings.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle, warningAt } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type {
-  ApplyRequest,
-  DeleteRequest,
-  Problems,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import { systemFile, wholeFile, withEntry } from "../../framework/system/config-files.ts";
-import { putContent, removeText } from "../../framework/text/write.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type DeleteRequest,
+  type Desired,
+  defineStep,
+  differingFrom,
+  driftedValues,
+  entriesOf,
+  missingProgram,
+  needsNamed,
+  type Operation,
+  obstacle,
+  type Problems,
+  putContent,
+  raw,
+  removeText,
+  reportReadFailure,
+  script,
+  systemFile,
+  type ValidateRequest,
+  warningAt,
+  wholeFile,
+  withEntry,
+} from "../../framework/index.ts";
 import { requireUser } from "../shared/users.ts";
 import { type CronFacts, cronFacts, cronFile, crontabFunction } from "./facts.ts";
 import { formatCronFile, formatCrontabLine, isLineOf } from "./job.ts";

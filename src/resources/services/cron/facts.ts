@@ -3,12 +3,17 @@
  * and under which header, differs between crons.
  */
 
-import { raw, script } from "../../../host/shell/script.ts";
-import { AnswerError } from "../../framework/reading.ts";
-import type { Sections } from "../../framework/sections.ts";
-import { systemFacts } from "../../framework/system/facts.ts";
-import { type TextFile, textOf } from "../../framework/text/text-file.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  definite,
+  type Planned,
+  raw,
+  type Sections,
+  script,
+  systemFacts,
+  type TextFile,
+  textOf,
+} from "../../framework/index.ts";
 import crontabLibrary from "./crontab.sh";
 import { type FoundJob, parseCronFile, parseCrontab, withoutHeader } from "./job.ts";
 import type { CronSettings } from "./schema.ts";

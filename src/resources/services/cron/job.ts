@@ -1,5 +1,4 @@
-import { entriesOf } from "../../framework/plain-settings.ts";
-import { wordsOf } from "../../framework/tool-output.ts";
+import { entriesOf, wordsOf } from "../../framework/index.ts";
 
 /** A job as it is written to the host. */
 interface Job {

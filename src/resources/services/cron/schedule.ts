@@ -2,8 +2,7 @@
  * @module Checks the time fields of a job: crontab(5). Cron ignores a whole file with one wrong line, and only says so in its log.
  * Libraries for this accept the syntax of Quartz and Jenkins, which cron does not.
  */
-import type { Show } from "../../../values/schema/schema.ts";
-import { wordsOf } from "../../framework/tool-output.ts";
+import { type Show, wordsOf } from "../../framework/index.ts";
 
 const nicknames = wordsOf("@reboot @yearly @annually @monthly @weekly @daily @midnight @hourly");
 

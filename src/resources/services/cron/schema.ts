@@ -1,10 +1,18 @@
 /**
  * @module Settings of `conn3x_cron`.
  */
-import { bool, string, stringMap } from "../../../values/schema/schema.ts";
-import { allOf, type Check, matching, singleLine } from "../../framework/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { accountName, environmentVariables } from "../../framework/system/settings.ts";
+import {
+  accountName,
+  allOf,
+  bool,
+  type Check,
+  environmentVariables,
+  matching,
+  onRemove,
+  singleLine,
+  string,
+  stringMap,
+} from "../../framework/index.ts";
 import { canQuote, normalSchedule } from "./job.ts";
 import { checkSchedule } from "./schedule.ts";
 

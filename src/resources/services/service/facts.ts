@@ -1,9 +1,16 @@
 /**
  * @module Facts about services on a host, for every init system.
  */
-import { lines, script, tidy } from "../../../host/shell/script.ts";
-import { AnswerError, type FactQuery, foundAs, type RealNames } from "../../framework/reading.ts";
-import { runningService } from "../../framework/systemd-units.ts";
+import {
+  AnswerError,
+  type FactQuery,
+  foundAs,
+  lines,
+  type RealNames,
+  runningService,
+  script,
+  tidy,
+} from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems, withInitSystem } from "./init-systems.ts";
 

@@ -1,7 +1,7 @@
 /**
  * @module The interface of init systems. Each has a file next to this one.
  */
-import type { Script } from "../../../host/shell/script.ts";
+import type { Script } from "../../framework/index.ts";
 
 export type InitName = "systemd" | "openrc" | "sysv";
 

@@ -1,9 +1,7 @@
 /**
  * @module All init systems, and the script that finds out which of them a host has.
  */
-import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { dispatch } from "../../framework/dispatch.ts";
-import { detectInitSystem } from "../../framework/system/detection.ts";
+import { detectInitSystem, dispatch, raw, type Script, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
 import { openrc } from "./openrc.ts";
 import { systemd } from "./systemd.ts";

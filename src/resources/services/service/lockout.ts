@@ -2,9 +2,7 @@
  * @module Warns about a step that stops or disables the SSH server.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { lockoutWarning } from "../../framework/accounts/connection.ts";
-import type { PlanContext } from "../../framework/plan-context.ts";
+import { type Diagnostic, lockoutWarning, type PlanContext } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import type { ServiceState } from "./operate.ts";
 

@@ -1,8 +1,7 @@
 /**
  * @module The name of a service, as a setting.
  */
-import { string } from "../../../values/schema/schema.ts";
-import { runningService } from "../../framework/systemd-units.ts";
+import { runningService, string } from "../../framework/index.ts";
 
 /** Characters as in systemd.unit(5). */
 export const serviceName = (more?: string) =>

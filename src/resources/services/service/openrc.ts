@@ -2,7 +2,7 @@
  * @module Services of OpenRC: openrc-run(8), rc-service(8), rc-update(8), rc-status(8). What is started and enabled is shown
  * by links in `/run/openrc/started` and `/etc/runlevels`; one process finds which of the started ones have died since.
  */
-import { raw, script } from "../../../host/shell/script.ts";
+import { raw, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
 import { stillRuns } from "./stays-up.ts";
 import { parseWords } from "./words.ts";

@@ -2,13 +2,16 @@
  * @module The operations on a service, and why they may be impossible.
  */
 
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Script } from "../../../host/shell/script.ts";
-import { at } from "../../../values/path.ts";
-import type { Start } from "../../framework/kind.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { runningService } from "../../framework/systemd-units.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  at,
+  type Diagnostic,
+  errorDiagnostic,
+  type Operation,
+  type Planned,
+  runningService,
+  type Script,
+  type Start,
+} from "../../framework/index.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
 import type { ServiceSettings } from "./schema.ts";

@@ -1,7 +1,7 @@
 /**
  * @module Init scripts and the links that start them at boot (`/etc/rc?.d`), which systemd and SysV init share.
  */
-import { type Script, script } from "../../../host/shell/script.ts";
+import { type Script, script } from "../../framework/index.ts";
 
 export interface LinkedNames {
   /** Services that have an init script. */

@@ -1,8 +1,7 @@
 /**
  * @module Settings of `conn3x_service`.
  */
-import { bool } from "../../../values/schema/schema.ts";
-import { onRemoveUnused } from "../../framework/settings.ts";
+import { bool, onRemoveUnused } from "../../framework/index.ts";
 import { serviceName } from "./name.ts";
 
 export type ServiceSettings = typeof serviceSettings;

@@ -5,12 +5,17 @@
  * finished; a unit starts from its old file (systemd/systemd#5478); one that dies at once counts as started.
  */
 
-import { errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { at } from "../../../values/path.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { isOfPlan } from "../../framework/reading.ts";
-import type { FollowUpHooks, Problems, ValidateRequest } from "../../framework/step-definition.ts";
-import { runningService } from "../../framework/systemd-units.ts";
+import {
+  at,
+  defineStep,
+  errorDiagnostic,
+  type FollowUpHooks,
+  isOfPlan,
+  type Problems,
+  runningService,
+  type ValidateRequest,
+  warningDiagnostic,
+} from "../../framework/index.ts";
 import { observeService, serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";

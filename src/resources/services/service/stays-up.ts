@@ -2,7 +2,7 @@
  * @module Whether a service that was just acted on is still there a moment later, where a status says so: 0 means that it
  * runs. (systemd reports more, and has a check of its own.)
  */
-import { type Script, script } from "../../../host/shell/script.ts";
+import { type Script, script } from "../../framework/index.ts";
 
 /** Seconds for a service to die in that cannot read its configuration. */
 const moment = 1;

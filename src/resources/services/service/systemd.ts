@@ -1,10 +1,16 @@
 /**
  * @module Services of systemd: `systemctl show`, systemd.unit(5), org.freedesktop.systemd1(5).
  */
-import { nearest } from "../../../diagnostics/nearest.ts";
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { AnswerError } from "../../framework/reading.ts";
-import { type Properties, propertiesOf } from "../../framework/systemd-units.ts";
+import {
+  AnswerError,
+  lines,
+  nearest,
+  type Properties,
+  propertiesOf,
+  raw,
+  type Script,
+  script,
+} from "../../framework/index.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { linkedNames, printLinks } from "./run-levels.ts";
 import { current, outlived } from "./unit-files.ts";

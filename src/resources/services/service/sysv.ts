@@ -2,7 +2,7 @@
  * @module Services of SysV init: scripts in `/etc/init.d` by the LSB's rules, where status 0 of `status` means running.
  * Each is asked by a process of its own: there is no tool that reports several.
  */
-import { raw, script } from "../../../host/shell/script.ts";
+import { raw, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
 import { stillRuns } from "./stays-up.ts";
 import sysvLibrary from "./sysv.sh";

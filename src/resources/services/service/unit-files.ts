@@ -4,7 +4,7 @@
  * Its own answer, `NeedDaemonReload`, is not enough: before version 257 it overlooks a drop-in in a directory that is new,
  * and a file that goes before the one that was read.
  */
-import { raw, type Script, script } from "../../../host/shell/script.ts";
+import { raw, type Script, script } from "../../framework/index.ts";
 import unitFilesLibrary from "./unit-files.sh";
 
 /** Where unit files and what generators make units of are written, without what the manager writes there itself. */

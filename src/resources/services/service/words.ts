@@ -1,8 +1,7 @@
 /**
  * @module The answer about services without systemd: three words on a line.
  */
-import { AnswerError } from "../../framework/reading.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
+import { AnswerError, rowsOf } from "../../framework/index.ts";
 import type { InitName, ServiceFacts } from "./init-system.ts";
 
 /** @throws AnswerError */

@@ -5,18 +5,27 @@
  * a service that was just started is restarted (blueboxgroup/ursula#595).
  */
 
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type Script, script } from "../../../host/shell/script.ts";
-import { at } from "../../../values/path.ts";
-import { oneOf } from "../../../values/schema/schema.ts";
-import { defineAction } from "../../framework/define-action.ts";
-import { type HostLook, hostLook, type Start } from "../../framework/kind.ts";
-import type { Operation, ScriptOperation } from "../../framework/operation.ts";
-import type { Found } from "../../framework/reading.ts";
-import type { ValidateRequest } from "../../framework/step-definition.ts";
-import { runningService } from "../../framework/systemd-units.ts";
-import { actionTriggers, runAgainOnTriggers } from "../../framework/triggers.ts";
-import type { Settings } from "../../framework/typed-settings.ts";
+import {
+  actionTriggers,
+  at,
+  type Diagnostic,
+  defineAction,
+  errorDiagnostic,
+  type Found,
+  type HostLook,
+  hostLook,
+  type Operation,
+  oneOf,
+  runAgainOnTriggers,
+  runningService,
+  type Script,
+  type ScriptOperation,
+  type Settings,
+  type Start,
+  script,
+  type ValidateRequest,
+  warningDiagnostic,
+} from "../../framework/index.ts";
 import { serviceFacts } from "../service/facts.ts";
 import type { InitSystem, ServiceFacts } from "../service/init-system.ts";
 import { initSystems, withInitSystem } from "../service/init-systems.ts";

@@ -1,9 +1,7 @@
 /**
  * @module The user that a scheduled job runs as. Neither cron nor systemd complains of a missing one before the job is due.
  */
-import { script } from "../../../host/shell/script.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { quickScript } from "../../framework/operation.ts";
+import { type Operation, quickScript, script } from "../../framework/index.ts";
 
 /** Fails the apply where no earlier step has created the user after all. */
 export const requireUser = (name: string | undefined): readonly Operation[] =>

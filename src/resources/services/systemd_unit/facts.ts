@@ -1,10 +1,7 @@
 /**
  * @module Unit files in `/etc/systemd/system`, and the state of their units from one `systemctl show`.
  */
-import { script, tidy } from "../../../host/shell/script.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { textFacts } from "../../framework/text/read.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
+import { type FactQuery, script, type TextFile, textFacts, tidy } from "../../framework/index.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
 import { systemd } from "../service/systemd.ts";
 

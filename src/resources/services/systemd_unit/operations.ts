@@ -3,14 +3,17 @@
  */
 
 import { posix } from "node:path";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { lines, script } from "../../../host/shell/script.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { slowScript } from "../../framework/operation.ts";
-import { systemFile } from "../../framework/system/config-files.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
-import { writeText } from "../../framework/text/write.ts";
+import {
+  type Diagnostic,
+  lines,
+  type Operation,
+  obstacle,
+  script,
+  slowScript,
+  systemFile,
+  type TextFile,
+  writeText,
+} from "../../framework/index.ts";
 import { current } from "../service/unit-files.ts";
 import { loadableName, type UnitFacts, unitDirectory } from "./facts.ts";
 

@@ -1,9 +1,7 @@
 /**
  * @module Settings of `conn3x_systemd_unit`.
  */
-import { bool, string } from "../../../values/schema/schema.ts";
-import { matching } from "../../framework/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
+import { bool, matching, onRemove, string } from "../../framework/index.ts";
 
 export type UnitSettings = typeof unitSettings;
 

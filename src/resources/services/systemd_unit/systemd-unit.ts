@@ -7,18 +7,28 @@
  * - The links of an old `[Install]` section stay; a unit still runs after its file is gone.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { script } from "../../../host/shell/script.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import type { PlanContext } from "../../framework/kind.ts";
-import { obstacle, warningAt } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { quickScript, slowScript } from "../../framework/operation.ts";
-import type { ApplyRequest, Problems, ValidateRequest } from "../../framework/step-definition.ts";
-import { wholeFile } from "../../framework/system/config-files.ts";
-import { textOf, withheldText } from "../../framework/text/text-file.ts";
-import { removeText } from "../../framework/text/write.ts";
-import { ignored, type Planned, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type Diagnostic,
+  defineStep,
+  ignored,
+  type Operation,
+  obstacle,
+  type PlanContext,
+  type Planned,
+  type Problems,
+  quickScript,
+  removeText,
+  reportReadFailure,
+  type Stored,
+  script,
+  slowScript,
+  textOf,
+  type ValidateRequest,
+  warningAt,
+  wholeFile,
+  withheldText,
+} from "../../framework/index.ts";
 import { observeService } from "../service/facts.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
 import { findSshLockout } from "../service/lockout.ts";

@@ -2,12 +2,18 @@
  * @module Settings of `conn3x_timer`.
  */
 
-import { bool, string, stringMap } from "../../../values/schema/schema.ts";
-import { allOf, matching } from "../../framework/checks.ts";
-import { anyPath } from "../../framework/paths/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { accountName, environmentVariables } from "../../framework/system/settings.ts";
-import { renderedText } from "../../framework/text/rendered.ts";
+import {
+  accountName,
+  allOf,
+  anyPath,
+  bool,
+  environmentVariables,
+  matching,
+  onRemove,
+  renderedText,
+  string,
+  stringMap,
+} from "../../framework/index.ts";
 
 /** systemd.time(7), "Parsing Time Spans". */
 const timeSpan = (describe: string) =>

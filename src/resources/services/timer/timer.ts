@@ -10,19 +10,25 @@
  * Reported in voxpupuli/puppet-systemd#391.
  */
 
-import { raw, script } from "../../../host/shell/script.ts";
-import { needsNamed } from "../../framework/accounts/settings.ts";
-import { driftedValues } from "../../framework/compare-settings.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { quickScript, slowScript } from "../../framework/operation.ts";
-import { requireUnsquattedCwd } from "../../framework/paths/squatted-cwd.ts";
-import type { ApplyRequest } from "../../framework/step-definition.ts";
-import { wholeFile } from "../../framework/system/config-files.ts";
-import { planRenderedText } from "../../framework/text/rendered.ts";
-import { textOf } from "../../framework/text/text-file.ts";
-import type { Desired, Planned } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type Desired,
+  defineStep,
+  driftedValues,
+  needsNamed,
+  type Operation,
+  obstacle,
+  type Planned,
+  planRenderedText,
+  quickScript,
+  raw,
+  reportReadFailure,
+  requireUnsquattedCwd,
+  script,
+  slowScript,
+  textOf,
+  wholeFile,
+} from "../../framework/index.ts";
 import { requireUser } from "../shared/users.ts";
 import { type UnitFacts, unitDirectory, unitFacts } from "../systemd_unit/facts.ts";
 import {

@@ -2,8 +2,7 @@
  * @module The two unit files of a timer, as one text: systemd.timer(5), systemd.service(5).
  */
 
-import { entriesOf } from "../../framework/plain-settings.ts";
-import type { Settings } from "../../framework/typed-settings.ts";
+import { entriesOf, type Settings } from "../../framework/index.ts";
 import type { renderedSettings, TimerSettings } from "./schema.ts";
 
 export const unitNames = ({ name }: { readonly name: string }) =>

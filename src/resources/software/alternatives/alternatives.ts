@@ -10,22 +10,29 @@
 
 import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { didYouMean } from "../../../diagnostics/nearest.ts";
-import { lines, type Script, script } from "../../../host/shell/script.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { requireTrustedParents, requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type {
-  ApplyRequest,
-  DeleteRequest,
-  PreconditionRequest,
-  Problems,
-  ReadRequest,
-} from "../../framework/step-definition.ts";
-import { type Desired, definite, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type DeleteRequest,
+  type Desired,
+  defineStep,
+  definite,
+  didYouMean,
+  entriesOf,
+  lines,
+  missingProgram,
+  type Operation,
+  obstacle,
+  type PreconditionRequest,
+  type Problems,
+  type ReadRequest,
+  reportReadFailure,
+  requireTrustedParents,
+  requireTrustedTrees,
+  type Script,
+  type SomeValues,
+  type Stored,
+  script,
+} from "../../framework/index.ts";
 import { type AlternativesFacts, alternativesFacts } from "./facts.ts";
 import type { Group } from "./group.ts";
 import { type AlternativesSettings, alternativesSettings } from "./schema.ts";

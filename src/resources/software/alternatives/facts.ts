@@ -3,11 +3,16 @@
  * two print differs, and would take a process for each name.
  */
 
-import { raw, script } from "../../../host/shell/script.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { askRecords, parseRecords } from "../../framework/sections.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  askRecords,
+  definite,
+  type FactQuery,
+  type Planned,
+  parseRecords,
+  raw,
+  rowsOf,
+  script,
+} from "../../framework/index.ts";
 import { type Group, parseGroup } from "./group.ts";
 import type { AlternativesSettings } from "./schema.ts";
 import showGroupLibrary from "./show-group.sh";

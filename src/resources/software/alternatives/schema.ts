@@ -2,10 +2,16 @@
  * @module Settings of `conn3x_alternatives`.
  */
 
-import { number, string, stringMap } from "../../../values/schema/schema.ts";
-import { entries, matching, wholeNumber } from "../../framework/checks.ts";
-import { hostPath } from "../../framework/paths/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
+import {
+  entries,
+  hostPath,
+  matching,
+  number,
+  onRemove,
+  string,
+  stringMap,
+  wholeNumber,
+} from "../../framework/index.ts";
 
 export type AlternativesSettings = typeof alternativesSettings;
 

@@ -8,20 +8,24 @@
  */
 
 import { createHash } from "node:crypto";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { listRevertedDrift, shortened } from "../../framework/drift-list.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { namedOwners, pathLock } from "../../framework/paths/settings.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import type {
-  ApplyRequest,
-  DeleteRequest,
-  ModifyRequest,
-  Problems,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import { type Desired, definite } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type DeleteRequest,
+  type Desired,
+  defineStep,
+  definite,
+  entriesOf,
+  listRevertedDrift,
+  type ModifyRequest,
+  namedOwners,
+  type Operation,
+  obstacle,
+  type Problems,
+  pathLock,
+  reportReadFailure,
+  shortened,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { digestOf, fetchAdvice } from "../download/fetch.ts";
 import { timeoutOf } from "../shared/settings.ts";
 import { installArchive, uninstallArchive, uploadPath } from "./install.ts";

@@ -4,8 +4,7 @@
  * What tar and unzip do with hostile names differs between implementations and versions, so the listing is checked first.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+import { type Desired, lines, raw, type Script, script } from "../../framework/index.ts";
 import refuseExternalLinksScript from "./refuse-external-links.sh";
 import type { ArchiveSettings } from "./schema.ts";
 import unpackScript from "./unpack.sh";

@@ -5,16 +5,21 @@
 
 import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
-import { renameOver } from "../../../host/shell/rename-over.ts";
-import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { held } from "../../../host/shell/walk/held.ts";
-import { squattedReason, squattedTest } from "../../../host/shell/walk/squatted-test.ts";
-import { enter } from "../../framework/directories/enter.ts";
-import { printHeld } from "../../framework/paths/held.ts";
-import { requireTrustedContent } from "../../framework/paths/trusted.ts";
-import { trustChecks } from "../../framework/paths/trusted-tree.ts";
-import { failures } from "../../framework/programs.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  enter,
+  failures,
+  held,
+  printHeld,
+  raw,
+  renameOver,
+  requireTrustedContent,
+  type Script,
+  script,
+  squattedReason,
+  squattedTest,
+  trustChecks,
+} from "../../framework/index.ts";
 import { fetchTo, verifyChecksum } from "../download/fetch.ts";
 import { enterOrCreate } from "../shared/as-owner.ts";
 import { extract, refuseExternalLinks } from "./extract.ts";

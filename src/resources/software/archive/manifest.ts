@@ -8,15 +8,22 @@
  */
 
 import { createHash } from "node:crypto";
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { reportSlowRead } from "../../../host/shell/slowly.ts";
-import { groupBy } from "../../../values/group-by.ts";
-import { toEach } from "../../framework/directories/one-by-one.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { askRecords, parseRecords } from "../../framework/sections.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  askRecords,
+  definite,
+  type FactQuery,
+  groupBy,
+  lines,
+  type Planned,
+  parseRecords,
+  raw,
+  reportSlowRead,
+  rowsOf,
+  type Script,
+  script,
+  simplePath,
+  toEach,
+} from "../../framework/index.ts";
 import { reportLocation, unsafeLocation } from "../shared/as-owner.ts";
 import factsLibrary from "./facts.sh";
 import type { ArchiveSettings } from "./schema.ts";

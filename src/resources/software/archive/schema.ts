@@ -2,13 +2,20 @@
  * @module Settings of `conn3x_archive`.
  */
 
-import { bool, number, string, stringList } from "../../../values/schema/schema.ts";
-import { each, matching, wholeNumber } from "../../framework/checks.ts";
-import { driftList } from "../../framework/drift-list.ts";
-import { hostPath } from "../../framework/paths/checks.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { stepTriggers } from "../../framework/triggers.ts";
+import {
+  absolutePath,
+  bool,
+  driftList,
+  each,
+  hostPath,
+  matching,
+  number,
+  onRemove,
+  stepTriggers,
+  string,
+  stringList,
+  wholeNumber,
+} from "../../framework/index.ts";
 import { checkUrl, fetchSettings } from "../download/fetch.ts";
 
 export const sources = ["url", "source", "host_source"] as const;

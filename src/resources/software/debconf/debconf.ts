@@ -6,23 +6,31 @@
  * `debconf-set-selections` stores an answer as the template's default, too, where a reset finds it again.
  */
 
-import { warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { didYouMean, suggestion } from "../../../diagnostics/nearest.ts";
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { at, pathEquals } from "../../../values/path.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { failures, missingProgram } from "../../framework/programs.ts";
-import type {
-  ApplyRequest,
-  DeleteRequest,
-  PreconditionRequest,
-  Problems,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import { sameSet } from "../../framework/string-sets.ts";
-import type { Planned, Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  at,
+  type DeleteRequest,
+  defineStep,
+  didYouMean,
+  failures,
+  lines,
+  missingProgram,
+  type Operation,
+  obstacle,
+  type Planned,
+  type PreconditionRequest,
+  type Problems,
+  pathEquals,
+  raw,
+  reportReadFailure,
+  type Script,
+  type Stored,
+  sameSet,
+  script,
+  suggestion,
+  type ValidateRequest,
+  warningDiagnostic,
+} from "../../framework/index.ts";
 import { onlyRoot, tryWithLock } from "../package/with-lock.ts";
 import debconfLibrary from "./debconf.sh";
 import { type DebconfFacts, debconfFacts, owningPackage, packageTemplates } from "./facts.ts";

@@ -3,11 +3,16 @@
  * Passwords never leave the host.
  */
 
-import { script } from "../../../host/shell/script.ts";
-import { type FactQuery, isOfPlan } from "../../framework/reading.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  askSections,
+  definite,
+  type FactQuery,
+  type FollowUpHooks,
+  isOfPlan,
+  type Planned,
+  parseSections,
+  script,
+} from "../../framework/index.ts";
 import type { DebconfSettings } from "./schema.ts";
 
 export interface DebconfFacts {

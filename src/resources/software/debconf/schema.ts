@@ -1,9 +1,7 @@
 /**
  * @module Settings of `conn3x_debconf`.
  */
-import { bool, oneOf, string } from "../../../values/schema/schema.ts";
-import { hasLineBreak, matching } from "../../framework/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
+import { bool, hasLineBreak, matching, oneOf, onRemove, string } from "../../framework/index.ts";
 
 /** debconf trims answers, and its database reads a backslash and an n as a line break. */
 const checkAnswer = (answer: string): string | undefined =>

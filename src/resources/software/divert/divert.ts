@@ -8,25 +8,36 @@
  * Reported in home-assistant/supervised-installer#158.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { bool, string } from "../../../values/schema/schema.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { lastingObstacle, obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { hostPath } from "../../framework/paths/checks.ts";
-import { absolutePath, pathId, pathImport, simplePath } from "../../framework/paths/settings.ts";
-import { requireTrustedParents } from "../../framework/paths/trusted-tree.ts";
-import { failures } from "../../framework/programs.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
-import { onRemove } from "../../framework/settings.ts";
-import type {
-  ApplyRequest,
-  DeleteRequest,
-  PreconditionRequest,
-  Problems,
-} from "../../framework/step-definition.ts";
-import type { Planned, Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  absolutePath,
+  askSections,
+  bool,
+  type DeleteRequest,
+  defineStep,
+  type FactQuery,
+  failures,
+  hostPath,
+  lastingObstacle,
+  lines,
+  type Operation,
+  obstacle,
+  onRemove,
+  type Planned,
+  type PreconditionRequest,
+  type Problems,
+  parseSections,
+  pathId,
+  pathImport,
+  raw,
+  reportReadFailure,
+  requireTrustedParents,
+  type Script,
+  type Stored,
+  script,
+  simplePath,
+  string,
+} from "../../framework/index.ts";
 import divertLibrary from "./divert.sh";
 
 type DivertSettings = typeof divertSettings;

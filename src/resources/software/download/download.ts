@@ -8,33 +8,38 @@
  * Reported in ansible/ansible#45491, #64016.
  */
 
-import { produceFile } from "../../../host/shell/put-script.ts";
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { changesAny } from "../../framework/drift-list.ts";
-import type { Operation, Refusal } from "../../framework/operation.ts";
-import { printHeld } from "../../framework/paths/held.ts";
-import { refusedFor } from "../../framework/paths/in-the-way.ts";
 import {
+  type ApplyRequest,
   adjustMetadata,
+  changesAny,
+  checkWholeFile,
+  type Desired,
+  defineStep,
+  definite,
+  deleteWholeFile,
+  describeNonFile,
+  type FileFacts,
+  failures,
+  lines,
+  type ModifyRequest,
   namedOwners,
+  type Operation,
   observeMetadata,
   pathId,
   pathImport,
   pathLock,
-} from "../../framework/paths/settings.ts";
-import { refuseSquattedFile } from "../../framework/paths/squatted.ts";
-import {
-  checkWholeFile,
-  deleteWholeFile,
-  describeNonFile,
-  type FileFacts,
+  printHeld,
+  produceFile,
+  putRequest,
+  type Refusal,
+  raw,
+  refusedFor,
+  refuseSquattedFile,
+  type Script,
+  script,
+  toWriteOptions,
   wholeFileRead,
-} from "../../framework/paths/whole-file.ts";
-import { failures } from "../../framework/programs.ts";
-import type { ApplyRequest, ModifyRequest } from "../../framework/step-definition.ts";
-import { putRequest, toWriteOptions } from "../../framework/text/write.ts";
-import { type Desired, definite } from "../../framework/typed-settings.ts";
+} from "../../framework/index.ts";
 import { timeoutOf } from "../shared/settings.ts";
 import { digestOf, fetchAdvice, fetchTo, verifyChecksum } from "./fetch.ts";
 import { type DownloadSettings, downloadSettings } from "./schema.ts";

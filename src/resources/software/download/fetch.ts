@@ -4,13 +4,26 @@
  */
 
 import { unescape as percentDecode } from "node:querystring";
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { bool, number, type Show, string, stringMap } from "../../../values/schema/schema.ts";
-import { entries, matching, oneLine, wholeNumber, withoutPassword } from "../../framework/checks.ts";
-import { hostPath } from "../../framework/paths/checks.ts";
-import { requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import type { Settings } from "../../framework/typed-settings.ts";
+import {
+  bool,
+  entries,
+  entriesOf,
+  hostPath,
+  lines,
+  matching,
+  number,
+  oneLine,
+  raw,
+  requireTrustedTrees,
+  type Script,
+  type Settings,
+  type Show,
+  script,
+  string,
+  stringMap,
+  wholeNumber,
+  withoutPassword,
+} from "../../framework/index.ts";
 import { timeout } from "../shared/settings.ts";
 import fetchLibrary from "./fetch.sh";
 

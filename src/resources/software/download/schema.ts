@@ -1,11 +1,17 @@
 /**
  * @module Settings of `conn3x_download`.
  */
-import { string } from "../../../values/schema/schema.ts";
-import { absolutePath, fileMode, group, owner } from "../../framework/paths/settings.ts";
-import { backup, validate } from "../../framework/paths/writing.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { stepTriggers } from "../../framework/triggers.ts";
+import {
+  absolutePath,
+  backup,
+  fileMode,
+  group,
+  onRemove,
+  owner,
+  stepTriggers,
+  string,
+  validate,
+} from "../../framework/index.ts";
 import { checkUrl, fetchSettings } from "./fetch.ts";
 
 export const downloadSettings = {

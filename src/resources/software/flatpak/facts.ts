@@ -2,11 +2,14 @@
  * @module What Flatpak has installed, and its remotes: flatpak-list(1), flatpak-remote(5).
  */
 
-import { raw } from "../../../host/shell/script.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  askSections,
+  type FactQuery,
+  type Planned,
+  parseSections,
+  raw,
+  rowsOf,
+} from "../../framework/index.ts";
 import listInstalledScript from "./list-installed.sh";
 import type { FlatpakSettings } from "./schema.ts";
 

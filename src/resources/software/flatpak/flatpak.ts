@@ -7,16 +7,24 @@
  * Reported in ansible-collections/community.general#6288, #8909.
  */
 
-import { didYouMean } from "../../../diagnostics/nearest.ts";
-import { lines, type Script, script } from "../../../host/shell/script.ts";
-import { walk } from "../../../host/shell/walk/go.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { requireTrustedContent } from "../../framework/paths/trusted.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type { PreconditionRequest, Problems, ReadRequest } from "../../framework/step-definition.ts";
-import type { Desired, SomeValues } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  defineStep,
+  didYouMean,
+  lines,
+  missingProgram,
+  type Operation,
+  obstacle,
+  type PreconditionRequest,
+  type Problems,
+  type ReadRequest,
+  reportReadFailure,
+  requireTrustedContent,
+  type Script,
+  type SomeValues,
+  script,
+  walk,
+} from "../../framework/index.ts";
 import { onlyRoot } from "../package/with-lock.ts";
 import { timeoutOf } from "../shared/settings.ts";
 import { type FlatpakFacts, flatpakFacts } from "./facts.ts";

@@ -1,9 +1,7 @@
 /**
  * @module Settings of `conn3x_flatpak`.
  */
-import { string } from "../../../values/schema/schema.ts";
-import { matching, withoutPassword } from "../../framework/checks.ts";
-import { onRemoveUnused, presence } from "../../framework/settings.ts";
+import { matching, onRemoveUnused, presence, string, withoutPassword } from "../../framework/index.ts";
 import { timeout } from "../shared/settings.ts";
 
 export type FlatpakSettings = typeof flatpakSettings;

@@ -3,8 +3,7 @@
  * reference, fetch it, verify it, and only then touch the working tree.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+import { type Desired, lines, raw, type Script, script } from "../../framework/index.ts";
 import beginScript from "./begin-checkout.sh";
 import { gitEnvironment, gitTrustChecks, trustRootsRepository } from "./facts.ts";
 import fetchCommitScript from "./fetch-commit.sh";

@@ -3,19 +3,33 @@
  * Version 2", and git-ls-remote(1).
  */
 
-import { lines, quote, raw, type Script, script } from "../../../host/shell/script.ts";
-import { reportSlowRead } from "../../../host/shell/slowly.ts";
-import { plainPath } from "../../../values/host-path.ts";
-import { enter } from "../../framework/directories/enter.ts";
-import { checkOwnedPath } from "../../framework/paths/owned-inputs.ts";
-import type { ResolvedDirectory } from "../../framework/paths/settings.ts";
-import { parseSquatter, reportSquatter, type Squatter } from "../../framework/paths/squatted.ts";
-import { trustChecks } from "../../framework/paths/trusted-tree.ts";
-import { AnswerError, type FactQuery, type Found, isOfPlan } from "../../framework/reading.ts";
-import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  askRecords,
+  checkOwnedPath,
+  definite,
+  enter,
+  type FactQuery,
+  type FollowUpHooks,
+  type Found,
+  isOfPlan,
+  lines,
+  type Planned,
+  parseRecords,
+  parseSquatter,
+  plainPath,
+  quote,
+  type ResolvedDirectory,
+  raw,
+  reportSlowRead,
+  reportSquatter,
+  rowsOf,
+  type Script,
+  type Sections,
+  type Squatter,
+  script,
+  trustChecks,
+} from "../../framework/index.ts";
 import { asOwner, reportLocation, reportOwner, unsafeLocation } from "../shared/as-owner.ts";
 import { type GitSettings, isCommit } from "./schema.ts";
 import trustLibrary from "./trust.sh";

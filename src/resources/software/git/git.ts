@@ -7,37 +7,45 @@
  * than the one that was reviewed.
  */
 
-import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../../diagnostics/nearest.ts";
-import { lines, raw, script } from "../../../host/shell/script.ts";
-import { at } from "../../../values/path.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { enter } from "../../framework/directories/enter.ts";
-import { removeWithContents } from "../../framework/directories/remove-tree.ts";
-import { changesAny, listRevertedDrift, shortened } from "../../framework/drift-list.ts";
-import { lastingObstacle } from "../../framework/obstacles.ts";
-import { type Operation, reportKept } from "../../framework/operation.ts";
-import { inTheWay } from "../../framework/paths/in-the-way.ts";
-import { namedOwners, pathImport, pathLock, realPathId } from "../../framework/paths/settings.ts";
-import { refuseSquatted } from "../../framework/paths/squatted.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type { Detail } from "../../framework/shown.ts";
-import type {
-  ApplyRequest,
-  DeleteRequest,
-  ModifyRequest,
-  PreconditionRequest,
-  Problems,
-  ReadRequest,
-} from "../../framework/step-definition.ts";
-import type { SomeValues } from "../../framework/typed-settings.ts";
 import {
+  type ApplyRequest,
+  at,
+  changesAny,
+  type DeleteRequest,
   type Desired,
+  type Detail,
+  type Diagnostic,
   type Displayed,
+  defineStep,
   definite,
+  didYouMean,
+  enter,
+  inTheWay,
+  lastingObstacle,
+  lines,
+  listRevertedDrift,
+  type ModifyRequest,
+  missingProgram,
+  namedOwners,
+  type Operation,
   type Planned,
+  type PreconditionRequest,
+  type Problems,
+  pathImport,
+  pathLock,
+  type ReadRequest,
+  raw,
+  realPathId,
+  refuseSquatted,
+  removeWithContents,
+  reportKept,
+  reportReadFailure,
+  type SomeValues,
   type Stored,
-} from "../../framework/typed-settings.ts";
+  script,
+  shortened,
+  warningDiagnostic,
+} from "../../framework/index.ts";
 import { asOwner, describeOtherOwner, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
 import { isEdited, timeoutOf } from "../shared/settings.ts";
 import { checkOut } from "./check-out.ts";

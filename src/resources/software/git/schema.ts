@@ -2,12 +2,21 @@
  * @module Settings of `conn3x_git`.
  */
 
-import { bool, number, oneOf, string, stringList } from "../../../values/schema/schema.ts";
-import { each, matching, wholeNumber, withoutPassword } from "../../framework/checks.ts";
-import { driftList } from "../../framework/drift-list.ts";
-import { hostPath } from "../../framework/paths/checks.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemove } from "../../framework/settings.ts";
+import {
+  absolutePath,
+  bool,
+  driftList,
+  each,
+  hostPath,
+  matching,
+  number,
+  oneOf,
+  onRemove,
+  string,
+  stringList,
+  wholeNumber,
+  withoutPassword,
+} from "../../framework/index.ts";
 import { directoryOwner } from "../shared/as-owner.ts";
 import { timeout } from "../shared/settings.ts";
 

@@ -2,12 +2,17 @@
  * @module The effects of a change on packages that its step does not name, and which of them are allowed.
  */
 
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
-import { at } from "../../../values/path.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type { PlannedRemovals, SideEffects } from "../../framework/plan-context.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  at,
+  type Diagnostic,
+  errorDiagnostic,
+  type Planned,
+  type PlannedRemovals,
+  type SideEffects,
+  stringsOf,
+  warningDiagnostic,
+  wildcardRegExp,
+} from "../../framework/index.ts";
 import { namesOf, namingSetting } from "./names.ts";
 import type { PackageSettings } from "./schema.ts";
 import type { Effect, Simulation } from "./transaction.ts";

@@ -3,21 +3,25 @@
  * missing and at what a change would do besides.
  */
 
-import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
-import { Unknown } from "../../../values/value.ts";
-import { dispatch } from "../../framework/dispatch.ts";
 import {
   AnswerError,
+  detectPackageManager,
+  dispatch,
   type FactQuery,
+  type FollowUpHooks,
   type Found,
   foundAs,
   isOfPlan,
   type Look,
+  lines,
+  type Planned,
   type RealNames,
-} from "../../framework/reading.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { detectPackageManager } from "../../framework/system/detection.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+  raw,
+  type Script,
+  script,
+  tidy,
+  Unknown,
+} from "../../framework/index.ts";
 import { apk } from "./apk/apk.ts";
 import { apt } from "./apt/apt.ts";
 import { dnfLike } from "./dnf/dnf.ts";

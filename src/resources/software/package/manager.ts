@@ -1,7 +1,7 @@
 /**
  * @module The interface of package managers, and helpers that several of them share. Each has a folder next to this file.
  */
-import { quote, raw, type Script, script } from "../../../host/shell/script.ts";
+import { quote, raw, type Script, script } from "../../framework/index.ts";
 
 /** What is known of one package by the name that was asked for. */
 export interface PackageState {

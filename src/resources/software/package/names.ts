@@ -2,8 +2,7 @@
  * @module The packages of an object, and the form of names and versions.
  */
 
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import { type Planned, stringsOf } from "../../framework/index.ts";
 import type { PackageSettings } from "./schema.ts";
 
 /** Returns the names of a step's packages, sorted and without duplicates. */

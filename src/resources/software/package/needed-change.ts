@@ -2,8 +2,7 @@
  * @module The change of packages that a host needs, and what holds it up.
  */
 
-import { sameSet } from "../../framework/string-sets.ts";
-import type { Planned, Stored } from "../../framework/typed-settings.ts";
+import { type Planned, type Stored, sameSet } from "../../framework/index.ts";
 import type { Change, Inventory } from "./manager.ts";
 import { isRemoval, namesOf } from "./names.ts";
 import { isInState, toInstall } from "./observe.ts";

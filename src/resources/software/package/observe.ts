@@ -1,7 +1,7 @@
 /**
  * @module The observed packages, in the form of the settings.
  */
-import type { Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
+import type { Planned, SomeValues, Stored } from "../../framework/index.ts";
 import type { Inventory, PackageState } from "./manager.ts";
 import { isRemoval, namesOf } from "./names.ts";
 import type { InstallState, PackageSettings } from "./schema.ts";

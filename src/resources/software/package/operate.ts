@@ -2,11 +2,16 @@
  * @module The operations that install and remove packages.
  */
 
-import type { Script } from "../../../host/shell/script.ts";
-import type { Operation, Refusal } from "../../framework/operation.ts";
-import type { PlannedRemovals } from "../../framework/plan-context.ts";
-import type { DeleteRequest, ReadFailureRequest } from "../../framework/step-definition.ts";
-import type { Desired, Stored } from "../../framework/typed-settings.ts";
+import type {
+  DeleteRequest,
+  Desired,
+  Operation,
+  PlannedRemovals,
+  ReadFailureRequest,
+  Refusal,
+  Script,
+  Stored,
+} from "../../framework/index.ts";
 import { allowedRemovals } from "./besides.ts";
 import type { PackageFacts } from "./facts.ts";
 import type { Change, Patience } from "./manager.ts";

@@ -6,19 +6,22 @@
  * package with its configuration counts as installed (saltstack/salt#51576).
  */
 
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../../diagnostics/nearest.ts";
-import { at } from "../../../values/path.ts";
-import { Unknown } from "../../../values/value.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import type { PlanContext } from "../../framework/plan-context.ts";
-import type {
-  CheckRequest,
-  ModifyRequest,
-  Problems,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  at,
+  type CheckRequest,
+  type Diagnostic,
+  defineStep,
+  definite,
+  didYouMean,
+  errorDiagnostic,
+  type ModifyRequest,
+  type PlanContext,
+  type Planned,
+  type Problems,
+  Unknown,
+  type ValidateRequest,
+  warningDiagnostic,
+} from "../../framework/index.ts";
 import { checkSideEffects, listSideEffects, removable } from "./besides.ts";
 import { missingPackages, type PackageFacts, packageFacts } from "./facts.ts";
 import { isRemoval, namesOf, namingSetting } from "./names.ts";

@@ -2,8 +2,7 @@
  * @module What RPM reports of installed packages, for every manager on top of it: rpm(8), "Query options" and
  * "--queryformat".
  */
-import { type Script, script } from "../../../host/shell/script.ts";
-import { AnswerError } from "../../framework/reading.ts";
+import { AnswerError, type Script, script } from "../../framework/index.ts";
 import { absent, type Inventory, type PackageState, plainName } from "./manager.ts";
 
 /** As RPM writes a name with an architecture: `glibc.i686` for `glibc:i686`. */

@@ -6,12 +6,12 @@ import {
   type DeclaredAttribute,
   number,
   oneOf,
+  onRemoveUnused,
   type Show,
+  sameSet,
   string,
   stringList,
-} from "../../../values/schema/schema.ts";
-import { onRemoveUnused } from "../../framework/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
+} from "../../framework/index.ts";
 
 /**
  * Letters, digits and what Debian, RPM, Alpine and Arch have beside them, with an architecture after a colon. A tool

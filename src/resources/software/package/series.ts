@@ -1,8 +1,7 @@
 /**
  * @module One transaction of the package manager for steps that only install.
  */
-import type { BatchHooks } from "../../framework/step-definition.ts";
-import type { Config, Stored } from "../../framework/typed-settings.ts";
+import type { BatchHooks, Config, Stored } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
 import { isRemoval, namesOf } from "./names.ts";
 import { changePackages } from "./operate.ts";

@@ -5,8 +5,7 @@
  * The same simulation answers a plan. An apply leaves it out where the manager itself refuses to remove anything.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { AnswerError } from "../../framework/reading.ts";
+import { AnswerError, lines, raw, type Script, script } from "../../framework/index.ts";
 import type { Change, Guarded, PackageManager, Patience } from "./manager.ts";
 import sideEffectsLibrary from "./side-effects.sh";
 import { onlyRoot, tryWithLock } from "./with-lock.ts";

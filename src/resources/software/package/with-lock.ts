@@ -2,7 +2,7 @@
  * @module Running a package manager's tool from our own shell, which catches what it prints: a lost connection, and with it a
  * closed stream, cannot end it half-way. While another process holds the manager's lock it is tried again.
  */
-import { raw, type Script, script } from "../../../host/shell/script.ts";
+import { raw, type Script, script } from "../../framework/index.ts";
 import type { Lock, Patience } from "./manager.ts";
 
 /** Shell text that ends the script where it is not root's. */

@@ -3,12 +3,20 @@
  * them: each installed project has a `NAME-VERSION.dist-info` (PyPA, "Recording installed projects").
  */
 
-import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
-import { lines, raw, script } from "../../../host/shell/script.ts";
-import type { ResolvedDirectory } from "../../framework/paths/settings.ts";
-import type { FactQuery, Found } from "../../framework/reading.ts";
-import { askRecords, parseRecords, type Sections } from "../../framework/sections.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  askRecords,
+  definite,
+  type FactQuery,
+  type Found,
+  lines,
+  type Planned,
+  parseRecords,
+  type ResolvedDirectory,
+  raw,
+  reasonPhrases,
+  type Sections,
+  script,
+} from "../../framework/index.ts";
 import { reportLocation, reportOwner, unsafeLocation } from "../shared/as-owner.ts";
 import factsLibrary from "./facts.sh";
 import newestRequirementsLibrary from "./newest-requirements.sh";

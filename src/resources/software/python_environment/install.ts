@@ -2,8 +2,7 @@
  * @module The scripts that build, fill and empty a virtual environment. They run inside it, as its owner.
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+import { type Desired, lines, raw, type Script, script } from "../../framework/index.ts";
 import emptyEnvironmentScript from "./empty-environment.sh";
 import newestRequirementsLibrary from "./newest-requirements.sh";
 import type { EnvironmentSettings } from "./schema.ts";

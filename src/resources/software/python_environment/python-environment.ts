@@ -8,23 +8,30 @@
  * Reported in ansible/ansible#76607.
  */
 
-import { script } from "../../../host/shell/script.ts";
-import { Unknown } from "../../../values/value.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { changesAny, listRevertedDrift, shortened } from "../../framework/drift-list.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { type Operation, reportKept } from "../../framework/operation.ts";
-import { inTheWay } from "../../framework/paths/in-the-way.ts";
-import { namedOwners, pathImport, pathLock, realPathId } from "../../framework/paths/settings.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import type {
-  ApplyRequest,
-  DeleteRequest,
-  ModifyRequest,
-  PreconditionRequest,
-  Problems,
-} from "../../framework/step-definition.ts";
-import type { Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  changesAny,
+  type DeleteRequest,
+  defineStep,
+  entriesOf,
+  inTheWay,
+  listRevertedDrift,
+  type ModifyRequest,
+  namedOwners,
+  type Operation,
+  obstacle,
+  type PreconditionRequest,
+  type Problems,
+  pathImport,
+  pathLock,
+  realPathId,
+  reportKept,
+  reportReadFailure,
+  type Stored,
+  script,
+  shortened,
+  Unknown,
+} from "../../framework/index.ts";
 import { describeOtherOwner, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
 import { isEdited, timeoutOf } from "../shared/settings.ts";
 import { type EnvironmentFacts, environmentFacts } from "./facts.ts";

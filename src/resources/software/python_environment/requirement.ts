@@ -5,7 +5,7 @@
  * characters end a line, a word that starts with `-` begins options, `#` begins a comment, `${NAME}` is expanded, and a string that
  * resembles a path is installed as a file (pip's "Requirements File Format"). Only PEP 508 and `--hash` are accepted.
  */
-import { allOf, type Check, matching } from "../../framework/checks.ts";
+import { allOf, type Check, matching } from "../../framework/index.ts";
 
 const name = String.raw`[A-Za-z0-9][\w.-]* *(?:\[[\w., -]*\] *)?`;
 const comparison = String.raw`(?:===?|[~!]=|[<>]=?) *\w[\w.*+!-]* *`;

@@ -2,14 +2,22 @@
  * @module Settings of `conn3x_python_environment`.
  */
 
-import { bool, type Show, string, stringList, stringMap } from "../../../values/schema/schema.ts";
-import { each, matching, withoutPassword } from "../../framework/checks.ts";
-import { driftList } from "../../framework/drift-list.ts";
-import { hostPath } from "../../framework/paths/checks.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { sameSet } from "../../framework/string-sets.ts";
-import { stepTriggers } from "../../framework/triggers.ts";
+import {
+  absolutePath,
+  bool,
+  driftList,
+  each,
+  hostPath,
+  matching,
+  onRemove,
+  type Show,
+  sameSet,
+  stepTriggers,
+  string,
+  stringList,
+  stringMap,
+  withoutPassword,
+} from "../../framework/index.ts";
 import { directoryOwner } from "../shared/as-owner.ts";
 import { timeout } from "../shared/settings.ts";
 import { checkRequirement } from "./requirement.ts";

@@ -3,9 +3,7 @@
  * its owner.
  */
 
-import { type Script, script } from "../../../host/shell/script.ts";
-import { trustChecks } from "../../framework/paths/trusted-tree.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+import { type Desired, type Script, script, trustChecks } from "../../framework/index.ts";
 import { localPath } from "../shared/settings.ts";
 import { requirementUrl } from "./requirement.ts";
 import type { EnvironmentSettings } from "./schema.ts";

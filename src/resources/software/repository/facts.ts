@@ -2,11 +2,14 @@
  * @module Facts about a repository: the host's package manager, and the two files that belong to the name there.
  */
 
-import { script } from "../../../host/shell/script.ts";
-import { hashOf } from "../../framework/paths/whole-file.ts";
-import { detectPackageManager } from "../../framework/system/detection.ts";
-import { textFacts } from "../../framework/text/read.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  definite,
+  detectPackageManager,
+  hashOf,
+  type Planned,
+  script,
+  textFacts,
+} from "../../framework/index.ts";
 import { managers } from "../package/facts.ts";
 import type { PackageManager } from "../package/manager.ts";
 import { formats, type RepositoryFormat } from "./formats.ts";

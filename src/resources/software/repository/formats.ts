@@ -3,11 +3,16 @@
  * zypper(8) "GPG checks", apk-repositories(5).
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { lastingObstacle } from "../../framework/obstacles.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import type { Planned, Settings } from "../../framework/typed-settings.ts";
+import {
+  type Diagnostic,
+  entriesOf,
+  lastingObstacle,
+  type Planned,
+  raw,
+  type Script,
+  type Settings,
+  script,
+} from "../../framework/index.ts";
 import type { definitionSettings, keySettings, RepositorySettings } from "./schema.ts";
 
 type Repository = Settings<RepositorySettings>;

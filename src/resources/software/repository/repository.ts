@@ -8,20 +8,23 @@
  * Reported in gantsign/ansible-role-visual-studio-code#263.
  */
 
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { changesAny } from "../../framework/drift-list.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { hashOf } from "../../framework/paths/whole-file.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type {
-  ApplyRequest,
-  ModifyRequest,
-  Problems,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import { planRenderedText } from "../../framework/text/rendered.ts";
-import { definite, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  changesAny,
+  defineStep,
+  definite,
+  hashOf,
+  type ModifyRequest,
+  type Operation,
+  obstacle,
+  type Problems,
+  planRenderedText,
+  reportReadFailure,
+  type SomeValues,
+  type Stored,
+  stringsOf,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { type RepositoryFacts, repositoryFacts } from "./facts.ts";
 import { formats, hasKey, isFlat } from "./formats.ts";
 import { definitionSettings, keySettings, type RepositorySettings, repositorySettings } from "./schema.ts";

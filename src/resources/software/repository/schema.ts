@@ -1,10 +1,20 @@
 /**
  * @module Settings of `conn3x_repository`.
  */
-import { bool, string, stringList, stringMap } from "../../../values/schema/schema.ts";
-import { allOf, each, entries, matching, oneLine, withoutPassword } from "../../framework/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { renderedText } from "../../framework/text/rendered.ts";
+import {
+  allOf,
+  bool,
+  each,
+  entries,
+  matching,
+  oneLine,
+  onRemove,
+  renderedText,
+  string,
+  stringList,
+  stringMap,
+  withoutPassword,
+} from "../../framework/index.ts";
 import { checkChecksum, checkUrl } from "../download/fetch.ts";
 
 /** The settings that the definition is rendered from, in addition to the name. */

@@ -4,12 +4,18 @@
  */
 
 import { posix } from "node:path";
-import { produceFile } from "../../../host/shell/put-script.ts";
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import { failures } from "../../framework/programs.ts";
-import type { Desired, Stored } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  entriesOf,
+  failures,
+  lines,
+  produceFile,
+  raw,
+  requireTrustedTrees,
+  type Script,
+  type Stored,
+  script,
+} from "../../framework/index.ts";
 import { fetchTo } from "../download/fetch.ts";
 import { withTool } from "../package/transaction.ts";
 import { localPath } from "../shared/settings.ts";

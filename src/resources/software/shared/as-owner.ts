@@ -3,21 +3,27 @@
  * filters, `.pth` files), so root must not run them in a directory that a user can change.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { isUnsafePath } from "../../../host/shell/failure-reasons.ts";
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { walk } from "../../../host/shell/walk/go.ts";
-import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
-import type { MaybeUnknown } from "../../../values/plain.ts";
-import { string } from "../../../values/schema/schema.ts";
-import { asUser } from "../../framework/as-user.ts";
-import { matching } from "../../framework/checks.ts";
-import { goToHolder, into } from "../../framework/directories/enter.ts";
-import { warningAt } from "../../framework/obstacles.ts";
-import { failures } from "../../framework/programs.ts";
-import type { Found } from "../../framework/reading.ts";
-import type { Sections } from "../../framework/sections.ts";
-import { definite } from "../../framework/typed-settings.ts";
+import {
+  asUser,
+  type Diagnostic,
+  definite,
+  type Found,
+  failures,
+  goToHolder,
+  into,
+  isUnsafePath,
+  lines,
+  type MaybeUnknown,
+  matching,
+  raw,
+  requireNoSquattedParent,
+  type Script,
+  type Sections,
+  script,
+  string,
+  walk,
+  warningAt,
+} from "../../framework/index.ts";
 import findOwnerLibrary from "./find-owner.sh";
 import reportLocationLibrary from "./report-location.sh";
 import reportOwnerLibrary from "./report-owner.sh";

@@ -4,10 +4,7 @@
 
 import { unescape as percentDecode } from "node:querystring";
 import { isDeepStrictEqual } from "node:util";
-import { number } from "../../../values/schema/schema.ts";
-import { wholeNumber } from "../../framework/checks.ts";
-import type { ApplyRequest } from "../../framework/step-definition.ts";
-import type { SettingName } from "../../framework/typed-settings.ts";
+import { type ApplyRequest, number, type SettingName, wholeNumber } from "../../framework/index.ts";
 
 const defaultTimeout = 3600;
 

@@ -2,11 +2,15 @@
  * @module Installed snaps and their options: snap(8), `list` and `get`.
  */
 
-import { script } from "../../../host/shell/script.ts";
-import { AnswerError, type FactQuery } from "../../framework/reading.ts";
-import { askRecords, parseRecords } from "../../framework/sections.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  askRecords,
+  type FactQuery,
+  type Planned,
+  parseRecords,
+  rowsOf,
+  script,
+} from "../../framework/index.ts";
 import type { SnapSettings } from "./schema.ts";
 
 export interface InstalledSnap {

@@ -1,9 +1,16 @@
 /**
  * @module Settings of `conn3x_snap`.
  */
-import { bool, string, stringMap } from "../../../values/schema/schema.ts";
-import { entries, matching, oneLine } from "../../framework/checks.ts";
-import { onRemoveUnused, presence } from "../../framework/settings.ts";
+import {
+  bool,
+  entries,
+  matching,
+  oneLine,
+  onRemoveUnused,
+  presence,
+  string,
+  stringMap,
+} from "../../framework/index.ts";
 import { timeout } from "../shared/settings.ts";
 
 /** `TRACK/RISK` or `TRACK/RISK/BRANCH`: a risk alone is of the track `latest`, a track alone is `stable`. */

@@ -7,13 +7,19 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { raw, script } from "../../../host/shell/script.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type { ReadRequest } from "../../framework/step-definition.ts";
-import type { Desired, SomeValues, Stored } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  defineStep,
+  entriesOf,
+  missingProgram,
+  type Operation,
+  type ReadRequest,
+  raw,
+  reportReadFailure,
+  type SomeValues,
+  type Stored,
+  script,
+} from "../../framework/index.ts";
 import { onlyRoot, tryWithLock } from "../package/with-lock.ts";
 import { timeoutOf } from "../shared/settings.ts";
 import { type InstalledSnap, type SnapFacts, snapFacts } from "./facts.ts";

@@ -2,11 +2,15 @@
  * @module Warns about entries of fstab that a new label or a new file system makes unmountable.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
-import { warningAt } from "../../framework/obstacles.ts";
-import { type FstabEntry, fstabPath, isRequiredAtBoot } from "../../framework/system/fstab.ts";
-import type { Settings } from "../../framework/typed-settings.ts";
+import {
+  type Diagnostic,
+  type FstabEntry,
+  fstabPath,
+  isRequiredAtBoot,
+  quoted,
+  type Settings,
+  warningAt,
+} from "../../framework/index.ts";
 import { canMount } from "../mount/boot-check.ts";
 import type { FilesystemFacts } from "./facts.ts";
 import type { FilesystemSettings } from "./schema.ts";

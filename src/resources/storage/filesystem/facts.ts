@@ -2,11 +2,19 @@
  * @module What devices hold, and whether their file systems fill them.
  */
 
-import { lines, type Script, script } from "../../../host/shell/script.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
-import { type FstabEntry, fstabPath, parseFstab } from "../../framework/system/fstab.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  askSections,
+  type FactQuery,
+  type FstabEntry,
+  fstabPath,
+  lines,
+  type Planned,
+  parseFstab,
+  parseSections,
+  type Script,
+  type Sections,
+  script,
+} from "../../framework/index.ts";
 import { type Device, mebibyte, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
 import { formats } from "./formats.ts";

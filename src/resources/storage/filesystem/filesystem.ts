@@ -10,20 +10,27 @@
  * Reported in ansible/ansible#29256, ansible-collections/community.general#12500.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { lines, type Script, script } from "../../../host/shell/script.ts";
-import { reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { type Operation, quickScript, reportKept, slowScript } from "../../framework/operation.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type {
-  ApplyRequest,
-  DeleteRequest,
-  Problems,
-  ReadRequest,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import type { Desired, Settings, SomeValues } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type DeleteRequest,
+  type Desired,
+  type Diagnostic,
+  lines,
+  missingProgram,
+  type Operation,
+  obstacle,
+  type Problems,
+  quickScript,
+  type ReadRequest,
+  reportKept,
+  reportReadFailure,
+  type Script,
+  type Settings,
+  type SomeValues,
+  script,
+  slowScript,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
 import { type Device, requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
 import { describeUuidMismatch, requireSameUuid, searchForUuid, uuidAlias } from "../shared/device-uuid.ts";

@@ -1,7 +1,7 @@
 /**
  * @module The tools of each type of file system. In their scripts `$device` is the device, and `$point` its mount point or empty.
  */
-import { type Script, script } from "../../../host/shell/script.ts";
+import { type Script, script } from "../../framework/index.ts";
 
 export interface Format {
   /** The package with its tools. */

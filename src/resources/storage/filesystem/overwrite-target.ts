@@ -5,11 +5,15 @@
  * known planned value, however, so the attribute `overwrite_target` carries the UUID.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { hasUnknown } from "../../framework/plain-settings.ts";
-import type { PlanRequest } from "../../framework/step-definition.ts";
-import type { Desired, Planned, SomeValues } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  type Diagnostic,
+  hasUnknown,
+  obstacle,
+  type Planned,
+  type PlanRequest,
+  type SomeValues,
+} from "../../framework/index.ts";
 import type { Device } from "../shared/block-devices.ts";
 import type { FilesystemFacts } from "./facts.ts";
 import type { FilesystemSettings } from "./schema.ts";

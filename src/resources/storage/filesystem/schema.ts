@@ -2,10 +2,17 @@
  * @module Settings of `conn3x_filesystem`.
  */
 
-import { bool, oneOf, string, stringList } from "../../../values/schema/schema.ts";
-import { each, matching, singleLine } from "../../framework/checks.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemoveUnused } from "../../framework/settings.ts";
+import {
+  absolutePath,
+  bool,
+  each,
+  matching,
+  oneOf,
+  onRemoveUnused,
+  singleLine,
+  string,
+  stringList,
+} from "../../framework/index.ts";
 import { deviceMissing, identityError } from "../shared/identity-check.ts";
 import { formats } from "./formats.ts";
 

@@ -2,12 +2,16 @@
  * @module Volume groups, from one `pvs` and one `lvs`: lvmreport(7).
  */
 
-import { script } from "../../../host/shell/script.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { askSections, parseSections, type Sections } from "../../framework/sections.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  askSections,
+  type FactQuery,
+  type Planned,
+  parseSections,
+  rowsOf,
+  type Sections,
+  script,
+  stringsOf,
+} from "../../framework/index.ts";
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { LvmSettings } from "./schema.ts";
 

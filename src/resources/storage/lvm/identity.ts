@@ -2,9 +2,14 @@
  * @module The UUIDs of a volume group and of its physical and logical volumes: recording them, and comparing them with the host.
  */
 
-import { type Script, script } from "../../../host/shell/script.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import type { Planned, SomeValues, Stored } from "../../framework/typed-settings.ts";
+import {
+  entriesOf,
+  type Planned,
+  type Script,
+  type SomeValues,
+  type Stored,
+  script,
+} from "../../framework/index.ts";
 import type { LvmFacts, VolumeGroup } from "./facts.ts";
 import type { LvmSettings } from "./schema.ts";
 

@@ -8,16 +8,27 @@
  * - A volume is shrunk under its file system (ansible/ansible#29194).
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../../diagnostics/nearest.ts";
-import { script } from "../../../host/shell/script.ts";
-import { reportReadFailure } from "../../framework/define-step.ts";
-import { lastingIfMisspelled, obstacle, warningAt } from "../../framework/obstacles.ts";
-import { type Operation, quickScript, reportKept } from "../../framework/operation.ts";
-import { entriesOf, stringsOf } from "../../framework/plain-settings.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type { ApplyRequest, DeleteRequest, ReadRequest } from "../../framework/step-definition.ts";
-import type { Planned, Settings, SomeValues } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type DeleteRequest,
+  type Diagnostic,
+  didYouMean,
+  entriesOf,
+  lastingIfMisspelled,
+  missingProgram,
+  type Operation,
+  obstacle,
+  type Planned,
+  quickScript,
+  type ReadRequest,
+  reportKept,
+  reportReadFailure,
+  type Settings,
+  type SomeValues,
+  script,
+  stringsOf,
+  warningAt,
+} from "../../framework/index.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
 import { formatSize } from "../shared/block-devices.ts";
 import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";

@@ -2,10 +2,17 @@
  * @module Settings of `conn3x_lvm`.
  */
 
-import { string, stringList, stringMap } from "../../../values/schema/schema.ts";
-import { each, entries, matching, singleLine } from "../../framework/checks.ts";
-import { onRemoveUnused } from "../../framework/settings.ts";
-import { recordedIdentity } from "../../framework/system/settings.ts";
+import {
+  each,
+  entries,
+  matching,
+  onRemoveUnused,
+  recordedIdentity,
+  singleLine,
+  string,
+  stringList,
+  stringMap,
+} from "../../framework/index.ts";
 import { deviceMissing, identityError } from "../shared/identity-check.ts";
 
 /** lvm(8), "VALID NAMES". */

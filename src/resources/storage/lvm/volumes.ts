@@ -2,11 +2,14 @@
  * @module The sizes of logical volumes, and the operations that create and extend them: lvcreate(8), lvextend(8).
  */
 
-import { type Script, script } from "../../../host/shell/script.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { slowScript } from "../../framework/operation.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import type { Desired } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  entriesOf,
+  type Operation,
+  type Script,
+  script,
+  slowScript,
+} from "../../framework/index.ts";
 import { parseSize } from "../shared/block-devices.ts";
 import type { VolumeGroup } from "./facts.ts";
 import { requireLvmUuid } from "./identity.ts";

@@ -4,14 +4,18 @@
  * systemd starts emergency mode, without sshd, if a local file system fails to mount and its entry has neither `nofail` nor
  * `noauto`: systemd.mount(5), systemd.special(7) "local-fs.target".
  */
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { script } from "../../../host/shell/script.ts";
-import { lasting, obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { slowScript } from "../../framework/operation.ts";
-import type { FstabEntry } from "../../framework/system/fstab.ts";
-import { isRequiredAtBoot, overlayLayers } from "../../framework/system/fstab.ts";
-import { wordsOf } from "../../framework/tool-output.ts";
+import {
+  type Diagnostic,
+  type FstabEntry,
+  isRequiredAtBoot,
+  lasting,
+  type Operation,
+  obstacle,
+  overlayLayers,
+  script,
+  slowScript,
+  wordsOf,
+} from "../../framework/index.ts";
 import type { MountFacts } from "./facts.ts";
 import type { LiveMount } from "./fstab.ts";
 import { isBind } from "./options.ts";

@@ -2,16 +2,25 @@
  * @module What is mounted on a path, and what fstab says about it.
  */
 
-import { lines, raw, script } from "../../../host/shell/script.ts";
-import { type ResolvedDirectory, simplePath } from "../../framework/paths/settings.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import { AnswerError } from "../../framework/reading.ts";
-import type { Sections } from "../../framework/sections.ts";
-import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
-import { type FstabEntry, fstabPath } from "../../framework/system/fstab.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
-import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  definite,
+  type FstabEntry,
+  fstabPath,
+  lines,
+  type Planned,
+  parsedOnce,
+  type ResolvedDirectory,
+  raw,
+  rowsOf,
+  type Sections,
+  script,
+  simplePath,
+  stringsOf,
+  systemFacts,
+  type TextFile,
+  wordsOf,
+} from "../../framework/index.ts";
 import { parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
 import mountLibrary from "./facts.sh";

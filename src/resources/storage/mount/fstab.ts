@@ -2,22 +2,25 @@
  * @module The entries of `/etc/fstab` and of the kernel's mount table. See fstab(5) and proc_pid_mountinfo(5).
  */
 
-import { script } from "../../../host/shell/script.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { quickScript, slowScript } from "../../framework/operation.ts";
-import { systemFile, withEntry } from "../../framework/system/config-files.ts";
-import { parsedOnce } from "../../framework/system/facts.ts";
 import {
   type FstabEntry,
   fstabPath,
+  type Operation,
+  parsedOnce,
   parseFstab,
   parseFstabEntry,
+  quickScript,
+  rowsOf,
+  script,
+  slowScript,
   splitOptions,
+  systemFile,
+  type TextFile,
+  textOf,
   unescapeField,
-} from "../../framework/system/fstab.ts";
-import { type TextFile, textOf } from "../../framework/text/text-file.ts";
-import { writeText } from "../../framework/text/write.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
+  withEntry,
+  writeText,
+} from "../../framework/index.ts";
 
 /** A field of fstab or of the kernel's tables: a space is `\040`. */
 export const escapeField = (text: string): string =>

@@ -8,22 +8,27 @@
  * - A remount by hand goes unseen, and an entry that cannot be mounted stays in fstab.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest } from "../../../diagnostics/nearest.ts";
-import { driftedValues } from "../../framework/compare-settings.ts";
-import { reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle, warningAt } from "../../framework/obstacles.ts";
-import { pathImport, realPathId } from "../../framework/paths/settings.ts";
-import { stringsOf } from "../../framework/plain-settings.ts";
-import type {
-  Problems,
-  ReadRequest,
-  SettingsDiff,
-  ValidateRequest,
-} from "../../framework/step-definition.ts";
-import { sharedFile } from "../../framework/system/config-files.ts";
-import { fstabPath, isRequiredAtBoot } from "../../framework/system/fstab.ts";
-import type { Settings, SomeValues, Stored } from "../../framework/typed-settings.ts";
+import {
+  type Diagnostic,
+  driftedValues,
+  fstabPath,
+  isRequiredAtBoot,
+  nearest,
+  obstacle,
+  type Problems,
+  pathImport,
+  type ReadRequest,
+  realPathId,
+  reportReadFailure,
+  type Settings,
+  type SettingsDiff,
+  type SomeValues,
+  type Stored,
+  sharedFile,
+  stringsOf,
+  type ValidateRequest,
+  warningAt,
+} from "../../framework/index.ts";
 import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../shared/device-uuid.ts";
 import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
 import { commonTypes, findBootError, findEntryError } from "./boot-check.ts";

@@ -2,15 +2,21 @@
  * @module Derives the operations for a mount from its settings and the facts.
  */
 
-import { script } from "../../../host/shell/script.ts";
-import { differingFrom } from "../../framework/compare-settings.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { slowScript } from "../../framework/operation.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
-import type { ApplyRequest, DeleteRequest } from "../../framework/step-definition.ts";
-import type { FstabEntry } from "../../framework/system/fstab.ts";
-import { isRequiredAtBoot } from "../../framework/system/fstab.ts";
-import { type Desired, definite, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type DeleteRequest,
+  type Desired,
+  definite,
+  differingFrom,
+  type FstabEntry,
+  isRequiredAtBoot,
+  type Operation,
+  type SomeValues,
+  type Stored,
+  script,
+  simplePath,
+  slowScript,
+} from "../../framework/index.ts";
 import { findBootError, testMount, testOverlay } from "./boot-check.ts";
 import type { MountFacts } from "./facts.ts";
 import { writeFstab } from "./fstab.ts";

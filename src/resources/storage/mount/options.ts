@@ -1,8 +1,7 @@
 /**
  * @module Mount options: what they mean, and which of them the kernel reports back. See mount(8).
  */
-import { nearest } from "../../../diagnostics/nearest.ts";
-import { wordsOf } from "../../framework/tool-output.ts";
+import { nearest, wordsOf } from "../../framework/index.ts";
 import { parseSize } from "../shared/block-devices.ts";
 import type { LiveMount } from "./fstab.ts";
 

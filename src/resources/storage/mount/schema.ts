@@ -1,13 +1,20 @@
 /**
  * @module Settings of `conn3x_mount`.
  */
-import type { Plain } from "../../../values/plain.ts";
-import { bool, number, type Show, string, stringList } from "../../../values/schema/schema.ts";
-import { each, matching } from "../../framework/checks.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { splitOptions } from "../../framework/system/fstab.ts";
-import { deviceUuid } from "../../framework/system/settings.ts";
+import {
+  absolutePath,
+  bool,
+  deviceUuid,
+  each,
+  matching,
+  number,
+  onRemove,
+  type Plain,
+  type Show,
+  splitOptions,
+  string,
+  stringList,
+} from "../../framework/index.ts";
 import { identityError } from "../shared/identity-check.ts";
 import { sameOptions } from "./options.ts";
 

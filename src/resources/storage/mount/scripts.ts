@@ -3,12 +3,18 @@
  * and not its name.
  */
 import { posix } from "node:path";
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { goTo, walk } from "../../../host/shell/walk/go.ts";
-import { requireTrustedLocation } from "../../framework/paths/trusted.ts";
-import { requireTrustedTrees } from "../../framework/paths/trusted-tree.ts";
-import type { FstabEntry } from "../../framework/system/fstab.ts";
-import { pathsInOptions } from "../../framework/system/fstab.ts";
+import {
+  type FstabEntry,
+  goTo,
+  lines,
+  pathsInOptions,
+  raw,
+  requireTrustedLocation,
+  requireTrustedTrees,
+  type Script,
+  script,
+  walk,
+} from "../../framework/index.ts";
 import { effectiveOptions, flagIn, isBind } from "./options.ts";
 
 const refusing = (path: string): Script =>

@@ -5,10 +5,7 @@
  * opened and conflicting signatures all count as unknown, and nothing is formatted then.
  */
 
-import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { goTo, walk } from "../../../host/shell/walk/go.ts";
-import type { Sections } from "../../framework/sections.ts";
-import { propertiesOf } from "../../framework/systemd-units.ts";
+import { goTo, propertiesOf, raw, type Script, type Sections, script, walk } from "../../framework/index.ts";
 import probeLibrary from "./block-devices.sh";
 
 export type Device =

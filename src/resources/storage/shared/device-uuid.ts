@@ -2,10 +2,15 @@
  * @module Identifies a device by the UUID of its contents. Names such as `/dev/sdb` depend on the order of detection at boot.
  */
 
-import { raw, type Script, script } from "../../../host/shell/script.ts";
-import type { MaybeUnknown } from "../../../values/plain.ts";
-import type { CommandAnswer, Question } from "../../framework/operation.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
+import {
+  type CommandAnswer,
+  type MaybeUnknown,
+  type Question,
+  raw,
+  rowsOf,
+  type Script,
+  script,
+} from "../../framework/index.ts";
 import type { Device } from "./block-devices.ts";
 
 export interface DeviceFacts {

@@ -7,20 +7,26 @@
  * A refresh also keeps the object while its disk is absent, and sets `device_missing`. That is drift and not an error, because an
  * earlier step may attach the disk.
  */
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Plain } from "../../../values/plain.ts";
-import { type Attribute, bool, string } from "../../../values/schema/schema.ts";
-import { defineStep } from "../../framework/define-step.ts";
-import { hostLook } from "../../framework/kind.ts";
-import { asRefusal, lasting } from "../../framework/obstacles.ts";
-import type { ApplyRequest, SettingsDiff, StepDefinition } from "../../framework/step-definition.ts";
-import type {
-  Desired,
-  Planned,
-  SettingDeclarations,
-  SettingName,
-  Stored,
-} from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type Attribute,
+  asRefusal,
+  bool,
+  type Desired,
+  type Diagnostic,
+  defineStep,
+  errorDiagnostic,
+  hostLook,
+  lasting,
+  type Plain,
+  type Planned,
+  type SettingDeclarations,
+  type SettingName,
+  type SettingsDiff,
+  type StepDefinition,
+  type Stored,
+  string,
+} from "../../framework/index.ts";
 
 /** Declares the attribute `identity_error`. @param setting the setting that names the device */
 export const identityError = (setting: string) =>

@@ -2,13 +2,18 @@
  * @module Swap areas: their signatures, `/proc/swaps` and fstab.
  */
 
-import { script } from "../../../host/shell/script.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
-import { systemFacts } from "../../framework/system/facts.ts";
-import { type FstabEntry, fstabPath, unescapeField } from "../../framework/system/fstab.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
-import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  type FstabEntry,
+  fstabPath,
+  type Planned,
+  rowsOf,
+  script,
+  simplePath,
+  systemFacts,
+  type TextFile,
+  unescapeField,
+  wordsOf,
+} from "../../framework/index.ts";
 import { fstabEntries } from "../mount/fstab.ts";
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";

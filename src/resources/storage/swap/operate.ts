@@ -2,15 +2,25 @@
  * @module Creates, activates and removes swap areas: mkswap(8), swapon(8).
  */
 
-import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { sweep, sweepFunction, temporaryName } from "../../../host/shell/temporary-files.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { quickScript, slowScript } from "../../framework/operation.ts";
-import { removeFileAt } from "../../framework/paths/remove-file.ts";
-import { simplePath } from "../../framework/paths/settings.ts";
-import type { ApplyRequest, DeleteRequest } from "../../framework/step-definition.ts";
-import type { FstabEntry } from "../../framework/system/fstab.ts";
-import { definite, type Settings } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type DeleteRequest,
+  definite,
+  type FstabEntry,
+  lines,
+  type Operation,
+  quickScript,
+  raw,
+  removeFileAt,
+  type Script,
+  type Settings,
+  script,
+  simplePath,
+  slowScript,
+  sweep,
+  sweepFunction,
+  temporaryName,
+} from "../../framework/index.ts";
 import { writeFstab } from "../mount/fstab.ts";
 import { mebibyte, parseSize, requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
 import { requireSameUuid } from "../shared/device-uuid.ts";

@@ -2,10 +2,7 @@
  * @module Settings of `conn3x_swap`.
  */
 
-import { bool, number, string } from "../../../values/schema/schema.ts";
-import { absolutePath } from "../../framework/paths/settings.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { deviceUuid } from "../../framework/system/settings.ts";
+import { absolutePath, bool, deviceUuid, number, onRemove, string } from "../../framework/index.ts";
 import { mebibyte, parseSize } from "../shared/block-devices.ts";
 import { deviceMissing, identityError } from "../shared/identity-check.ts";
 

@@ -9,15 +9,20 @@
  * Reported in ansible/ansible#26036, #30090.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { driftedValues } from "../../framework/compare-settings.ts";
-import { reportReadFailure } from "../../framework/define-step.ts";
-import { obstacle } from "../../framework/obstacles.ts";
-import { pathId, pathImport } from "../../framework/paths/settings.ts";
-import type { Problems, ReadRequest, ValidateRequest } from "../../framework/step-definition.ts";
-import { sharedFile } from "../../framework/system/config-files.ts";
-import { fstabPath } from "../../framework/system/fstab.ts";
-import type { SomeValues } from "../../framework/typed-settings.ts";
+import {
+  type Diagnostic,
+  driftedValues,
+  fstabPath,
+  obstacle,
+  type Problems,
+  pathId,
+  pathImport,
+  type ReadRequest,
+  reportReadFailure,
+  type SomeValues,
+  sharedFile,
+  type ValidateRequest,
+} from "../../framework/index.ts";
 import { formatSize } from "../shared/block-devices.ts";
 import { describeUuidMismatch, searchForUuid, uuidAlias, uuidToRecord } from "../shared/device-uuid.ts";
 import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";

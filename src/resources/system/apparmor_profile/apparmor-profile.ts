@@ -9,19 +9,33 @@
  * Reported in roddhjav/apparmor.d#677, konstruktoid/ansible-collection-hardening#77.
  */
 
-import { didYouMean } from "../../../diagnostics/nearest.ts";
-import { lines, script } from "../../../host/shell/script.ts";
-import { driftedValues } from "../../framework/compare-settings.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { lastingIfMisspelled, obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { quickScript, slowScript } from "../../framework/operation.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type { ApplyRequest, Problems, ReadRequest } from "../../framework/step-definition.ts";
-import { sharedFile, systemFile } from "../../framework/system/config-files.ts";
-import { textOf, withheldText } from "../../framework/text/text-file.ts";
-import { removeText, writeText } from "../../framework/text/write.ts";
-import { type Desired, ignored, type SomeValues, type Stored } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type Desired,
+  defineStep,
+  didYouMean,
+  driftedValues,
+  ignored,
+  lastingIfMisspelled,
+  lines,
+  missingProgram,
+  type Operation,
+  obstacle,
+  type Problems,
+  quickScript,
+  type ReadRequest,
+  removeText,
+  reportReadFailure,
+  type SomeValues,
+  type Stored,
+  script,
+  sharedFile,
+  slowScript,
+  systemFile,
+  textOf,
+  withheldText,
+  writeText,
+} from "../../framework/index.ts";
 import { type ApparmorFacts, apparmorFacts, linkDirectories, policyDirectory, securityfs } from "./facts.ts";
 import { declaredProfiles } from "./profiles.ts";
 import { type ProfileSettings, profileSettings } from "./schema.ts";

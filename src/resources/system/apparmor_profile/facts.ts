@@ -2,11 +2,14 @@
  * @module A policy file of AppArmor, the links that choose its mode at boot, and its profiles in the kernel: apparmor(7).
  */
 
-import { script } from "../../../host/shell/script.ts";
-import type { Sections } from "../../framework/sections.ts";
-import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
+import {
+  parsedOnce,
+  rowsOf,
+  type Sections,
+  script,
+  systemFacts,
+  type TextFile,
+} from "../../framework/index.ts";
 import { loadedProfiles } from "./profiles.ts";
 
 export const policyDirectory = "/etc/apparmor.d";

@@ -1,7 +1,7 @@
 /**
  * @module The profiles that a policy file declares (apparmor.d(5)), and those that the kernel has loaded.
  */
-import { rowsOf } from "../../framework/tool-output.ts";
+import { rowsOf } from "../../framework/index.ts";
 
 export interface Profile {
   readonly name: string;

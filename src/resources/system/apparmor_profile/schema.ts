@@ -1,9 +1,7 @@
 /**
  * @module Settings of `conn3x_apparmor_profile`.
  */
-import { bool, oneOf, string } from "../../../values/schema/schema.ts";
-import { matching } from "../../framework/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
+import { bool, matching, oneOf, onRemove, string } from "../../framework/index.ts";
 
 export type ProfileSettings = typeof profileSettings;
 

@@ -9,18 +9,24 @@
  * Reported in ansible/ansible#25543, #85069.
  */
 
-import { script } from "../../../host/shell/script.ts";
-import { string } from "../../../values/schema/schema.ts";
-import { matching } from "../../framework/checks.ts";
-import { driftedValues } from "../../framework/compare-settings.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { quickScript } from "../../framework/operation.ts";
-import { systemFile, wholeFile, withEntry } from "../../framework/system/config-files.ts";
-import { systemFacts } from "../../framework/system/facts.ts";
-import { type TextFile, textOf } from "../../framework/text/text-file.ts";
-import { writeText } from "../../framework/text/write.ts";
-import { ignored } from "../../framework/typed-settings.ts";
+import {
+  defineStep,
+  driftedValues,
+  ignored,
+  matching,
+  type Operation,
+  quickScript,
+  reportReadFailure,
+  script,
+  string,
+  systemFacts,
+  systemFile,
+  type TextFile,
+  textOf,
+  wholeFile,
+  withEntry,
+  writeText,
+} from "../../framework/index.ts";
 
 const path = "/etc/hostname";
 

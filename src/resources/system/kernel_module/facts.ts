@@ -2,13 +2,20 @@
  * @module Modules of the running kernel, from `/sys/module` and the indexes of depmod(8).
  */
 
-import { script } from "../../../host/shell/script.ts";
-import type { Sections } from "../../framework/sections.ts";
-import type { FollowUpHooks } from "../../framework/step-definition.ts";
-import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
-import { type FstabEntry, fstabPath, isRequiredAtBoot, parseFstab } from "../../framework/system/fstab.ts";
-import { type TextFile, textOf } from "../../framework/text/text-file.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  type FollowUpHooks,
+  type FstabEntry,
+  fstabPath,
+  isRequiredAtBoot,
+  type Planned,
+  parsedOnce,
+  parseFstab,
+  type Sections,
+  script,
+  systemFacts,
+  type TextFile,
+  textOf,
+} from "../../framework/index.ts";
 import { kernelName, loadFile, type ModuleConfig, optionsFile, parseModuleFiles } from "./files.ts";
 import type { ModuleSettings } from "./schema.ts";
 

@@ -1,4 +1,4 @@
-import { entriesOf } from "../../framework/plain-settings.ts";
+import { entriesOf } from "../../framework/index.ts";
 
 /** The settings that a module's two files contain. */
 export interface ModuleConfig {

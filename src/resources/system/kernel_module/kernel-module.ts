@@ -10,21 +10,34 @@
  * Reported in ansible-collections/community.general#1608.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../../diagnostics/nearest.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
-import { lines, script } from "../../../host/shell/script.ts";
-import { driftedValues } from "../../framework/compare-settings.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { lastingIfMisspelled, lastingObstacle, obstacle, warningAt } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { quickScript, slowScript } from "../../framework/operation.ts";
-import { entriesOf } from "../../framework/plain-settings.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type { ApplyRequest, Problems } from "../../framework/step-definition.ts";
-import { systemFile, wholeFile } from "../../framework/system/config-files.ts";
-import { removeText, writeText } from "../../framework/text/write.ts";
-import { type Desired, ignored, type Settings } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type Desired,
+  type Diagnostic,
+  defineStep,
+  didYouMean,
+  driftedValues,
+  entriesOf,
+  ignored,
+  lastingIfMisspelled,
+  lastingObstacle,
+  lines,
+  missingProgram,
+  type Operation,
+  obstacle,
+  type Problems,
+  quickScript,
+  quoted,
+  removeText,
+  reportReadFailure,
+  type Settings,
+  script,
+  slowScript,
+  systemFile,
+  warningAt,
+  wholeFile,
+  writeText,
+} from "../../framework/index.ts";
 import { installedModules, type ModuleFacts, moduleFacts } from "./facts.ts";
 import { formatOptionsFile, kernelName, loadFile, type ModuleConfig, optionsFile } from "./files.ts";
 import { type ModuleSettings, moduleSettings } from "./schema.ts";

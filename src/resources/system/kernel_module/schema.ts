@@ -1,9 +1,7 @@
 /**
  * @module Settings of `conn3x_kernel_module`.
  */
-import { bool, oneOf, string, stringMap } from "../../../values/schema/schema.ts";
-import { entries, matching } from "../../framework/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
+import { bool, entries, matching, oneOf, onRemove, string, stringMap } from "../../framework/index.ts";
 
 export type ModuleSettings = typeof moduleSettings;
 

@@ -1,11 +1,7 @@
 /**
  * @module The locales that a host has, can generate, and uses by default.
  */
-import { script } from "../../../host/shell/script.ts";
-import { variableIn } from "../../framework/system/config-files.ts";
-import { systemFacts } from "../../framework/system/facts.ts";
-import { type TextFile, textOf } from "../../framework/text/text-file.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
+import { rowsOf, script, systemFacts, type TextFile, textOf, variableIn } from "../../framework/index.ts";
 import { definitionOf, generates, isBuiltIn, normalLocale } from "./names.ts";
 
 export const listPath = "/etc/locale.gen";

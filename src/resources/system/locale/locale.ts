@@ -9,19 +9,28 @@
  * Reported in ansible-collections/community.general#5142, #8090.
  */
 
-import { didYouMean } from "../../../diagnostics/nearest.ts";
-import { script } from "../../../host/shell/script.ts";
-import { bool, string } from "../../../values/schema/schema.ts";
-import { matching } from "../../framework/checks.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { lastingIfMisspelled, obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { slowScript } from "../../framework/operation.ts";
-import { onRemove } from "../../framework/settings.ts";
-import type { ApplyRequest, DeleteRequest, Problems } from "../../framework/step-definition.ts";
-import { systemFile, withEntry, withVariable } from "../../framework/system/config-files.ts";
-import { writeText } from "../../framework/text/write.ts";
-import { wordsOf } from "../../framework/tool-output.ts";
+import {
+  type ApplyRequest,
+  bool,
+  type DeleteRequest,
+  defineStep,
+  didYouMean,
+  lastingIfMisspelled,
+  matching,
+  type Operation,
+  obstacle,
+  onRemove,
+  type Problems,
+  reportReadFailure,
+  script,
+  slowScript,
+  string,
+  systemFile,
+  withEntry,
+  withVariable,
+  wordsOf,
+  writeText,
+} from "../../framework/index.ts";
 import { type LocaleFacts, listPath, localeFacts } from "./facts.ts";
 import { definitionOf, generates, isBuiltIn, normalLocale } from "./names.ts";
 

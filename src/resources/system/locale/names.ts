@@ -1,7 +1,7 @@
 /**
  * @module Names of locales, `language_TERRITORY.codeset@modifier`: setlocale(3), locale.gen(5).
  */
-import { wordsOf } from "../../framework/tool-output.ts";
+import { wordsOf } from "../../framework/index.ts";
 
 /** As `locale -a` prints it: `de_DE.UTF-8` is `de_DE.utf8`. */
 export const normalLocale = (name: string): string =>

@@ -3,13 +3,17 @@
  * libsemanage keeps them in: semanage(8) takes about a second to list them.
  */
 
-import { script } from "../../../host/shell/script.ts";
-import { AnswerError } from "../../framework/reading.ts";
-import { variableIn } from "../../framework/system/config-files.ts";
-import { systemFacts } from "../../framework/system/facts.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
-import { rowsOf, wordsOf } from "../../framework/tool-output.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import {
+  AnswerError,
+  definite,
+  type Planned,
+  rowsOf,
+  script,
+  systemFacts,
+  type TextFile,
+  variableIn,
+  wordsOf,
+} from "../../framework/index.ts";
 import type { SelinuxSettings } from "./schema.ts";
 
 export const configPath = "/etc/selinux/config";

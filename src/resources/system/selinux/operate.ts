@@ -2,12 +2,17 @@
  * @module Changes SELinux: setenforce(8), setsebool(8), semanage-fcontext(8), semanage-port(8), restorecon(8).
  */
 
-import { type Script, script } from "../../../host/shell/script.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { quickScript, slowScript } from "../../framework/operation.ts";
-import { systemFile, withVariable } from "../../framework/system/config-files.ts";
-import { writeText } from "../../framework/text/write.ts";
-import type { Stored } from "../../framework/typed-settings.ts";
+import {
+  type Operation,
+  quickScript,
+  type Script,
+  type Stored,
+  script,
+  slowScript,
+  systemFile,
+  withVariable,
+  writeText,
+} from "../../framework/index.ts";
 import { configPath, type SelinuxFacts } from "./facts.ts";
 import type { SelinuxSettings } from "./schema.ts";
 

@@ -1,9 +1,7 @@
 /**
  * @module Settings of `conn3x_selinux`.
  */
-import { bool, oneOf, string } from "../../../values/schema/schema.ts";
-import { matching } from "../../framework/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
+import { bool, matching, oneOf, onRemove, string } from "../../framework/index.ts";
 
 function checkPort(port: string): string | undefined {
   const [, low, high] = /^([1-9]\d*)(?:-([1-9]\d*))?\/(?:tcp|udp|sctp|dccp)$/.exec(port) ?? [];

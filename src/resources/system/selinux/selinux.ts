@@ -10,15 +10,24 @@
  * Reported in ansible/ansible#6520, #22779.
  */
 
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../../diagnostics/nearest.ts";
-import { Unknown } from "../../../values/value.ts";
-import { driftedValues } from "../../framework/compare-settings.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { lastingIfMisspelled, obstacle, warningAt } from "../../framework/obstacles.ts";
-import { missingProgram } from "../../framework/programs.ts";
-import type { Problems, ReadRequest, ValidateRequest } from "../../framework/step-definition.ts";
-import type { Desired, Settings, SomeValues } from "../../framework/typed-settings.ts";
+import {
+  type Desired,
+  type Diagnostic,
+  defineStep,
+  didYouMean,
+  driftedValues,
+  lastingIfMisspelled,
+  missingProgram,
+  obstacle,
+  type Problems,
+  type ReadRequest,
+  reportReadFailure,
+  type Settings,
+  type SomeValues,
+  Unknown,
+  type ValidateRequest,
+  warningAt,
+} from "../../framework/index.ts";
 import { configPath, type SelinuxFacts, selinuxFacts } from "./facts.ts";
 import { configureSelinux, reachableMode, removeSelinux } from "./operate.ts";
 import { type SelinuxSettings, selinuxSettings } from "./schema.ts";

@@ -3,14 +3,17 @@
  */
 
 import { posix } from "node:path";
-import { nearest } from "../../../diagnostics/nearest.ts";
-import { script } from "../../../host/shell/script.ts";
-import { groupBy } from "../../../values/group-by.ts";
-import type { Sections } from "../../framework/sections.ts";
-import { parsedOnce, systemFacts } from "../../framework/system/facts.ts";
-import type { TextFile } from "../../framework/text/text-file.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
-import type { Planned } from "../../framework/typed-settings.ts";
+import {
+  groupBy,
+  nearest,
+  type Planned,
+  parsedOnce,
+  rowsOf,
+  type Sections,
+  script,
+  systemFacts,
+  type TextFile,
+} from "../../framework/index.ts";
 import { configPath, type SysctlSettings } from "./schema.ts";
 import { dottedName, normalValue, parseAssignments, procPath } from "./syntax.ts";
 

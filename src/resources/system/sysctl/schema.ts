@@ -2,10 +2,7 @@
  * @module Settings of `conn3x_sysctl`.
  */
 
-import { bool, string } from "../../../values/schema/schema.ts";
-import { matching } from "../../framework/checks.ts";
-import { onRemove } from "../../framework/settings.ts";
-import { definite, type Planned } from "../../framework/typed-settings.ts";
+import { bool, definite, matching, onRemove, type Planned, string } from "../../framework/index.ts";
 import { dottedName, normalValue } from "./syntax.ts";
 
 const defaultFile = "zz-conn3x.conf";

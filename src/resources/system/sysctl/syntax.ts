@@ -1,7 +1,7 @@
 /**
  * @module Names, values and files of kernel parameters: sysctl.d(5).
  */
-import { wordsOf } from "../../framework/tool-output.ts";
+import { wordsOf } from "../../framework/index.ts";
 
 const swapSeparators = (name: string): string => name.replace(/[./]/g, (one) => (one === "." ? "/" : "."));
 

@@ -8,27 +8,37 @@
  * - Somebody else's bad line fails the step, because the whole file is loaded (dev-sec/ansible-collection-hardening#18).
  */
 
-import { type Script, script } from "../../../host/shell/script.ts";
-import { driftedValues } from "../../framework/compare-settings.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { lastingIfMisspelled, obstacle, warningAt } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { quickScript } from "../../framework/operation.ts";
-import type { Found } from "../../framework/reading.ts";
-import type {
-  ApplyRequest,
-  ApplyResult,
-  BatchPredictRequest,
-  DeleteRequest,
-  ModifyRequest,
-  Problems,
-  ReadRequest,
-  ResultRequest,
-} from "../../framework/step-definition.ts";
-import { sharedFile, systemFile, withEntry } from "../../framework/system/config-files.ts";
-import { fileAfter } from "../../framework/text/series.ts";
-import { writeRemainder, writeText } from "../../framework/text/write.ts";
-import { type Desired, ignored, type Settings, type SomeValues } from "../../framework/typed-settings.ts";
+import {
+  type ApplyRequest,
+  type ApplyResult,
+  type BatchPredictRequest,
+  type DeleteRequest,
+  type Desired,
+  defineStep,
+  driftedValues,
+  type Found,
+  fileAfter,
+  ignored,
+  lastingIfMisspelled,
+  type ModifyRequest,
+  type Operation,
+  obstacle,
+  type Problems,
+  quickScript,
+  type ReadRequest,
+  type ResultRequest,
+  reportReadFailure,
+  type Script,
+  type Settings,
+  type SomeValues,
+  script,
+  sharedFile,
+  systemFile,
+  warningAt,
+  withEntry,
+  writeRemainder,
+  writeText,
+} from "../../framework/index.ts";
 import { type SysctlFacts, sysctlFacts } from "./facts.ts";
 import { configPath, type SysctlSettings, sysctlSettings } from "./schema.ts";
 import { dottedName, normalValue, parseAssignment, procPath } from "./syntax.ts";

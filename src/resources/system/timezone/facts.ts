@@ -2,12 +2,15 @@
  * @module The host's time zone: localtime(5). No process is started while it is as wanted.
  */
 
-import { script } from "../../../host/shell/script.ts";
-import type { MaybeUnknown } from "../../../values/plain.ts";
-import type { FactQuery } from "../../framework/reading.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
-import { rowsOf } from "../../framework/tool-output.ts";
-import { definite } from "../../framework/typed-settings.ts";
+import {
+  askSections,
+  definite,
+  type FactQuery,
+  type MaybeUnknown,
+  parseSections,
+  rowsOf,
+  script,
+} from "../../framework/index.ts";
 
 export const zoneDirectory = "/usr/share/zoneinfo";
 

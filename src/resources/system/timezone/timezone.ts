@@ -10,18 +10,23 @@
  */
 
 import { posix } from "node:path";
-import { nearest } from "../../../diagnostics/nearest.ts";
-import { string } from "../../../values/schema/schema.ts";
-import { matching } from "../../framework/checks.ts";
-import { driftedValues } from "../../framework/compare-settings.ts";
-import { defineStep, reportReadFailure } from "../../framework/define-step.ts";
-import { lastingIfMisspelled, obstacle } from "../../framework/obstacles.ts";
-import type { Operation } from "../../framework/operation.ts";
-import { makeLink } from "../../framework/paths/make-link.ts";
-import type { Problems } from "../../framework/step-definition.ts";
-import { systemFile } from "../../framework/system/config-files.ts";
-import { putContent } from "../../framework/text/write.ts";
-import { definite, ignored } from "../../framework/typed-settings.ts";
+import {
+  defineStep,
+  definite,
+  driftedValues,
+  ignored,
+  lastingIfMisspelled,
+  makeLink,
+  matching,
+  nearest,
+  type Operation,
+  obstacle,
+  type Problems,
+  putContent,
+  reportReadFailure,
+  string,
+  systemFile,
+} from "../../framework/index.ts";
 import { type TimezoneFacts, timezoneFacts, zoneDirectory } from "./facts.ts";
 
 const timezoneSettings = {

@@ -3,17 +3,22 @@
  * edited, by BusyBox's own protocol: `FILE+` is created exclusively as the lock, filled, and renamed.
  */
 
-import { cloneFile } from "../../../../host/shell/preserve-attributes.ts";
-import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
 import {
+  cloneFile,
   type Database,
+  goToHolder,
   groupWithId,
+  into,
+  lines,
+  raw,
+  removeWithContents,
+  type Script,
+  script,
+  temporaryNamePattern,
+  toEachHeld,
   type User,
   usersWithGroup,
-} from "../../../framework/accounts/database.ts";
-import { goToHolder, into } from "../../../framework/directories/enter.ts";
-import { temporaryNamePattern, toEachHeld } from "../../../framework/directories/one-by-one.ts";
-import { removeWithContents } from "../../../framework/directories/remove-tree.ts";
+} from "../../../framework/index.ts";
 import accountFilesLibrary from "./account-files.sh";
 import type { AccountTools, NewUser, UserFields } from "./tools.ts";
 

@@ -1,11 +1,13 @@
 /**
  * @module The hooks that users and groups share.
  */
-import type { Plain } from "../../../../values/plain.ts";
-import { wantsAbsent } from "../../../framework/accounts/settings.ts";
-import { cannotRead } from "../../../framework/obstacles.ts";
-import type { Refusal } from "../../../framework/operation.ts";
-import type { ReadFailureRequest } from "../../../framework/step-definition.ts";
+import {
+  cannotRead,
+  type Plain,
+  type ReadFailureRequest,
+  type Refusal,
+  wantsAbsent,
+} from "../../../framework/index.ts";
 
 /** The part of an account's diff that {@link planHostChoices} uses. `N` is the names of the settings that the host chooses. */
 interface AccountDiff<N> {

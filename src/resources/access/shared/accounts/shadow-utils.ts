@@ -2,10 +2,14 @@
  * @module Users and groups with useradd(8) and its relatives.
  */
 import { posix } from "node:path";
-import { lines, type Script, script } from "../../../../host/shell/script.ts";
-import { walk } from "../../../../host/shell/walk/go.ts";
-import { mounts } from "../../../framework/directories/remove-tree.ts";
-import { requireTrustedLocation } from "../../../framework/paths/trusted.ts";
+import {
+  lines,
+  mounts,
+  requireTrustedLocation,
+  type Script,
+  script,
+  walk,
+} from "../../../framework/index.ts";
 import type { AccountTools, UserFields } from "./tools.ts";
 
 const flag = (name: string, isSet: boolean): readonly string[] => (isSet ? [name] : []);

@@ -2,9 +2,15 @@
  * @module What changes users and groups on a host: shadow-utils where it has them, else edits of the files.
  */
 
-import { lines, type Script, script } from "../../../../host/shell/script.ts";
-import type { Database, Group, User } from "../../../framework/accounts/database.ts";
-import type { ScriptOperation } from "../../../framework/operation.ts";
+import {
+  type Database,
+  type Group,
+  lines,
+  type Script,
+  type ScriptOperation,
+  script,
+  type User,
+} from "../../../framework/index.ts";
 import { accountFiles } from "./account-files.ts";
 import { shadowUtils } from "./shadow-utils.ts";
 

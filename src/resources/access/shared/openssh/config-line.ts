@@ -2,10 +2,7 @@
  * @module Lines of ssh_config(5) and sshd_config(5), and OpenSSH's own verdict on some of them.
  */
 
-import { didYouMean } from "../../../../diagnostics/nearest.ts";
-import { type Script, script } from "../../../../host/shell/script.ts";
-import type { Show } from "../../../../values/schema/schema.ts";
-import { hasLineBreak } from "../../../framework/checks.ts";
+import { didYouMean, hasLineBreak, type Script, type Show, script } from "../../../framework/index.ts";
 
 export interface Option {
   /** In lower case: OpenSSH ignores it. */

@@ -1,7 +1,7 @@
 /**
  * @module Public keys on lines of text, as `authorized_keys`, `known_hosts` and `.pub` files have them (sshd(8)).
  */
-import { fingerprint } from "../../../../host/shell/ssh-keys.ts";
+import { fingerprint } from "../../../framework/index.ts";
 import { canonicalKey } from "./canonical-key.ts";
 
 export interface KeyLine {

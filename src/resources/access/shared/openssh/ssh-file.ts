@@ -3,23 +3,39 @@
  * hostile, so no link of theirs is followed.
  */
 
-import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
-import { plainPath } from "../../../../values/host-path.ts";
-import type { MaybeUnknown } from "../../../../values/plain.ts";
-import { string } from "../../../../values/schema/schema.ts";
-import { badAccountName, conventionalHome, fileUnlessAbsent } from "../../../framework/accounts/settings.ts";
-import { goToHolder } from "../../../framework/directories/enter.ts";
-import { asRefusal } from "../../../framework/obstacles.ts";
-import type { Operation } from "../../../framework/operation.ts";
-import { printablePath } from "../../../framework/paths/checks.ts";
-import { mostOfContents } from "../../../framework/paths/file-contents.ts";
-import type { FactQuery, Found } from "../../../framework/reading.ts";
-import { askRecords, parseRecords, type Sections } from "../../../framework/sections.ts";
-import { insertLine, joinLines, newLine, splitLines, type TextLine } from "../../../framework/text/lines.ts";
-import { parseTextFile, textFunction } from "../../../framework/text/read-located.ts";
-import type { TextFile } from "../../../framework/text/text-file.ts";
-import { writeRemainder, writeText } from "../../../framework/text/write.ts";
-import { definite } from "../../../framework/typed-settings.ts";
+import {
+  askRecords,
+  asRefusal,
+  badAccountName,
+  conventionalHome,
+  definite,
+  type FactQuery,
+  type Found,
+  fileUnlessAbsent,
+  goToHolder,
+  insertLine,
+  joinLines,
+  lines,
+  type MaybeUnknown,
+  mostOfContents,
+  newLine,
+  type Operation,
+  parseRecords,
+  parseTextFile,
+  plainPath,
+  printablePath,
+  raw,
+  type Script,
+  type Sections,
+  script,
+  splitLines,
+  string,
+  type TextFile,
+  type TextLine,
+  textFunction,
+  writeRemainder,
+  writeText,
+} from "../../../framework/index.ts";
 import homeFileLibrary from "./home-file.sh";
 
 export interface SshFile extends TextFile {

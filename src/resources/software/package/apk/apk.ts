@@ -2,8 +2,7 @@
  * @module Packages of Alpine: apk(8), apk-world(5), and its database, whose lines start with a letter each.
  */
 
-import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
-import { AnswerError } from "../../../framework/reading.ts";
+import { AnswerError, lines, raw, type Script, script } from "../../../framework/index.ts";
 import {
   absent,
   type Change,

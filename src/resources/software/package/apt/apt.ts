@@ -4,7 +4,7 @@
  * Commands never prompt, and they keep configuration files that have been edited.
  */
 
-import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../../framework/index.ts";
 import type { Change, Lists, Lock, PackageManager, Transaction, Wanted } from "../manager.ts";
 import aptLibrary from "./apt.sh";
 import { askInstalled, askMore, parseInstalled, parseMore, readOnlyFunctions } from "./query.ts";

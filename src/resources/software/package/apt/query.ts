@@ -2,8 +2,7 @@
  * @module What is asked of dpkg and apt, and the reading of it: dpkg-query(1), apt-cache(8).
  */
 
-import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
-import { AnswerError } from "../../../framework/reading.ts";
+import { AnswerError, lines, raw, type Script, script } from "../../../framework/index.ts";
 import { absent, type Inventory, type PackageState, plainName } from "../manager.ts";
 import readOnlyLibrary from "./read-only.sh";
 

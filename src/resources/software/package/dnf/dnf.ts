@@ -2,7 +2,7 @@
  * @module Packages of Fedora, RHEL and what descends from them: dnf(8), yum(8), dnf-versionlock(8).
  */
 
-import { lines, raw, type Script, script } from "../../../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../../framework/index.ts";
 import {
   type Change,
   type Inventory,

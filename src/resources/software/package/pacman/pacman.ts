@@ -2,8 +2,7 @@
  * @module Packages of Arch Linux: pacman(8), pacman.conf(5).
  */
 
-import { lines, raw, script } from "../../../../host/shell/script.ts";
-import { AnswerError } from "../../../framework/reading.ts";
+import { AnswerError, lines, raw, script } from "../../../framework/index.ts";
 import {
   absent,
   type Change,

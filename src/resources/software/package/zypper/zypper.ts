@@ -2,7 +2,7 @@
  * @module Packages of SUSE: zypper(8), and its exit codes.
  */
 
-import { lines, raw, script } from "../../../../host/shell/script.ts";
+import { lines, raw, script } from "../../../framework/index.ts";
 import {
   type Change,
   joinWords,

@@ -1,0 +1,188 @@
+/**
+ * @module The API with which kinds are written. Built-in kinds import nothing else from outside their family, and the package
+ * exports it as `conn3x/kind`. This file lists the parts that every kind needs, and `toolkit.ts` the optional helpers.
+ */
+
+// Definitions, and the requests that their hooks receive.
+export { defineDataSource } from "./data-source.ts";
+export { type ActionDefinition, defineAction, type RunRequest } from "./define-action.ts";
+export { defineStep, reportReadFailure } from "./define-step.ts";
+export {
+  type ActionKind,
+  hostLook,
+  type HostLook,
+  type Kind,
+  type KindReference,
+  type LocalFile,
+  type LocalFiles,
+  type NamedNeed,
+  type Need,
+  type Renewal,
+  type Start,
+  type StepKind,
+} from "./kind.ts";
+export { excludedBy, type LocalEntry, type LocalTree } from "./local-tree.ts";
+export type { PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
+export { type Detail, isPrivate, largestCompared } from "./shown.ts";
+export type {
+  ApplyRequest,
+  ApplyResult,
+  BatchHooks,
+  BatchPredictRequest,
+  CheckRequest,
+  CommonDefinition,
+  DataLossHooks,
+  DecideRequest,
+  DeleteRequest,
+  DisplayHooks,
+  ExecutionHooks,
+  ExistsRequest,
+  Explicitness,
+  FactsRequest,
+  FollowUpHooks,
+  IdHooks,
+  IdRequest,
+  ImportHooks,
+  MemberHooks,
+  ModifyRequest,
+  ObjectRequest,
+  Occupancy,
+  Ownership,
+  PlanHooks,
+  PlanRequest,
+  PreconditionRequest,
+  Problems,
+  ReadFailureRequest,
+  ReadHooks,
+  ReadRequest,
+  RemovalHooks,
+  ResultRequest,
+  ReturnedValues,
+  SettingsDiff,
+  StepDefinition,
+  ValidateRequest,
+} from "./step-definition.ts";
+export type { Changing } from "../../revision/decide.ts";
+export type { ChangeAnswer, Contents } from "../../revision/decision.ts";
+
+// Declaring, reading and comparing settings.
+export {
+  allOf,
+  type Check,
+  checkHttpUrl,
+  each,
+  entries,
+  hasLineBreak,
+  matching,
+  oneLine,
+  singleLine,
+  wholeNumber,
+  withoutPassword,
+} from "./checks.ts";
+export { differingFrom, driftedValues, observedValues, unmetBy } from "./compare-settings.ts";
+export { entriesOf, hasUnknown, knownSettings, stringsOf } from "./plain-settings.ts";
+export { runsWhenChanged } from "./run-condition.ts";
+export { onRemove, onRemoveUnused, presence } from "./settings.ts";
+export { actionTriggers, runAgainOnTriggers, stepTriggers } from "./triggers.ts";
+export {
+  type Config,
+  definite,
+  type Desired,
+  type Displayed,
+  ignored,
+  type Ignored,
+  type Planned,
+  type SettingDeclarations,
+  type SettingName,
+  type Settings,
+  type SomeValues,
+  type Stored,
+} from "./typed-settings.ts";
+export { at, type Path, pathEquals } from "../../values/path.ts";
+export {
+  isPlainObject,
+  type MaybeUnknown,
+  type Plain,
+  type PlainObject,
+  toPlain,
+} from "../../values/plain.ts";
+export {
+  type Attribute,
+  type AttributeOptions,
+  type AttributeSchema,
+  type BlockSchema,
+  bool,
+  type DeclaredAttribute,
+  dynamic,
+  hideValues,
+  number,
+  numberList,
+  type Occupant,
+  type Occupies,
+  ofType,
+  oneOf,
+  type ResourceSchema,
+  type Show,
+  string,
+  stringList,
+  stringMap,
+} from "../../values/schema/schema.ts";
+export { boolType, listOf, mapOf, numberType, objectOf, stringType } from "../../values/type.ts";
+export { numberValue, Unknown } from "../../values/value.ts";
+
+// Queries, operations and shell text.
+export { type Interpolated, lines, quote, raw, script, Script, tidy } from "../../host/shell/script.ts";
+export { reportSlowRead } from "../../host/shell/slowly.ts";
+export {
+  type CommandAnswer,
+  type CommandOperation,
+  keptAnswer,
+  type LocalContent,
+  type Operation,
+  type PutOperation,
+  type Question,
+  quickScript,
+  type Refusal,
+  reportKept,
+  type ScriptOperation,
+  slowScript,
+  type TrialOperation,
+  type WaitOperation,
+} from "./operation.ts";
+export {
+  AnswerError,
+  type FactQuery,
+  type Found,
+  foundAs,
+  isOfPlan,
+  type Look,
+  nothingToRead,
+  type RealNames,
+  sharing,
+} from "./reading.ts";
+export { askRecords, askSections, parseRecords, parseSections, type Sections } from "./sections.ts";
+
+// Errors and warnings.
+export {
+  type Diagnostic,
+  type DiagnosticLocation,
+  errorDiagnostic,
+  warningDiagnostic,
+} from "../../diagnostics/diagnostic.ts";
+export { didYouMean, nearest, suggestion } from "../../diagnostics/nearest.ts";
+export { quoted } from "../../diagnostics/quoted.ts";
+export {
+  asRefusal,
+  blocking,
+  cannotRead,
+  lasting,
+  lastingAsWarnings,
+  lastingIfMisspelled,
+  lastingObstacle,
+  notKnownYet,
+  obstacle,
+  unknownNames,
+  warningAt,
+} from "./obstacles.ts";
+
+export * from "./toolkit.ts";
