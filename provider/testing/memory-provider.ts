@@ -33,24 +33,24 @@ import {
 
 const note: ResourceSchema = {
   version: 1,
-  describe: "A note on the host.",
+  description: "A note on the host.",
   attributes: {
-    name: string({ required: true, identity: true, describe: "Its name." }),
-    text: string({ optional: true, describe: "What it says; some texts ask for trouble." }),
-    secret: string({ optional: true, sensitive: true, describe: "Not shown." }),
-    weight: number({ optional: true, describe: "Any number." }),
-    lines: stringList({ optional: true, describe: "More of it." }),
-    labels: stringMap({ optional: true, describe: "Labels." }),
-    triggers: dynamic({ optional: true, describe: "Anything." }),
-    length: number({ computed: true, describe: "Characters of the text." }),
-    revision: string({ computed: true, describe: "New after every change." }),
+    name: string({ required: true, identity: true, description: "Its name." }),
+    text: string({ optional: true, description: "What it says; some texts ask for trouble." }),
+    secret: string({ optional: true, sensitive: true, description: "Not shown." }),
+    weight: number({ optional: true, description: "Any number." }),
+    lines: stringList({ optional: true, description: "More of it." }),
+    labels: stringMap({ optional: true, description: "Labels." }),
+    triggers: dynamic({ optional: true, description: "Anything." }),
+    length: number({ computed: true, description: "Characters of the text." }),
+    revision: string({ computed: true, description: "New after every change." }),
   },
   blocks: {
     place: {
-      describe: "Where it hangs.",
+      description: "Where it hangs.",
       attributes: {
-        wall: string({ required: true, describe: "Which wall." }),
-        height: number({ optional: true, describe: "In centimetres." }),
+        wall: string({ required: true, description: "Which wall." }),
+        height: number({ optional: true, description: "In centimetres." }),
       },
       blocks: {},
     },
@@ -101,8 +101,8 @@ export function createMemoryProvider(hostFile: string): Provider {
     schema: {
       dataSources: new Map(),
       provider: {
-        describe: "Notes.",
-        attributes: { prefix: string({ optional: true, describe: "Put before every text on the host." }) },
+        description: "Notes.",
+        attributes: { prefix: string({ optional: true, description: "Put before every text on the host." }) },
         blocks: {},
       },
       resources: new Map([[typeName, note]]),

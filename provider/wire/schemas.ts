@@ -31,7 +31,7 @@ function encodeBlock(schema: BlockSchema): Uint8Array {
   return encoded;
 }
 
-function convertBlock({ attributes, blocks, describe }: BlockSchema): Block {
+function convertBlock({ attributes, blocks, description }: BlockSchema): Block {
   return create(BlockMessage, {
     attributes: Object.entries(attributes).map(toWireAttribute),
     blocks: Object.entries(blocks).map(([typeName, block]) => ({
@@ -39,7 +39,7 @@ function convertBlock({ attributes, blocks, describe }: BlockSchema): Block {
       block: encodeBlock(block),
       nesting: block.repeated ? Nesting.LIST : Nesting.SINGLE,
     })),
-    description: describe,
+    description,
     descriptionKind: StringKind.MARKDOWN,
   });
 }
@@ -48,7 +48,7 @@ function toWireAttribute([name, attribute]: [string, AttributeSchema]) {
   return {
     name,
     type: toWireType(attribute.type),
-    description: attribute.describe,
+    description: attribute.description,
     required: attribute.required ?? false,
     optional: attribute.optional ?? false,
     computed: attribute.computed ?? false,
@@ -58,23 +58,23 @@ function toWireAttribute([name, attribute]: [string, AttributeSchema]) {
   };
 }
 
-const toWireParameter = ({ name, type, describe }: ProviderParameter) => ({
+const toWireParameter = ({ name, type, description }: ProviderParameter) => ({
   name,
   type: toWireType(type),
-  description: describe,
+  description,
   descriptionKind: StringKind.MARKDOWN,
 });
 
 /** Returns the signatures of all provider functions by name. */
 export const wireSignatures = (): Record<string, MessageInitShape<typeof SignatureSchema>> =>
   Object.fromEntries(
-    providerFunctions.map(({ name, params, variadic, describe }) => [
+    providerFunctions.map(({ name, params, variadic, description }) => [
       name,
       {
         parameters: params.map(toWireParameter),
         variadic: variadic && toWireParameter(variadic),
         result: { type: toWireType(dynamicType) },
-        description: describe,
+        description,
         descriptionKind: StringKind.MARKDOWN,
       },
     ]),

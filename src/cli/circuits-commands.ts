@@ -3,7 +3,7 @@
  */
 import { type Command, command } from "./command.ts";
 
-const name = { name: "NAME", describe: "A ready-made circuit, such as nginx", required: true };
+const name = { name: "NAME", description: "A ready-made circuit, such as nginx", required: true };
 
 export const circuitsCommands: readonly Command[] = [
   command({
@@ -24,8 +24,8 @@ export const circuitsCommands: readonly Command[] = [
   command({
     name: "circuits copy",
     summary: "Copy a ready-made circuit, to edit it or to keep it at this version",
-    describe: "Pointing a module's source at the copy changes nothing on the hosts.",
-    args: [name, { name: "DIR", describe: "A directory that does not exist yet (default modules/NAME)" }],
+    description: "Pointing a module's source at the copy changes nothing on the hosts.",
+    args: [name, { name: "DIR", description: "A directory that does not exist yet (default modules/NAME)" }],
     options: [],
     isWithoutConfiguration: true,
     load: async () => (await import("./commands/circuits.ts")).runCircuitsCopy,

@@ -31,7 +31,7 @@ export interface Cli {
 export interface ArgumentSpec {
   /** Its placeholder in the help: `ADDRESS`. */
   readonly name: string;
-  readonly describe: string;
+  readonly description: string;
   readonly required?: boolean;
   /** All that is left: only of the last one. */
   readonly many?: boolean;
@@ -47,7 +47,7 @@ export interface Command {
   /** One line for the list of commands. */
   readonly summary: string;
   /** Whole sentences for its help: what the summary leaves open. */
-  readonly describe?: string;
+  readonly description?: string;
   readonly args?: readonly ArgumentSpec[];
   readonly options: readonly OptionSpec[];
   /** Whether it is about no configuration, and so needs no plug-ins. Default false. */

@@ -29,7 +29,7 @@ const configurationCommands: readonly Command[] = [
   command({
     name: "init",
     summary: "Check that everything is ready, or write a configuration to start from",
-    describe:
+    description:
       "Downloads nothing. It has to be run where the configuration has a backend other than local: it looks whether the state can be read there and remembers the settings in .conn3x, for all other commands. Run it again with -migrate-state or -reconfigure when the block was changed. It also pins the programs that conn3x.json names.",
     options: [
       flag("example", "Write main.circuit.hcl, a circuit to start from"),
@@ -37,7 +37,7 @@ const configurationCommands: readonly Command[] = [
         kind: "list",
         name: "backend-config",
         value: "NAME=VALUE|FILE",
-        describe:
+        description:
           "A setting of the backend that is not in its block, or a file with such; may be given again",
       },
       flag("migrate-state", "Copy the state to where the configuration has it now"),
@@ -58,7 +58,7 @@ const configurationCommands: readonly Command[] = [
   command({
     name: "lint",
     summary: "Check the configuration with the analyzers' rules that need no host",
-    describe:
+    description:
       "Runs the shipped analyzers and those of the configuration. Reads no state and no host. Exits with 1 when a finding is an error.",
     options: [
       ...variableOptions,
@@ -68,7 +68,7 @@ const configurationCommands: readonly Command[] = [
         name: "format",
         value: "text|json|sarif",
         check: oneOf("text", "json", "sarif"),
-        describe: "Print findings as text (default), as JSON, or as SARIF for a code host",
+        description: "Print findings as text (default), as JSON, or as SARIF for a code host",
       },
       json,
       flag("strict", "Exit with 1 for warnings too"),
@@ -79,10 +79,14 @@ const configurationCommands: readonly Command[] = [
   command({
     name: "fmt",
     summary: "Rewrite configuration files in their canonical form",
-    describe:
+    description:
       "Formats *.circuit.hcl, *.tf, *.tofu, *.tfvars and tests as OpenTofu does. With -check it exits with 3 when a file is not formatted.",
     args: [
-      { name: "TARGET", describe: "Files and directories, or - for standard input (default .)", many: true },
+      {
+        name: "TARGET",
+        description: "Files and directories, or - for standard input (default .)",
+        many: true,
+      },
     ],
     options: [
       flag("check", "Write nothing; exit with 3 when something is not formatted"),
@@ -104,13 +108,13 @@ const configurationCommands: readonly Command[] = [
         name: "format",
         value: "hcl|json",
         check: oneOf("hcl", "json"),
-        describe: "Form of the outputs (default hcl)",
+        description: "Form of the outputs (default hcl)",
       },
       {
         kind: "value",
         name: "out",
         value: "DIR",
-        describe: "Directory of the outputs (default: beside the circuits)",
+        description: "Directory of the outputs (default: beside the circuits)",
       },
     ],
     load: async () => (await import("./commands/compile.ts")).runCompile,
@@ -122,7 +126,7 @@ const storedCommands: readonly Command[] = [
   command({
     name: "show",
     summary: "Show the state, or a saved plan",
-    args: [{ name: "PLANFILE", describe: "A plan that plan -out saved; without it the state is shown" }],
+    args: [{ name: "PLANFILE", description: "A plan that plan -out saved; without it the state is shown" }],
     options: [
       state,
       stateEngine,
@@ -134,7 +138,7 @@ const storedCommands: readonly Command[] = [
   command({
     name: "output",
     summary: "Show the outputs of the last apply",
-    args: [{ name: "NAME", describe: "One output, even a sensitive one; without it all that are not" }],
+    args: [{ name: "NAME", description: "One output, even a sensitive one; without it all that are not" }],
     options: [
       state,
       stateEngine,
@@ -146,18 +150,18 @@ const storedCommands: readonly Command[] = [
   command({
     name: "import",
     summary: "Take an existing object on a host into the state",
-    describe:
+    description:
       "What it is to be must be configured. Nothing is done on the host; the next plan says what it would change. An import block does the same with a plan.",
     args: [
       {
         name: "ADDRESS",
-        describe: 'Where it goes: conn3x_file.web__config["web1"]',
+        description: 'Where it goes: conn3x_file.web__config["web1"]',
         required: true,
         ...namesInstance,
       },
       {
         name: "ID",
-        describe:
+        description:
           "What it is: CIRCUIT/HOST:IDENTITY, such as web/web1:/etc/motd or web/web1:nginx, or ssh://USER@ADDRESS:PORT/IDENTITY. IDENTITY is a path, or the name of a package or service",
         required: true,
       },
@@ -177,9 +181,9 @@ const storedCommands: readonly Command[] = [
   command({
     name: "force-unlock",
     summary: "Remove a lock that a run has left on the state",
-    describe:
+    description:
       "A lock of a run that was killed on this machine is taken over by itself where the state is in a file, and in PostgreSQL it goes with the run. What is left is another machine's lock, or one at an HTTP server. The message that the state is locked names the id. Never end the lock of a run that goes on.",
-    args: [{ name: "LOCK_ID", describe: "As that message says it", required: true }],
+    args: [{ name: "LOCK_ID", description: "As that message says it", required: true }],
     options: [
       state,
       engine("Have this engine end it, wherever it has the state"),
@@ -190,7 +194,7 @@ const storedCommands: readonly Command[] = [
   command({
     name: "console",
     summary: "Evaluate expressions, with the stored resources",
-    describe: "Reads an expression a line. On a terminal, exit ends it.",
+    description: "Reads an expression a line. On a terminal, exit ends it.",
     options: [...variableOptions, state, engine("Have this engine's own console evaluate them")],
     load: async () => (await import("./commands/console.ts")).runConsole,
   }),
@@ -206,7 +210,9 @@ const otherCommands: readonly Command[] = [
   command({
     name: "kinds",
     summary: "Show the kinds of steps and handlers, or one with its settings and an example",
-    args: [{ name: "KIND", describe: "What a step has: file, package, service; without it all are listed" }],
+    args: [
+      { name: "KIND", description: "What a step has: file, package, service; without it all are listed" },
+    ],
     options: [],
     load: async () => (await import("./commands/kinds.ts")).runKinds,
   }),
@@ -221,9 +227,9 @@ const otherCommands: readonly Command[] = [
   command({
     name: "completion",
     summary: "Print a completion script for a shell",
-    describe:
+    description:
       "bash: source <(conn3x completion bash). zsh: source <(conn3x completion zsh), after compinit. fish: conn3x completion fish | source.",
-    args: [{ name: "SHELL", describe: "bash, zsh or fish", required: true }],
+    args: [{ name: "SHELL", description: "bash, zsh or fish", required: true }],
     options: [],
     isWithoutConfiguration: true,
     load: async () => (await import("./commands/completion.ts")).runCompletion,

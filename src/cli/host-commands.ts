@@ -35,7 +35,7 @@ export const hostCommands: readonly Command[] = [
         kind: "value",
         name: "diff",
         value: "SNAPSHOT",
-        describe:
+        description:
           "Also compare what the plan leads to with a file that show -json wrote, of a state or a plan",
       },
       flag(
@@ -46,14 +46,14 @@ export const hostCommands: readonly Command[] = [
         kind: "value",
         name: "out",
         value: "FILE",
-        describe:
+        description:
           "Save the plan, for conn3x apply FILE; sensitive values are in it. With -format=html: write the page instead",
       },
       {
         kind: "value",
         name: "plan-json",
         value: "FILE",
-        describe: "Also write the plan to a file, in the form of tofu show -json PLANFILE",
+        description: "Also write the plan to a file, in the form of tofu show -json PLANFILE",
       },
     ],
     load: async () => (await import("./commands/plan.ts")).runPlan,
@@ -61,12 +61,12 @@ export const hostCommands: readonly Command[] = [
   command({
     name: "apply",
     summary: "Apply the configuration to the hosts",
-    describe:
+    description:
       "Shows the plan and asks; only yes counts. Without a terminal the answer is read from standard input.",
     args: [
       {
         name: "PLANFILE",
-        describe: "A plan that plan -out saved: it is applied as it was made, and nothing is asked",
+        description: "A plan that plan -out saved: it is applied as it was made, and nothing is asked",
       },
     ],
     options: [...runOptions, ...planModes, ...analyzerOptions, approval],
@@ -75,14 +75,14 @@ export const hostCommands: readonly Command[] = [
   command({
     name: "destroy",
     summary: "Remove everything that the state knows",
-    describe: 'What existed before Conn3x is kept, and so is what on_remove = "keep" says.',
+    description: 'What existed before Conn3x is kept, and so is what on_remove = "keep" says.',
     options: [...runOptions, ...analyzerOptions, approval],
     load: async () => (await import("./commands/apply.ts")).runDestroy,
   }),
   command({
     name: "drift",
     summary: "Show what changed on the hosts since the last apply",
-    describe:
+    description:
       "Only reads: nothing is written anywhere, and no lock is taken. Exits with 0 when nothing changed, with 2 when something did or is not in the state, " +
       "with 3 when nothing was found in what could be read, and with 1 after an error.",
     options: [
@@ -100,24 +100,24 @@ export const hostCommands: readonly Command[] = [
   command({
     name: "refresh",
     summary: "Update the state from the hosts",
-    describe: "The same as apply -refresh-only -auto-approve: nothing is done on any host.",
+    description: "The same as apply -refresh-only -auto-approve: nothing is done on any host.",
     options: sessionOptions,
     load: async () => (await import("./commands/apply.ts")).runRefresh,
   }),
   command({
     name: "run",
     summary: "Run a command on the hosts of the circuits",
-    describe:
+    description:
       "The words after -- are joined with spaces and given to the shell of each host, as the user that steps act as. " +
       "Exits with 1 when the command failed on a host.",
-    args: [{ name: "COMMAND", describe: "What to run, after --", required: true, many: true }],
+    args: [{ name: "COMMAND", description: "What to run, after --", required: true, many: true }],
     options: [
       ...variableOptions,
       {
         kind: "list",
         name: "circuit",
         value: "NAME",
-        describe: "Only hosts of this circuit; may be given again",
+        description: "Only hosts of this circuit; may be given again",
       },
       limit,
       parallelism("Hosts worked on"),

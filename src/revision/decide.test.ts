@@ -13,10 +13,10 @@ import {
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
 import { type DecidingKind, decide } from "./decide.ts";
 
-const text = { describe: "" };
+const text = { description: "" };
 const schema: ResourceSchema = {
   version: 0,
-  describe: "",
+  description: "",
   attributes: {
     path: string({ ...text, required: true, identity: true }),
     content: string({ ...text, optional: true, observed: true }),
@@ -33,7 +33,7 @@ const schema: ResourceSchema = {
   },
   blocks: {
     ssh: {
-      describe: "",
+      description: "",
       blocks: {},
       attributes: {
         address: string({ ...text, optional: true }),
@@ -182,7 +182,7 @@ describe("what is computed from something outside of the configuration, such as 
     ...step,
     schema: outside,
     plan: (diff) => {
-      if (!diff.isTheirs("source")) diff.setNew("sha256", hash);
+      if (!diff.isIgnored("source")) diff.setNew("sha256", hash);
     },
   });
   const value = (plain: PlainObject) =>
@@ -337,7 +337,7 @@ describe("X1: answers", () => {
 describe("a step with triggers", () => {
   const schema: ResourceSchema = {
     version: 0,
-    describe: "",
+    description: "",
     attributes: {
       run: string({ ...text, required: true }),
       triggers: stringMap({ ...text, optional: true }),
@@ -392,7 +392,7 @@ describe("a step with triggers", () => {
 describe("actions", () => {
   const actionSchema: ResourceSchema = {
     version: 0,
-    describe: "",
+    description: "",
     attributes: {
       name: string({ ...text, required: true, hostEffect: false }),
       triggers: dynamic({ ...text, optional: true }),

@@ -236,7 +236,7 @@ function replacePaths(
   const isRespelled = ({ path, before, after }: PropertyChange): boolean => {
     const attribute = path.length === 1 ? schema.attributes[topName(path)] : undefined;
     return (
-      attribute?.standard !== undefined &&
+      attribute?.default !== undefined &&
       before !== undefined &&
       after !== undefined &&
       sameOnHost(attribute, before, after, undefined)

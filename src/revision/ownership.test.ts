@@ -8,10 +8,10 @@ import { isUnknown, nullValue, type Value } from "../values/value.ts";
 import { decide } from "./decide.ts";
 import { checkIgnored } from "./ownership.ts";
 
-const text = { describe: "" };
+const text = { description: "" };
 const schema: ResourceSchema = {
   version: 0,
-  describe: "",
+  description: "",
   attributes: {
     path: string({ ...text, required: true, identity: true }),
     mode: string({ ...text, optional: true, observed: true }),

@@ -63,7 +63,7 @@ export function sameOnHost(
   after: Value,
   exact: string | undefined,
 ): boolean {
-  const { standard, equivalent, fits } = schema;
+  const { default: standard, equivalent, fits } = schema;
   if (!isWhollyKnown(before) || !isWhollyKnown(after)) return false;
   const [old, now] = [toPlain(before) ?? standard ?? null, toPlain(after) ?? standard ?? null];
   if (isDeepStrictEqual(old, now)) return true;

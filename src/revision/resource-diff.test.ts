@@ -7,10 +7,10 @@ import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
 import { type DecidingKind, decide, decideDelete } from "./decide.ts";
 import type { ResourceDiff } from "./resource-diff.ts";
 
-const text = { describe: "" };
+const text = { description: "" };
 const schema: ResourceSchema = {
   version: 0,
-  describe: "",
+  description: "",
   attributes: {
     path: string({ ...text, required: true, identity: true }),
     content: string({ ...text, optional: true, observed: true }),

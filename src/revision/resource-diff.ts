@@ -84,7 +84,7 @@ export class ResourceDiff<S = AnyAttributes> {
   }
 
   /** Whether somebody else owns the setting: what follows from it stays as it was observed, too. */
-  isTheirs(name: Name<S>): boolean {
+  isIgnored(name: Name<S>): boolean {
     return this.#theirs.has(name);
   }
 
@@ -122,7 +122,7 @@ export class ResourceDiff<S = AnyAttributes> {
   }
 
   /** Whether the planned value of a setting means something else on the host than the prior one. */
-  meansOther(name: Name<S>): boolean {
+  hasEffectiveChange(name: Name<S>): boolean {
     if (!this.hasChange(name)) return false;
     const [before, after, attribute] = [
       this.#prior?.get(name),

@@ -17,7 +17,7 @@ import {
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
 import { type DecidingKind, decide } from "./decide.ts";
 
-const text = { describe: "" };
+const text = { description: "" };
 const ssh = {
   ...text,
   blocks: {},
@@ -30,7 +30,7 @@ const ssh = {
 };
 const schema: ResourceSchema = {
   version: 0,
-  describe: "",
+  description: "",
   attributes: {
     path: string({ ...text, required: true, identity: true }),
     content: string({ ...text, optional: true, observed: true }),
@@ -238,7 +238,7 @@ describe("a step's revision", () => {
 describe("an action's revision", () => {
   const handler: ResourceSchema = {
     version: 0,
-    describe: "",
+    description: "",
     attributes: {
       name: string({ ...text, required: true }),
       action: string({ ...text, required: true }),

@@ -15,11 +15,11 @@ describe("mintRevision", () => {
 });
 
 describe("touchesHost", () => {
-  const text = { describe: "" };
+  const text = { description: "" };
   const names = ["set", "found", "aside", "aside_found", "revision"] as const;
   const schema: ResourceSchema = {
     version: 0,
-    describe: "",
+    description: "",
     attributes: {
       set: string({ ...text, optional: true }),
       found: string({ ...text, computed: true }),

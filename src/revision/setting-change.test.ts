@@ -6,16 +6,16 @@ import { listOf, stringType } from "../values/type.ts";
 import { listValue, stringValue, Unknown, unknownValue } from "../values/value.ts";
 import { settingChanges } from "./setting-change.ts";
 
-const text = { describe: "" };
+const text = { description: "" };
 const schema: BlockSchema = {
-  describe: "",
+  description: "",
   attributes: {
     name: string({ ...text, optional: true }),
     token: string({ ...text, optional: true, sensitive: true }),
   },
   blocks: {
     ssh: {
-      describe: "",
+      description: "",
       blocks: {},
       attributes: {
         user: string({ ...text, optional: true }),

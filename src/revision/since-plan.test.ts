@@ -7,20 +7,20 @@ import type { Fields } from "./proposal.ts";
 import { changedSincePlan } from "./since-plan.ts";
 
 const drift: BlockSchema = {
-  describe: "",
+  description: "",
   attributes: {
-    mode: string({ optional: true, describe: "" }),
-    ignore: stringList({ optional: true, describe: "" }),
+    mode: string({ optional: true, description: "" }),
+    ignore: stringList({ optional: true, description: "" }),
   },
   blocks: {},
 };
 const schema: BlockSchema = {
-  describe: "",
+  description: "",
   attributes: {
-    path: string({ required: true, identity: true, describe: "" }),
-    mode: string({ optional: true, observed: true, describe: "" }),
-    owner: string({ optional: true, observed: true, describe: "" }),
-    revision: string({ computed: true, describe: "" }),
+    path: string({ required: true, identity: true, description: "" }),
+    mode: string({ optional: true, observed: true, description: "" }),
+    owner: string({ optional: true, observed: true, description: "" }),
+    revision: string({ computed: true, description: "" }),
   },
   blocks: { drift },
 };
@@ -99,8 +99,8 @@ test.each([
   "content that is not shown is as wanted by its hash (%s), or else its size: %s",
   (hashed, text, hash, moved) => {
     const attributes = {
-      text: string({ optional: true, observed: true, describe: "" }),
-      hash: string({ computed: true, observed: true, follows: hashed ? ["text"] : [], describe: "" }),
+      text: string({ optional: true, observed: true, description: "" }),
+      hash: string({ computed: true, observed: true, follows: hashed ? ["text"] : [], description: "" }),
     };
     const fields = (content: string, sum: string): Fields =>
       new Map([
@@ -112,6 +112,6 @@ test.each([
       planned: fields("new\n", "new"),
       now: fields(text, hash),
     };
-    expect(changedSincePlan({ describe: "", attributes, blocks: {} }, objects)).toEqual(moved);
+    expect(changedSincePlan({ description: "", attributes, blocks: {} }, objects)).toEqual(moved);
   },
 );

@@ -6,8 +6,8 @@ import { settingsOfOthers } from "./ownership.ts";
 import { fieldsOf } from "./proposal.ts";
 
 const schema = hostResource("", {
-  pattern: string({ required: true, describe: "" }),
-  matches: bool({ computed: true, observed: true, follows: ["pattern"], describe: "" }),
+  pattern: string({ required: true, description: "" }),
+  matches: bool({ computed: true, observed: true, follows: ["pattern"], description: "" }),
 });
 const object = (pattern: string) =>
   fieldsOf(fromPlain({ pattern, matches: true, drift: { mode: "warn" } }, schemaType(schema)))!;

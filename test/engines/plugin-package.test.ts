@@ -207,9 +207,9 @@ exports.kinds = [defineStep({
   name: "probe",
   description: "Reports how it receives its settings.",
   settings: {
-    name: string({ required: true, identity: true, describe: "Selects the result of the query." }),
-    value: string({ optional: true, observed: true, describe: "Any string." }),
-    copy: string({ computed: true, describe: "Always unknown." }),
+    name: string({ required: true, identity: true, description: "Selects the result of the query." }),
+    value: string({ optional: true, observed: true, description: "Any string." }),
+    copy: string({ computed: true, description: "Always unknown." }),
   },
   occupies: { id: { from: ["name"], format: ({ settings }) => settings.name } },
   read: {

@@ -15,21 +15,22 @@ export const analyzerOptions = [
       text.split(",").includes("")
         ? `must name an analyzer each time, not ${JSON.stringify(text)}`
         : undefined,
-    describe:
+    description:
       "Also check with this analyzer: security, reliability, rollout, a program, or a file; may be given again, or several with commas",
   },
   {
     kind: "flag",
     name: "allow-analyzer-overrides",
     initial: false,
-    describe:
+    description:
       "Let analyzer blocks and allow_findings in the configuration weaken the analyzers that -analyzer names",
   },
   {
     kind: "value",
     name: "findings",
     value: "FILE",
-    describe: "Also write what analyzers find to a file: as SARIF if its name ends in .sarif, else as JSON",
+    description:
+      "Also write what analyzers find to a file: as SARIF if its name ends in .sarif, else as JSON",
   },
 ] as const satisfies readonly OptionSpec[];
 

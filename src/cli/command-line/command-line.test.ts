@@ -14,11 +14,11 @@ const commands: readonly Command[] = [
     summary: "Show what would be done",
     load,
     options: [
-      { kind: "flag", name: "refresh", initial: true, describe: "Read hosts" },
-      { kind: "flag", name: "detailed-exitcode", initial: false, describe: "2 for changes" },
-      { kind: "list", name: "var", value: "NAME=VALUE", describe: "A variable" },
-      { kind: "list", name: "var-file", value: "FILE", describe: "A file" },
-      { kind: "value", name: "format", value: "hcl|json", check: oneOf("hcl", "json"), describe: "Form" },
+      { kind: "flag", name: "refresh", initial: true, description: "Read hosts" },
+      { kind: "flag", name: "detailed-exitcode", initial: false, description: "2 for changes" },
+      { kind: "list", name: "var", value: "NAME=VALUE", description: "A variable" },
+      { kind: "list", name: "var-file", value: "FILE", description: "A file" },
+      { kind: "value", name: "format", value: "hcl|json", check: oneOf("hcl", "json"), description: "Form" },
     ],
   },
   { name: "version", summary: "Show the version", load, options: [] },
@@ -28,8 +28,8 @@ const commands: readonly Command[] = [
     load,
     options: [],
     args: [
-      { name: "WHAT", describe: "Which", required: true },
-      { name: "MORE", describe: "And more", many: true },
+      { name: "WHAT", description: "Which", required: true },
+      { name: "MORE", description: "And more", many: true },
     ],
   },
 ];
@@ -44,8 +44,8 @@ function named(...argv: string[]): readonly string[] | string {
         name: "look",
         summary: "Look",
         load,
-        options: [{ kind: "list", name: "target", value: "ADDRESS", describe: "Which", ...namesInstance }],
-        args: [{ name: "ADDRESS", describe: "Which", many: true, ...namesInstance }],
+        options: [{ kind: "list", name: "target", value: "ADDRESS", description: "Which", ...namesInstance }],
+        args: [{ name: "ADDRESS", description: "Which", many: true, ...namesInstance }],
       },
     ],
   });
@@ -256,7 +256,7 @@ it("has no other options in its type than those that it declares", () => {
   const declared = { name: "look", summary: "Look" };
   const options = [
     flag("deep", "Deeply"),
-    { kind: "value", name: "at", value: "WHAT", describe: "At it" } satisfies ValueSpec<"at">,
+    { kind: "value", name: "at", value: "WHAT", description: "At it" } satisfies ValueSpec<"at">,
   ];
   const looking = async (context: Context<FlagSpec<"deep"> | ValueSpec<"at">>) =>
     context.options.flag("deep") && context.options.value("at") === "" ? (1 as const) : (0 as const);

@@ -126,14 +126,14 @@ function addCommand(
   lists: Given[],
   { call }: Hooks,
 ): void {
-  const { summary, describe, args = [] } = command;
+  const { summary, description, args = [] } = command;
   const sub = parent
     .command(name)
     .summary(summary)
-    .description(describe === undefined ? `${summary}.` : `${summary}.\n\n${describe}`)
+    .description(description === undefined ? `${summary}.` : `${summary}.\n\n${description}`)
     .usage(usageOf(command))
     .configureHelp({ optionTerm: optionTerm([...globals, ...command.options]), showGlobalOptions: true });
-  for (const { name: argument, describe: text, required = false, many = false } of args) {
+  for (const { name: argument, description: text, required = false, many = false } of args) {
     const word = `${argument}${many ? "..." : ""}`;
     sub.argument(required ? `<${word}>` : `[${word}]`, text);
   }
@@ -143,7 +143,7 @@ function addCommand(
 
 function addOptions(parser: Parser, specs: readonly OptionSpec[], lists: Given[]): void {
   for (const spec of specs) {
-    const option = new Option(`--${spec.name} <value>`, spec.describe);
+    const option = new Option(`--${spec.name} <value>`, spec.description);
     // Values keep the option's own name: `no-color` is a flag here, not the negation of `color`.
     option.negate = false;
     option.attributeName = () => spec.name;

@@ -83,9 +83,9 @@ function fish(set: CommandSet): string {
       );
     }
     const condition = `'__fish_seen_subcommand_from ${second ?? first}'`;
-    for (const { name, kind, describe } of shownOptions([...command.options, ...set.globals])) {
+    for (const { name, kind, description } of shownOptions([...command.options, ...set.globals])) {
       const value = kind === "flag" ? "" : " -r";
-      lines.push(`complete -c conn3x -n ${condition} -o ${name}${value} -d ${quoted(describe)}`);
+      lines.push(`complete -c conn3x -n ${condition} -o ${name}${value} -d ${quoted(description)}`);
     }
   }
   return `${lines.join("\n")}\n`;

@@ -6,7 +6,7 @@ interface OptionBase<Name extends string> {
   /** Without dashes: `auto-approve`. */
   readonly name: Name;
   /** One line for the help. */
-  readonly describe: string;
+  readonly description: string;
   /** Understood, and not shown in the help: of OpenTofu's options the one value that changes nothing. */
   readonly hidden?: boolean;
 }

@@ -16,31 +16,36 @@ import {
 
 export const flag = <const Name extends string>(
   name: Name,
-  describe: string,
+  description: string,
   initial = false,
 ): FlagSpec<Name> => ({
   kind: "flag",
   name,
   initial,
-  describe,
+  description,
 });
 
 export const json = flag("json", "Print JSON");
 
 /** Options of every command. `-chdir` may also be before the command, as in OpenTofu. */
 export const globalOptions = [
-  { kind: "value", name: "chdir", value: "DIR", describe: "Work in this directory" },
+  { kind: "value", name: "chdir", value: "DIR", description: "Work in this directory" },
   flag("no-color", "Print plain text"),
   flag("untrusted", "For pull requests: implies -no-exec, reads only the checkout, runs no script on hosts"),
 ] as const satisfies readonly OptionSpec[];
 
 export const variableOptions = [
-  { kind: "list", name: "var", value: "NAME=VALUE", describe: "Set an input variable; may be given again" },
+  {
+    kind: "list",
+    name: "var",
+    value: "NAME=VALUE",
+    description: "Set an input variable; may be given again",
+  },
   {
     kind: "list",
     name: "var-file",
     value: "FILE",
-    describe: "Set the variables in a file; may be given again",
+    description: "Set the variables in a file; may be given again",
   },
 ] as const satisfies readonly OptionSpec[];
 
@@ -48,7 +53,7 @@ export const state: ValueSpec<"state"> = {
   kind: "value",
   name: "state",
   value: "PATH",
-  describe: "State file (default: where the configuration has the state, else terraform.tfstate)",
+  description: "State file (default: where the configuration has the state, else terraform.tfstate)",
 };
 
 /** Options of commands that write the state. */
@@ -57,7 +62,7 @@ export const lockOptions = [
     kind: "flag",
     name: "lock",
     initial: true,
-    describe: "Lock the state",
+    description: "Lock the state",
     hidden: true,
     check: (value) =>
       value
@@ -69,7 +74,7 @@ export const lockOptions = [
     name: "lock-timeout",
     value: "DURATION",
     check: duration,
-    describe: "How long to wait for the state's lock (default 0s)",
+    description: "How long to wait for the state's lock (default 0s)",
   },
 ] as const satisfies readonly OptionSpec[];
 
@@ -80,7 +85,7 @@ export const parallelism = (what: string): ValueSpec<"parallelism"> => ({
   name: "parallelism",
   value: "N",
   check: positiveInteger,
-  describe: `${what} at once (default 64)`,
+  description: `${what} at once (default 64)`,
 });
 
 /** @param does what it is for */
@@ -88,7 +93,7 @@ export const engine = (does: string): ValueSpec<"engine"> => ({
   kind: "value",
   name: "engine",
   value: "tofu|terraform|PATH",
-  describe: `${does} (or CONN3X_ENGINE; default embedded)`,
+  description: `${does} (or CONN3X_ENGINE; default embedded)`,
 });
 
 /** Option of commands that only read the state. */
@@ -111,7 +116,7 @@ export const hostLogOptions = [
     kind: "value",
     name: "log",
     value: "DIR",
-    describe: "Write what each host is asked and answers into a file of its own, secrets masked",
+    description: "Write what each host is asked and answers into a file of its own, secrets masked",
   },
 ] as const satisfies readonly OptionSpec[];
 
@@ -124,7 +129,7 @@ const planFormat: ValueSpec<"format"> = {
     (planFormats as readonly string[]).includes(value)
       ? undefined
       : `must be ${planFormats.slice(0, -1).join(", ")} or ${planFormats.at(-1)}`,
-  describe:
+  description:
     "Show what changes as steps of circuits (default), as the resources that they compile to, as Markdown for a comment, or as a page",
 };
 
@@ -133,7 +138,7 @@ export const pageFile: ValueSpec<"out"> = {
   kind: "value",
   name: "out",
   value: "FILE",
-  describe: "With -format=html: write the page to this file, and show the run as usual",
+  description: "With -format=html: write the page to this file, and show the run as usual",
 };
 
 const expand = flag("expand", "Show equal changes of each host by themselves");
@@ -144,7 +149,7 @@ export const shownDriftOptions: readonly (typeof planFormat | typeof pageFile | 
     ...planFormat,
     value: "circuits|markdown|html",
     check: oneOf("circuits", "markdown", "html"),
-    describe: "Show drift as steps of circuits (default), as Markdown for a comment, or as a page",
+    description: "Show drift as steps of circuits (default), as Markdown for a comment, or as a page",
   },
   pageFile,
   expand,
@@ -183,7 +188,7 @@ export const limit: ListSpec<"limit"> = {
   name: "limit",
   value: "PATTERN",
   check: wrongLimit,
-  describe:
+  description:
     "Only hosts whose names or groups fit (web*, db?, web[1-3]), or but for !PATTERN, or also fit &PATTERN; may be given again, or several with commas",
 };
 
@@ -199,21 +204,21 @@ export const selectionOptions = [
     kind: "list",
     name: "target",
     value: "ADDRESS",
-    describe: "Only this resource or instance, with what it depends on; may be given again",
+    description: "Only this resource or instance, with what it depends on; may be given again",
     ...namesInstance,
   },
   {
     kind: "list",
     name: "circuit",
     value: "NAME",
-    describe: "Only this circuit, with what it depends on; may be given again",
+    description: "Only this circuit, with what it depends on; may be given again",
   },
   {
     kind: "list",
     name: "step",
     value: "PATTERN",
     check: noneEmpty("a step"),
-    describe:
+    description:
       "Just these steps (config, conf*, web/nginx/site), with what they refer to and the handlers that they notify; may be given again",
   },
   {
@@ -221,20 +226,20 @@ export const selectionOptions = [
     name: "tags",
     value: "TAG,TAG",
     check: noneEmpty("a tag"),
-    describe: "Just the steps with one of these tags, as with -step",
+    description: "Just the steps with one of these tags, as with -step",
   },
   {
     kind: "list",
     name: "skip-tags",
     value: "TAG,TAG",
     check: noneEmpty("a tag"),
-    describe: "Leave out the steps with one of these tags",
+    description: "Leave out the steps with one of these tags",
   },
   {
     kind: "list",
     name: "exclude",
     value: "ADDRESS|STEP|HOST",
-    describe: "Leave out this, and what refers to it; may be given again",
+    description: "Leave out this, and what refers to it; may be given again",
     read: namesInstance.read,
     check: (text) =>
       namesInstance.check(text) ??
@@ -257,7 +262,7 @@ export const runOptions = [
     kind: "list",
     name: "replace",
     value: "ADDRESS",
-    describe: "Replace this instance whatever it is like; may be given again",
+    description: "Replace this instance whatever it is like; may be given again",
     ...namesInstance,
   },
 ] as const satisfies readonly OptionSpec[];

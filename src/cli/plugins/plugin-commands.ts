@@ -8,15 +8,15 @@ export const pluginCommands: readonly Command[] = [
   command({
     name: "plugin new",
     summary: "Write a working step kind with its tests, to start from",
-    describe: "It goes into a new directory conn3x-resource-NAME, where make builds it.",
-    args: [{ name: "NAME", describe: "Name of the kind: its block in a step", required: true }],
+    description: "It goes into a new directory conn3x-resource-NAME, where make builds it.",
+    args: [{ name: "NAME", description: "Name of the kind: its block in a step", required: true }],
     options: [
       {
         kind: "value",
         name: "language",
         value: "NAME",
         check: oneOf("typescript", "python", "go"),
-        describe: "typescript (default), python or go",
+        description: "typescript (default), python or go",
       },
     ],
     isWithoutConfiguration: true,
@@ -25,22 +25,22 @@ export const pluginCommands: readonly Command[] = [
   command({
     name: "plugin test",
     summary: "Hold a step kind's program to the contract, and to faults",
-    describe:
+    description:
       "Its operations are carried out on this machine with your rights, unless the file of cases names a host.",
-    args: [{ name: "PROGRAM", describe: "Its path: ./conn3x-resource-NAME", required: true }],
+    args: [{ name: "PROGRAM", description: "Its path: ./conn3x-resource-NAME", required: true }],
     options: [
       {
         kind: "value",
         name: "cases",
         value: "FILE",
-        describe: "The objects to test with (default conformance.json beside the program)",
+        description: "The objects to test with (default conformance.json beside the program)",
       },
       {
         kind: "value",
         name: "silence",
         value: "DURATION",
         check: duration,
-        describe: "How long it is left without a call (default 60s)",
+        description: "How long it is left without a call (default 60s)",
       },
     ],
     isWithoutConfiguration: true,

@@ -9,15 +9,15 @@ import { code, fenced, page, table } from "./markdown.ts";
 export const commandPath = ({ name }: Command): string => `commands/${name.replaceAll(" ", "-")}.md`;
 
 export function commandPage(command: Command, globals: readonly OptionSpec[]): string {
-  const { name, summary, describe = "", args = [], options } = command;
+  const { name, summary, description = "", args = [], options } = command;
   return page(
     `# ${code(`conn3x ${name}`)}`,
     `${summary}.`,
-    describe,
+    description,
     fenced("text", `conn3x ${name} ${usageOf(command)}`),
     table(
       ["argument", "what it is"],
-      args.map((arg) => [code(arg.name), `${arg.describe}.${arg.required ? "" : " May be left out."}`]),
+      args.map((arg) => [code(arg.name), `${arg.description}.${arg.required ? "" : " May be left out."}`]),
     ),
     optionTable("option", options),
     optionTable("option of every command", globals),
@@ -27,5 +27,5 @@ export function commandPage(command: Command, globals: readonly OptionSpec[]): s
 const optionTable = (title: string, options: readonly OptionSpec[]): string =>
   table(
     [title, "what it does"],
-    shownOptions(options).map((option) => [code(optionTermOf(option)), `${option.describe}.`]),
+    shownOptions(options).map((option) => [code(optionTermOf(option)), `${option.description}.`]),
   );

@@ -35,7 +35,7 @@ function kindConstant({ name, role, schema }: KindReference, withValue: boolean)
   const settings = settingsType(schema, isStep ? stepOptions : [...stepOptions, "triggers"]);
   const typed = `${identifier(isStep ? block : `${block}_action`)}: Kind<${word}, ${settings}, ${resultsType(schema)}>`;
   return (
-    comment(schema.describe) +
+    comment(schema.description) +
     (withValue
       ? `export const ${typed} = declareKind(${word}, "${block}");`
       : `export declare const ${typed};`)
@@ -51,7 +51,7 @@ function settingsType({ attributes, blocks }: BlockSchema, omitted: readonly str
     .filter(([name]) => !omitted.includes(name))
     .map(([name, block]) => {
       const type = settingsType(block, []);
-      return `${comment(block.describe)}${name}?: ${block.repeated ? `readonly ${type}[]` : type}`;
+      return `${comment(block.description)}${name}?: ${block.repeated ? `readonly ${type}[]` : type}`;
     });
   const settings = Object.entries(attributes).filter(
     ([name, one]) => isConfigurable(one) && !omitted.includes(name),
@@ -66,7 +66,7 @@ const resultsType = ({ attributes }: BlockSchema): string =>
       .map(property),
   );
 
-function property([name, { describe, optional, choices, type }]: [string, AttributeSchema]): string {
+function property([name, { description, optional, choices, type }]: [string, AttributeSchema]): string {
   const text = choices?.map((word) => JSON.stringify(word)).join(" | ") ?? typeText(type);
-  return `${comment(describe)}${name}${optional ? "?" : ""}: ${text}`;
+  return `${comment(description)}${name}${optional ? "?" : ""}: ${text}`;
 }

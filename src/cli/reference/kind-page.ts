@@ -37,7 +37,7 @@ export function kindPage(kind: KindReference): string {
   ];
   return page(
     `# ${kindTitle(kind)}`,
-    schema.describe,
+    schema.description,
     example === undefined ? "" : fenced("hcl", example),
     "## Settings",
     settingsTable(schema),

@@ -25,7 +25,7 @@ export function kindCall(kind: KindReference): string {
  */
 export const kindList = (all: readonly KindReference[], width: number): string =>
   summaryList(
-    all.map((kind) => [kindCall(kind), firstSentence(kind.schema.describe)]),
+    all.map((kind) => [kindCall(kind), firstSentence(kind.schema.description)]),
     width,
   );
 
@@ -45,7 +45,7 @@ export function kindText(kind: KindReference, width: number): string {
   const settings = Object.entries(schema.attributes).filter(([, attribute]) => isConfigurable(attribute));
   const found = Object.entries(schema.attributes).filter(([, attribute]) => !isConfigurable(attribute));
   return [
-    `${kindCall(kind)}\n\n${paragraph(schema.describe, width)}`,
+    `${kindCall(kind)}\n\n${paragraph(schema.description, width)}`,
     ...(example === undefined ? [] : [`Example\n\n${indented(example)}`]),
     ...(settings.length === 0
       ? []
@@ -53,7 +53,7 @@ export function kindText(kind: KindReference, width: number): string {
     ...(found.length === 0
       ? []
       : [
-          `What can be referred to\n\n${found.map(([name, a]) => entry(name, typeName(a), a.describe, width)).join("")}`,
+          `What can be referred to\n\n${found.map(([name, a]) => entry(name, typeName(a), a.description, width)).join("")}`,
         ]),
     kind.compiledAs
       ? `It compiles to a resource ${type} ${kind.compiledAs}.\n`
@@ -69,11 +69,11 @@ function setting(schema: ResourceSchema, name: string, attribute: AttributeSchem
     ...(attribute.sensitive ? ["sensitive"] : []),
     ...(attribute.observed && whyNotOwnable(schema, name) === undefined ? ["drift is seen"] : []),
   ];
-  return entry(name, notes.join(", "), attribute.describe, width);
+  return entry(name, notes.join(", "), attribute.description, width);
 }
 
-export const entry = (name: string, notes: string, describe: string, width: number): string =>
-  `  ${name} (${notes})\n${wrapped(describe, 6, width)}`;
+export const entry = (name: string, notes: string, description: string, width: number): string =>
+  `  ${name} (${notes})\n${wrapped(description, 6, width)}`;
 
 const typeName = ({ type }: AttributeSchema): string =>
   type.kind === "dynamic" ? "any" : friendlyConstraint(type);

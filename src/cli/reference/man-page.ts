@@ -40,13 +40,13 @@ export function manPage(version: string): string {
 
 const commandSection = (command: Command): readonly string[] => [
   `.SS ${roff(`conn3x ${command.name} ${usageOf(command)}`)}`,
-  roff(`${command.summary}. ${command.describe ?? ""}`),
-  ...(command.args ?? []).map(({ name, describe }) => item(name, describe)),
+  roff(`${command.summary}. ${command.description ?? ""}`),
+  ...(command.args ?? []).map(({ name, description }) => item(name, description)),
   ...optionItems(command.options),
 ];
 
 const optionItems = (options: readonly OptionSpec[]): readonly string[] =>
-  shownOptions(options).map((option) => item(optionTermOf(option), option.describe));
+  shownOptions(options).map((option) => item(optionTermOf(option), option.description));
 
 const item = (term: string, text: string): string => `.TP\n${roff(`\`${term}\``)}\n${roff(`${text}.`)}`;
 

@@ -26,9 +26,9 @@ export function referencePages(): ReadonlyMap<string, string> {
     ["README.md", indexPage(all)],
     [
       "ssh.md",
-      page("# The `ssh` block", sshBlock.describe, settingsTable(sshBlock), ...blockSections(sshBlock)),
+      page("# The `ssh` block", sshBlock.description, settingsTable(sshBlock), ...blockSections(sshBlock)),
     ],
-    ["drift.md", page("# The `drift` block", driftBlock.describe, settingsTable(driftBlock))],
+    ["drift.md", page("# The `drift` block", driftBlock.description, settingsTable(driftBlock))],
     ...rulePages(),
     ["data.md", dataPage()],
     ["functions.md", functionsPage()],
@@ -46,7 +46,7 @@ function indexPage(all: readonly KindReference[]): string {
       ["kind", "what it is"],
       all
         .filter((kind) => !isFacts(kind))
-        .map((kind) => [`[${kindTitle(kind)}](${kindPath(kind)})`, firstSentence(kind.schema.describe)]),
+        .map((kind) => [`[${kindTitle(kind)}](${kindPath(kind)})`, firstSentence(kind.schema.description)]),
     ),
     "Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block; the circuit's `ssh` block has the same settings. [The circuit language](../language.md) describes everything around them.",
     "[`host.facts`](facts.md) are what is found on a host: no step is needed for them.",
@@ -72,7 +72,7 @@ const dataPage = (): string =>
     "OpenTofu and Terraform store a data source in the state, with its content and its `ssh` block: put login secrets into the provider's `ssh` block. The embedded engine stores none, so `console` does not know their values; and it reads all of them, whatever a run is limited to.",
     ...[...dataSources.values()].flatMap(({ type, schema, example }) => [
       `## ${code(type)}`,
-      schema.describe,
+      schema.description,
       fenced("hcl", example),
       Object.values(schema.attributes).some(isConfigurable) ? settingsTable(schema) : "",
       attributesTable(schema),
@@ -88,12 +88,12 @@ const functionsPage = (): string =>
     ...providerFunctions.flatMap(section),
   );
 
-function section({ name, describe, example, params, variadic }: ProviderFunction): readonly string[] {
-  const rows = params.map((parameter) => [code(parameter.name), parameter.describe]);
-  if (variadic !== undefined) rows.push([`${code(variadic.name)}, optional`, variadic.describe]);
+function section({ name, description, example, params, variadic }: ProviderFunction): readonly string[] {
+  const rows = params.map((parameter) => [code(parameter.name), parameter.description]);
+  if (variadic !== undefined) rows.push([`${code(variadic.name)}, optional`, variadic.description]);
   return [
     `## ${code(`provider::conn3x::${name}`)}`,
-    describe,
+    description,
     fenced("hcl", example),
     table(["parameter", "what it is"], rows),
   ];

@@ -14,7 +14,7 @@ export function settingsTable(schema: BlockSchema): string {
     settings.map(([name, attribute]) => [
       code(name),
       `${typeText(attribute)}${attribute.required ? ", required" : ""}`,
-      [attribute.describe, ...notes(schema, name, attribute)].join(" "),
+      [attribute.description, ...notes(schema, name, attribute)].join(" "),
     ]),
   );
 }
@@ -23,7 +23,7 @@ export function settingsTable(schema: BlockSchema): string {
 export const blockSections = (schema: BlockSchema): readonly string[] =>
   Object.entries(schema.blocks).flatMap(([name, block]) => [
     `## The ${code(name)} block`,
-    `${block.describe}${block.repeated ? " It may be repeated." : ""}`,
+    `${block.description}${block.repeated ? " It may be repeated." : ""}`,
     settingsTable(block),
   ]);
 
@@ -32,7 +32,7 @@ export function attributesTable(schema: BlockSchema): string {
   const found = Object.entries(schema.attributes).filter(([, attribute]) => !isConfigurable(attribute));
   return table(
     ["attribute", "type", "what it is"],
-    found.map(([name, attribute]) => [code(name), typeText(attribute), attribute.describe]),
+    found.map(([name, attribute]) => [code(name), typeText(attribute), attribute.description]),
   );
 }
 

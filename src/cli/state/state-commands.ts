@@ -11,7 +11,7 @@ const changing = engine("Have this engine do it, wherever it has the state");
 
 const address = {
   name: "ADDRESS",
-  describe:
+  description:
     'An instance (conn3x_file.web__config["web1"]), or a resource or module, which stands for all of its instances',
   ...namesInstance,
 };
@@ -34,7 +34,7 @@ export const stateCommands: readonly Command[] = [
   command({
     name: "state rm",
     summary: "Forget instances",
-    describe:
+    description:
       "What they stand for stays on the hosts. Where they are still configured, the next plan creates them again.",
     args: [{ ...address, required: true, many: true }],
     options: [state, changing, ...lockOptions, dryRun],
@@ -43,10 +43,10 @@ export const stateCommands: readonly Command[] = [
   command({
     name: "state mv",
     summary: "Give instances another address",
-    describe: "For steps that were renamed without a moved block.",
+    description: "For steps that were renamed without a moved block.",
     args: [
       { ...address, name: "SOURCE", required: true },
-      { ...address, name: "DESTINATION", describe: "The new address, of the same type", required: true },
+      { ...address, name: "DESTINATION", description: "The new address, of the same type", required: true },
     ],
     options: [state, changing, ...lockOptions, dryRun],
     load: async () => (await import("../commands/state.ts")).runStateMv,
@@ -60,8 +60,8 @@ export const stateCommands: readonly Command[] = [
   command({
     name: "state push",
     summary: "Put a state file in place of the stored state",
-    describe: "Refuses a state of another lineage, or an older one, unless -force is given.",
-    args: [{ name: "PATH", describe: "File to take it from; - is standard input", required: true }],
+    description: "Refuses a state of another lineage, or an older one, unless -force is given.",
+    args: [{ name: "PATH", description: "File to take it from; - is standard input", required: true }],
     options: [state, changing, ...lockOptions, flag("force", "Also another state's, or an older one")],
     load: async () => (await import("../commands/state.ts")).runStatePush,
   }),

@@ -59,7 +59,7 @@ export function checkSettings(
       errorDiagnostic(
         "missing-argument",
         `${inQuotes(context.what)} needs ${quoted(name)}`,
-        attribute.describe,
+        attribute.description,
         {
           range: context.block.header,
         },

@@ -87,7 +87,7 @@ function occupiedPaths(step: StepDeclaration): readonly Expression[] {
   const written = new Map(
     settings.body.items.flatMap((item) => (item.kind === "attribute" ? [[item.name, item.expression]] : [])),
   );
-  const named = Object.entries(kind.schema.attributes).flatMap(([name, { occupies, standard }]) => {
+  const named = Object.entries(kind.schema.attributes).flatMap(([name, { occupies, default: standard }]) => {
     const path = written.get(name) ?? (typeof standard === "string" ? build.string(standard) : undefined);
     return occupies === undefined || path === undefined ? [] : marked(step, occupies, path, build);
   });

@@ -10,11 +10,11 @@ const file: KindDeclaration = {
   name: "file",
   type: "conn3x_file",
   schema: hostResource("A file.", {
-    path: string({ required: true, identity: true, describe: "Absolute path." }),
-    content: string({ optional: true, oneOf: "body", describe: "Text." }),
-    content_base64: string({ optional: true, oneOf: "body", describe: "Bytes." }),
-    mode: string({ optional: true, observed: true, describe: "Permissions." }),
-    sha256: string({ computed: true, describe: "Hash." }),
+    path: string({ required: true, identity: true, description: "Absolute path." }),
+    content: string({ optional: true, oneOf: "body", description: "Text." }),
+    content_base64: string({ optional: true, oneOf: "body", description: "Bytes." }),
+    mode: string({ optional: true, observed: true, description: "Permissions." }),
+    sha256: string({ computed: true, description: "Hash." }),
     on_remove: onRemove,
   }),
 };
@@ -25,13 +25,13 @@ const widget: KindDeclaration = {
   type: "conn3x_widget",
   schema: {
     ...hostResource("A thing with a block of its own.", {
-      name: string({ required: true, describe: "Name." }),
+      name: string({ required: true, description: "Name." }),
     }),
     blocks: {
       ...hostResource("", {}).blocks,
       limits: {
-        describe: "Limits.",
-        attributes: { soft: string({ required: true, describe: "Soft limit." }) },
+        description: "Limits.",
+        attributes: { soft: string({ required: true, description: "Soft limit." }) },
         blocks: {},
       },
     },
@@ -43,13 +43,13 @@ const service: KindDeclaration = {
   name: "service",
   type: "conn3x_service_action",
   schema: hostResource("An action.", {
-    name: string({ required: true, describe: "Unit." }),
-    action: string({ required: true, describe: "What to do." }),
-    triggers: dynamic({ optional: true, describe: "What is watched." }),
+    name: string({ required: true, description: "Unit." }),
+    action: string({ required: true, description: "What to do." }),
+    triggers: dynamic({ optional: true, description: "What is watched." }),
   }),
 };
 
-const commandSettings = { run: string({ required: true, describe: "What to run." }) };
+const commandSettings = { run: string({ required: true, description: "What to run." }) };
 
 const command: KindDeclaration = {
   role: "step",
@@ -57,7 +57,7 @@ const command: KindDeclaration = {
   type: "conn3x_command",
   schema: hostResource("A command.", {
     ...commandSettings,
-    stdout: string({ computed: true, describe: "What it printed." }),
+    stdout: string({ computed: true, description: "What it printed." }),
   }),
 };
 
@@ -67,7 +67,7 @@ const commandAction: KindDeclaration = {
   type: "conn3x_command_action",
   schema: hostResource("A command of a handler.", {
     ...commandSettings,
-    triggers: dynamic({ optional: true, describe: "What is watched." }),
+    triggers: dynamic({ optional: true, description: "What is watched." }),
   }),
 };
 
@@ -75,7 +75,9 @@ const facts: KindDeclaration = {
   role: "step",
   name: "facts",
   type: "conn3x_facts",
-  schema: hostResource("What is found.", { os: dynamic({ computed: true, describe: "Operating system." }) }),
+  schema: hostResource("What is found.", {
+    os: dynamic({ computed: true, description: "Operating system." }),
+  }),
 };
 
 export const testKinds: KindRegistry = new Map(

@@ -48,7 +48,7 @@ export function wantedSettings(schema: ResourceSchema, config: Value): ReadonlyS
   if (mode !== "enabled") return new Set();
   const isOurs = (name: string): boolean => {
     const value = fields.get(name);
-    const standard = schema.attributes[name]?.standard;
+    const standard = schema.attributes[name]?.default;
     return !ignore.has(name) && value !== undefined && (!isNull(value) || standard !== undefined);
   };
   const names = attributesOf(schema)

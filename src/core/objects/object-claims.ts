@@ -212,7 +212,7 @@ function differOutsideId(a: ManagedObject, b: ManagedObject): boolean {
     if (!attribute.identity || (schema.attributes.id?.reveals?.includes(name) ?? true)) return false;
     const values = [field(a, name), field(b, name)] as const;
     const isSet = (value: Value) =>
-      isWhollyKnown(value) && (!isNull(value) || attribute.standard !== undefined);
+      isWhollyKnown(value) && (!isNull(value) || attribute.default !== undefined);
     return values.every(isSet) && !sameOnHost(attribute, ...values, undefined);
   });
 }

@@ -185,7 +185,7 @@ function wantedValue({ type: { schema }, planned, wanted }: Holder, name: string
   const value = fieldsOf(planned)?.get(name);
   if (value === undefined || !isWhollyKnown(value)) return undefined;
   if (!isNull(value)) return value;
-  return attribute.standard === undefined ? undefined : fromPlain(attribute.standard, attribute.type);
+  return attribute.default === undefined ? undefined : fromPlain(attribute.default, attribute.type);
 }
 
 function meansSame(attribute: AttributeSchema, one: Value, other: Value): boolean {

@@ -116,7 +116,7 @@ interface OccupyingSetting {
 
 const occupyingSettings = memoize((schema: ResourceSchema): readonly OccupyingSetting[] => {
   const named = Object.entries(schema.attributes).flatMap(
-    ([setting, { occupies, standard }]): OccupyingSetting[] =>
+    ([setting, { occupies, default: standard }]): OccupyingSetting[] =>
       occupies === undefined
         ? []
         : [{ setting, occupies, pathOf: (known) => (known(setting) === null ? standard : known(setting)) }],

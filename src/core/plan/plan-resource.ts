@@ -166,7 +166,7 @@ export function planWithId(
   tree: LocalTree | undefined,
 ): void {
   const { from, of } = kind.id;
-  const known = from.some((name) => diff.isTheirs(name)) ? diff.prior("id") : null;
+  const known = from.some((name) => diff.isIgnored(name)) ? diff.prior("id") : null;
   if (known !== null) diff.setNew("id", known);
   else if (!from.every((name) => diff.isKnown(name))) diff.setNewComputed("id");
   else diff.setNew("id", of(Object.fromEntries(from.map((name) => [name, diff.get(name)]))));

@@ -12,8 +12,8 @@ import { decodePrivate, encodePrivate, noPrivateData, type PrivateData } from ".
 
 const schema: ResourceSchema = {
   version: 0,
-  describe: "A test object.",
-  attributes: { mode: string({ optional: true, describe: "A mode." }) },
+  description: "A test object.",
+  attributes: { mode: string({ optional: true, description: "A mode." }) },
   blocks: {},
 };
 

@@ -115,7 +115,7 @@ export async function sameSecrets(
  */
 export function planIntact(schema: ResourceSchema, diff: ResourceDiff): void {
   for (const { name, intact } of writeOnlySettings(schema)) {
-    if (diff.isTheirs(name)) continue;
+    if (diff.isIgnored(name)) continue;
     const value = diff.config(name);
     if (value instanceof Unknown) diff.setNewComputed(intact);
     else diff.setNew(intact, value === null ? null : true);

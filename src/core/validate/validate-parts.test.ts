@@ -15,7 +15,7 @@ import { unknownValue } from "../../values/value.ts";
 import { createProvider } from "../create-provider.ts";
 import { unfitPart } from "./validate-parts.ts";
 
-const plain = { optional: true, describe: "" } as const;
+const plain = { optional: true, description: "" } as const;
 const text = string(plain);
 
 const problem = (attribute: AttributeSchema, value: Plain) =>
@@ -24,7 +24,7 @@ const problem = (attribute: AttributeSchema, value: Plain) =>
 describe("of a setting", () => {
   test("null is what is not set, but not where it is required", () => {
     expect(problem(text, null)).toBeUndefined();
-    expect(problem(string({ required: true, describe: "" }), null)).toBe(
+    expect(problem(string({ required: true, description: "" }), null)).toBe(
       "x is required, and its value here is null.",
     );
   });

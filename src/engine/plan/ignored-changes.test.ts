@@ -5,15 +5,15 @@ import { type BlockSchema, schemaType, string, stringList, stringMap } from "../
 import { withStored } from "./ignored-changes.ts";
 
 const schema: BlockSchema = {
-  describe: "",
+  description: "",
   attributes: {
-    content: string({ optional: true, describe: "" }),
-    list: stringList({ optional: true, describe: "" }),
-    map: stringMap({ optional: true, describe: "" }),
-    id: string({ computed: true, describe: "" }),
+    content: string({ optional: true, description: "" }),
+    list: stringList({ optional: true, description: "" }),
+    map: stringMap({ optional: true, description: "" }),
+    id: string({ computed: true, description: "" }),
   },
   blocks: {
-    ssh: { describe: "", attributes: { user: string({ optional: true, describe: "" }) }, blocks: {} },
+    ssh: { description: "", attributes: { user: string({ optional: true, description: "" }) }, blocks: {} },
   },
 };
 const type = schemaType(schema);

@@ -19,7 +19,7 @@ import { startRun } from "../run.ts";
 import { configurationOf } from "../testing/configuration.ts";
 
 const secret = "pl4nted";
-const text = { describe: "" };
+const text = { description: "" };
 
 const phases = ["check", "plan", "changed", "observe", "operate", "outcome", "remove"] as const;
 type Phase = (typeof phases)[number];

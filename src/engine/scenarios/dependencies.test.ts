@@ -27,7 +27,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const describe = { describe: "" };
+const describe = { description: "" };
 
 const lists = ({ changes, dependencies }: Changing): string =>
   [

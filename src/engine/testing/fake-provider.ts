@@ -37,32 +37,32 @@ import {
 import { isWhollyKnown } from "../../values/walk.ts";
 
 const ssh: BlockSchema = {
-  describe: "Login.",
-  attributes: { address: string({ optional: true, describe: "Address." }) },
+  description: "Login.",
+  attributes: { address: string({ optional: true, description: "Address." }) },
   blocks: {},
 };
 
 const file: ResourceSchema = {
   version: 0,
-  describe: "A file.",
+  description: "A file.",
   attributes: {
-    path: string({ required: true, identity: true, describe: "Path." }),
-    content: string({ optional: true, observed: true, describe: "Content." }),
-    secret: string({ optional: true, sensitive: true, describe: "Content nobody sees." }),
-    id: string({ computed: true, describe: "The path." }),
-    sha: string({ computed: true, observed: true, follows: ["content"], describe: "Of the content." }),
-    revision: string({ computed: true, describe: "Revision." }),
+    path: string({ required: true, identity: true, description: "Path." }),
+    content: string({ optional: true, observed: true, description: "Content." }),
+    secret: string({ optional: true, sensitive: true, description: "Content nobody sees." }),
+    id: string({ computed: true, description: "The path." }),
+    sha: string({ computed: true, observed: true, follows: ["content"], description: "Of the content." }),
+    revision: string({ computed: true, description: "Revision." }),
   },
   blocks: { ssh },
 };
 
 const action: ResourceSchema = {
   version: 0,
-  describe: "An action.",
+  description: "An action.",
   attributes: {
-    name: string({ required: true, describe: "Name." }),
-    triggers: dynamic({ optional: true, describe: "Runs again when they change." }),
-    revision: string({ computed: true, describe: "Revision." }),
+    name: string({ required: true, description: "Name." }),
+    triggers: dynamic({ optional: true, description: "Runs again when they change." }),
+    revision: string({ computed: true, description: "Revision." }),
   },
   blocks: { ssh },
 };
@@ -118,7 +118,7 @@ const none = new Uint8Array();
 export function fakeProvider(hosts: FakeHosts): Provider {
   const mint = (): Value => stringValue(`r${++hosts.minted}`);
   return {
-    schema: { provider: { describe: "", attributes: {}, blocks: {} }, resources, dataSources: new Map() },
+    schema: { provider: { description: "", attributes: {}, blocks: {} }, resources, dataSources: new Map() },
     validateDataConfig: () => [],
     readData: async ({ config }) => ({ state: config, diagnostics: [] }),
     validateProviderConfig: () => [],

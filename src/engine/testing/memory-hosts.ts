@@ -19,7 +19,7 @@ import { stepTriggers } from "../../resources/framework/triggers.ts";
 import { serviceActionKind } from "../../resources/services/service_action/service-action.ts";
 import { string } from "../../values/schema/schema.ts";
 
-const text = { describe: "" };
+const text = { description: "" };
 
 /** Something with a content, on a host. */
 const thingKind: StepKind<string> = {

@@ -19,13 +19,13 @@ export interface ProviderParameter {
   /** Parts of the argument that no error quotes, so that errors can be shown although they are sensitive. */
   readonly neverQuoted?: readonly Path[];
   /** Markdown. */
-  readonly describe: string;
+  readonly description: string;
 }
 
 export interface ProviderFunction {
   readonly name: string;
   /** Markdown; the first sentence is the summary. */
-  readonly describe: string;
+  readonly description: string;
   /** HCL, for the reference. */
   readonly example: string;
   readonly params: readonly ProviderParameter[];
@@ -44,21 +44,25 @@ const expandHome = (path: string): string => path.replace(/^~(?=\/|$)/, homedir(
 
 const ansibleInventory: ProviderFunction = {
   name: "ansible_inventory",
-  describe:
+  description:
     "The hosts of an Ansible inventory, with their groups and variables. `group_vars` and `host_vars` beside it, and those beside the playbooks, are merged with Ansible's precedence. Connection variables (`ansible_host`, `ansible_user`, `ansible_become` …) become login settings, all others `vars`. Unquoted values that would change as numbers (`0400`, `1.10`, `22:22`) stay strings, unlike in Ansible; `yes` and `no` are booleans in YAML, as in Ansible. What cannot be taken over (plug-ins, scripts, Jinja, login passwords, vaulted values without a password) is an error that names file and line.",
   example: `locals {
   inventory = provider::conn3x::ansible_inventory("inventory/production", { ignore = ["ansible_become_pass"] })
   web       = { for name, host in local.inventory : name => host if contains(host.groups, "web") }
 }`,
   params: [
-    { name: "path", type: stringType, describe: "An INI, YAML or JSON inventory, or a directory of them." },
+    {
+      name: "path",
+      type: stringType,
+      description: "An INI, YAML or JSON inventory, or a directory of them.",
+    },
   ],
   variadic: {
     name: "options",
     type: dynamicType,
     // An object has attributes, a map keys.
     neverQuoted: [at("vault_password"), at({ key: "vault_password" })],
-    describe:
+    description:
       "An object. `ignore`: names of variables to leave out, with `*` and `?`. `playbook_dir`: where the playbooks are, by default the root module's directory. `skip_vaulted`: whether vaulted files and values are left out. `vault_password`: decrypts them; take it from a sensitive variable, which makes the whole result sensitive. `hosts` cannot be that: take them from a call with `skip_vaulted`, and secrets from a second one with the password, as `local.vaulted[host.name].vars.NAME`.",
   },
   hosts: ([path, ...options], directory) =>
@@ -67,17 +71,18 @@ const ansibleInventory: ProviderFunction = {
 
 const sshConfigHosts: ProviderFunction = {
   name: "ssh_config_hosts",
-  describe:
+  description:
     "The hosts that an `ssh_config` file names in `Host` lines, included files too. Each has its name as `address` and the file as `ssh_config_file`, so that it is reached exactly as `ssh -F FILE NAME` reaches it.",
   example: `locals {
   web = provider::conn3x::ssh_config_hosts("~/.ssh/config", "web*,!web-old")
 }`,
   params: [
-    { name: "path", type: stringType, describe: "The file." },
+    { name: "path", type: stringType, description: "The file." },
     {
       name: "pattern",
       type: stringType,
-      describe: "Patterns as in ssh_config(5), separated by commas or spaces: `*`, `?`, and `!` to exclude.",
+      description:
+        "Patterns as in ssh_config(5), separated by commas or spaces: `*`, `?`, and `!` to exclude.",
     },
   ],
   hosts([path, pattern], directory) {

@@ -71,7 +71,7 @@ function planRequest(schema: BlockSchema, diff: ResourceDiff) {
     planned: object("get"),
     prior: diff.creating ? undefined : object("prior"),
     applied: diff.creating ? undefined : object("lastApplied"),
-    theirs: names.filter((name) => diff.isTheirs(name)),
+    theirs: names.filter((name) => diff.isIgnored(name)),
   };
 }
 
@@ -80,7 +80,7 @@ function amendPlan(own: OwnAttributes, diff: ResourceDiff, answer: PlanResponse)
   for (const name of [...Object.keys(computed), ...answer.unknown]) {
     const { optional } = ownAttribute(own, name, "computed");
     // It has the host's value, whatever the plug-in would like.
-    if (diff.isTheirs(name)) continue;
+    if (diff.isIgnored(name)) continue;
     if (optional && diff.config(name) !== null)
       throw new BadAnswer(`sets ${quoted(name)}, which the configuration sets`);
     if (name in computed) diff.setNew(name, computed[name]!);

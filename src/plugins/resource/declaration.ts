@@ -106,10 +106,10 @@ function attributeOf(attribute: WireAttribute): AttributeSchema {
     identity,
     observed,
     type,
-    describe: visible(description),
+    description: visible(description),
     ...(writeOnly && { writeOnly: intactName(name), sensitive: true, observed: false }),
     ...(follows.length > 0 && { follows }),
-    ...(defaultJson !== "" && { standard: typedValue(name, tryParseJson(defaultJson), type) }),
+    ...(defaultJson !== "" && { default: typedValue(name, tryParseJson(defaultJson), type) }),
   };
 }
 

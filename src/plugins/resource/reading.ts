@@ -78,7 +78,7 @@ function foundOf({ state }: WireFound): Found<string> {
 
 function withObserved(own: OwnAttributes, object: PlainObject, seen: PlainObject): PlainObject {
   const result = { ...object };
-  for (const [name, { observed, optional, computed, standard }] of own) {
+  for (const [name, { observed, optional, computed, default: standard }] of own) {
     if (!observed) continue;
     const value = seen[name];
     if (value === undefined) throw new BadAnswer(`lacks the observed attribute ${quoted(name)}`);

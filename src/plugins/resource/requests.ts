@@ -49,7 +49,7 @@ function wireValue(plain: Plain): WireValue {
 export function wireObject({ attributes }: BlockSchema, object: PlainObject): WireValue {
   const settings = Object.entries(object).map(([name, value]) => [
     name,
-    name === loginBlock ? withoutSecrets(value) : (value ?? attributes[name]?.standard ?? null),
+    name === loginBlock ? withoutSecrets(value) : (value ?? attributes[name]?.default ?? null),
   ]);
   return wireValue(Object.fromEntries(settings));
 }

@@ -17,8 +17,8 @@ export const intactAttributes = (attributes: readonly WireAttribute[]): BlockSch
     attributes
       .filter(({ writeOnly }) => writeOnly)
       .map(({ name, observed }) => {
-        const describe = `Whether \`${name}\` ${observed ? "is on the host as it " : ""}was written. Null without it.`;
-        return [intactName(name), bool({ computed: true, observed, follows: [name], describe })];
+        const description = `Whether \`${name}\` ${observed ? "is on the host as it " : ""}was written. Null without it.`;
+        return [intactName(name), bool({ computed: true, observed, follows: [name], description })];
       }),
   );
 

@@ -30,7 +30,7 @@ export function differingFrom<S extends SettingDeclarations>(
 ): readonly SettingName<S>[] {
   return Object.entries(found as AnyValues)
     .filter(([name, actual]) => {
-      const { standard = null, equivalent } = declarations[name]!;
+      const { default: standard = null, equivalent } = declarations[name]!;
       const wanted = (settings as AnyValues)[name] ?? standard;
       if (actual === undefined || wanted === ignored || isDeepStrictEqual(wanted, actual)) return false;
       return wanted === null || actual === null || equivalent?.(wanted, actual as Plain) !== true;
@@ -45,7 +45,7 @@ export function unmetBy<S extends SettingDeclarations>(
   found: NoInfer<SomeValues<S>>,
 ): readonly SettingName<S>[] {
   const managed = Object.entries(found as AnyValues).flatMap(([name, actual]) => {
-    const { standard = null } = declarations[name]!;
+    const { default: standard = null } = declarations[name]!;
     const wanted = (settings as AnyValues)[name] ?? standard;
     return wanted === null || wanted === ignored || hasUnknown(wanted) ? [] : [[name, actual ?? standard]];
   });

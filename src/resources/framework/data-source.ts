@@ -63,7 +63,7 @@ export function defineDataSource<S extends SettingDeclarations, F, Q extends Pla
   const source = definedMembers<DataSource<F, Q>>({
     type: `conn3x_${name}`,
     example,
-    schema: { version: 0, describe: description, attributes: settings, blocks: { ssh: sshBlock } },
+    schema: { version: 0, description, attributes: settings, blocks: { ssh: sshBlock } },
     check: validate && ((config) => validate(requests.config(config)) ?? []),
     facts: { ...query, subject: (config) => query.subject(requests.settings.typed(config)) },
     run: run && ((config, facts) => run(request(config, facts))),

@@ -18,13 +18,13 @@ import {
 } from "./typed-settings.ts";
 
 const settings = {
-  name: string({ required: true, identity: true, describe: "" }),
-  value: string({ required: true, observed: true, describe: "" }),
-  live: bool({ optional: true, standard: true, describe: "" }),
-  state: oneOf(["on", "off"], { optional: true, observed: true, standard: "on", describe: "" }),
-  owner: string({ optional: true, observed: true, describe: "" }),
-  tags: stringList({ required: true, observed: true, inheritsHostValue: true, describe: "" }),
-  size: number({ computed: true, describe: "" }),
+  name: string({ required: true, identity: true, description: "" }),
+  value: string({ required: true, observed: true, description: "" }),
+  live: bool({ optional: true, default: true, description: "" }),
+  state: oneOf(["on", "off"], { optional: true, observed: true, default: "on", description: "" }),
+  owner: string({ optional: true, observed: true, description: "" }),
+  tags: stringList({ required: true, observed: true, inheritsHostValue: true, description: "" }),
+  size: number({ computed: true, description: "" }),
 };
 type S = typeof settings;
 type Facts = { readonly state: "on" | "off" };
@@ -120,11 +120,11 @@ describe("the inferred types", () => {
 
   test("reject misspelt options and mistyped defaults", () => {
     // @ts-expect-error The option is called `required`.
-    string({ requried: true, describe: "" });
+    string({ requried: true, description: "" });
     // @ts-expect-error The default of a boolean must be a boolean.
-    bool({ optional: true, standard: "true", describe: "" });
+    bool({ optional: true, default: "true", description: "" });
     // @ts-expect-error The default must be one of the choices.
-    oneOf(["on", "off"], { optional: true, standard: "auto", describe: "" });
+    oneOf(["on", "off"], { optional: true, default: "auto", description: "" });
   });
 });
 

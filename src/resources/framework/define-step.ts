@@ -30,7 +30,7 @@ import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } 
  * export const motd = defineStep({
  *   name: "motd",
  *   description: "The message of the day.",
- *   settings: { text: string({ required: true, observed: true, describe: "The message." }) },
+ *   settings: { text: string({ required: true, observed: true, description: "The message." }) },
  *   occupies: { id: { from: [], format: () => "motd" } },
  *   read: { query: textFileFacts(() => ["/etc/motd", true]), values: ({ facts }) => ({ text: textOf(facts) }) },
  *   apply: ({ desired, facts }) => (desired.text === ignored ? [] : writeText(facts, desired.text, systemFile("/etc/motd"))),

@@ -10,8 +10,8 @@ import type { Detail } from "./shown.ts";
  * A computed list of what has drifted inside an object; a plan wants it empty. The settings that it follows belong in the
  * kind's `asFound`.
  */
-export const driftList = (follows: readonly string[], describe: string) =>
-  stringList({ computed: true, observed: true, follows, describe });
+export const driftList = (follows: readonly string[], description: string) =>
+  stringList({ computed: true, observed: true, follows, description });
 
 /** Returns the lines of a plan for a {@link driftList} that the apply empties. A string is the placeholder of a hidden list. */
 export const listRevertedDrift = (before: DisplayedList, after: DisplayedList): readonly Detail[] =>
@@ -31,4 +31,4 @@ export const shortened = (names: readonly string[]): string[] =>
 export const changesAny = <S>(
   diff: ResourceDiff<S>,
   names: readonly (keyof NoInfer<S> & string)[],
-): boolean => diff.creating || names.some((name) => diff.meansOther(name));
+): boolean => diff.creating || names.some((name) => diff.hasEffectiveChange(name));

@@ -40,7 +40,7 @@ export function runsWhenChanged<S extends SettingDeclarations>(
     hasToRun: ({ desired, prior }) =>
       prior === undefined || decisive.some((name) => differ(name, prior[name], desired[name])),
     modifyPlan({ diff }) {
-      if (!decisive.some((name) => diff.meansOther(name))) return;
+      if (!decisive.some((name) => diff.hasEffectiveChange(name))) return;
       for (const name of results) diff.setNewComputed(name);
     },
   };

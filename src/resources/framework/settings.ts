@@ -14,17 +14,17 @@ import {
 
 /** Who owns what of an object; of kinds that read something from the host. */
 export const driftBlock: BlockSchema = {
-  describe: "What to do about settings that somebody changed on the host.",
+  description: "What to do about settings that somebody changed on the host.",
   hostEffect: false,
   attributes: {
     mode: oneOf(["enabled", "warn", "disabled"], {
       optional: true,
-      describe:
+      description:
         "`enabled` (default) reverts drift, `warn` reports it and leaves it, `disabled` does not read the host.",
     }),
     ignore: stringList({
       optional: true,
-      describe:
+      description:
         "Settings that somebody else owns: written when the object is created, and neither compared nor written later.",
     }),
   },
@@ -33,34 +33,35 @@ export const driftBlock: BlockSchema = {
 
 /** Schema of a resource on a host: a kind's own settings and the ones that all have. */
 export function hostResource(
-  describe: string,
+  description: string,
   attributes: Readonly<Record<string, AttributeSchema>>,
 ): ResourceSchema {
   const readsHost = Object.values(attributes).some(({ observed }) => observed);
   return {
     version: 0,
-    describe,
+    description,
     attributes: {
       ...attributes,
       when: bool({
         optional: true,
         hostEffect: false,
-        describe: `False leaves this instance out: nothing is read or changed on its host. ${"on_remove" in attributes ? "Turning false removes the object, as `on_remove` says." : "Turning false does nothing there."}`,
+        description: `False leaves this instance out: nothing is read or changed on its host. ${"on_remove" in attributes ? "Turning false removes the object, as `on_remove` says." : "Turning false does nothing there."}`,
       }),
       skipped: bool({
         computed: true,
         hostEffect: false,
-        describe: "Whether `when` leaves this instance out; null without one.",
+        description: "Whether `when` leaves this instance out; null without one.",
       }),
       applied: bool({
         computed: true,
         hostEffect: false,
-        describe: "Whether it is in effect on its host, or was until `when` turned false; null without one.",
+        description:
+          "Whether it is in effect on its host, or was until `when` turned false; null without one.",
       }),
-      id: string({ computed: true, describe: "What identifies the object on its host." }),
+      id: string({ computed: true, description: "What identifies the object on its host." }),
       revision: string({
         computed: true,
-        describe:
+        description:
           "16 hexadecimal characters, renewed by each apply that changes something on the host for this instance.",
       }),
     },
@@ -72,7 +73,7 @@ export function hostResource(
 export const onRemove = oneOf(["delete", "keep"], {
   optional: true,
   hostEffect: false,
-  describe:
+  description:
     "What removing the step does on the host. Unset: an object that Conn3x created is deleted, one that existed before is kept.",
 });
 
@@ -81,16 +82,16 @@ export const onRemoveUnused = (what: string) =>
   oneOf(["delete", "keep"], {
     optional: true,
     hostEffect: false,
-    describe: `What removing the step does on the host: with \`delete\` ${what}; \`keep\` (default) leaves it as it is.`,
+    description: `What removing the step does on the host: with \`delete\` ${what}; \`keep\` (default) leaves it as it is.`,
   });
 
 /** The setting `state`. @param absent what `absent` does, as the rest of a sentence */
 export const presence = (absent?: string) =>
   oneOf(["present", "absent"], {
-    standard: "present",
+    default: "present",
     optional: true,
     observed: true,
-    describe:
+    description:
       absent === undefined
         ? "`present` (default) or `absent`."
         : `\`present\` (default), or \`absent\`: ${absent}`,

@@ -12,7 +12,7 @@ import type { ModifyRequest } from "./step-definition.ts";
 /** The triggers of a handler's action: what the compiler makes of `notify`. */
 export const actionTriggers = dynamic({
   optional: true,
-  describe:
+  description:
     "A list with an entry for each step that notifies: its revision on the same host, or a map of its instances' revisions. The action runs again when it changes.",
 });
 
@@ -20,7 +20,7 @@ export const actionTriggers = dynamic({
 export const stepTriggers = stringMap({
   optional: true,
   anyCharacter: true,
-  describe:
+  description:
     "Any values, by names of your choice, such as `{ config = step.config.revision }`. It runs again whenever one of them changes, also when drift is reverted.",
 });
 

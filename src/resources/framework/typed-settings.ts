@@ -37,7 +37,7 @@ type RequiredIdentity = { readonly required: true; readonly identity: true };
 
 type HasDefault<A> = A extends { readonly computed: true }
   ? false
-  : A extends { readonly standard: NonNullable<unknown> }
+  : A extends { readonly default: NonNullable<unknown> }
     ? true
     : false;
 
@@ -99,7 +99,7 @@ export class SettingsConverter<S> {
   constructor(attributes: Readonly<Record<string, AttributeSchema>>) {
     this.#attributes = attributes;
     this.#defaults = new Map(
-      Object.entries(attributes).flatMap(([name, { standard, computed }]) =>
+      Object.entries(attributes).flatMap(([name, { default: standard, computed }]) =>
         standard === undefined || computed ? [] : [[name, standard]],
       ),
     );

@@ -63,7 +63,7 @@ export function fillPath<T>(
   const pieces = pattern
     .split(/\{(\w+)\}/)
     .map((piece, i) =>
-      i % 2 === 0 ? piece : (setting(piece) ?? schema.attributes[piece]?.standard?.toString()),
+      i % 2 === 0 ? piece : (setting(piece) ?? schema.attributes[piece]?.default?.toString()),
     );
   return pieces.includes(undefined) ? undefined : (pieces.filter((piece) => piece !== "") as (string | T)[]);
 }

@@ -3,8 +3,8 @@
  *
  * ```ts
  * const file = resourceSchema("A regular file", {
- *   path: string({ required: true, identity: true, describe: "Absolute path" }),
- *   sha256: string({ computed: true, observed: true, describe: "SHA-256 of the content" }),
+ *   path: string({ required: true, identity: true, description: "Absolute path" }),
+ *   sha256: string({ computed: true, observed: true, description: "SHA-256 of the content" }),
  * });
  * ```
  */
@@ -36,7 +36,7 @@ export const hideValues: Show = () => "";
 /** Declaration of one setting: the flags of the plugin protocol, and what decisions need. */
 export interface AttributeOptions<P extends Plain = Plain> {
   /** Markdown, one or two sentences: purpose, form, unit, default. */
-  readonly describe: string;
+  readonly description: string;
   readonly required?: boolean;
   readonly optional?: boolean;
   /** The provider may set it when the configuration does not. */
@@ -82,7 +82,7 @@ export interface AttributeOptions<P extends Plain = Plain> {
   /** Whether two different known values mean the same on the host: `"644"` and `"0644"`. */
   readonly equivalent?: (a: P, b: P) => boolean;
   /** What leaving it out means: writing that out, or leaving it out again, changes nothing on the host. */
-  readonly standard?: P;
+  readonly default?: P;
   /**
    * Whether an apply gets the host's value when the setting is externally managed, instead of null or `ignored`. Set it if the
    * kind always writes the whole object.
@@ -128,7 +128,7 @@ export type Occupies = (setting: (name: string) => Plain | undefined) => Occupan
 /** A path on the host that no setting spells out. */
 export interface DerivedPath {
   /**
-   * Absolute, with settings in braces: `/etc/sudoers.d/{name}`. An unset one stands for its `standard`; without that, the
+   * Absolute, with settings in braces: `/etc/sudoers.d/{name}`. An unset one stands for its `default`; without that, the
    * object has no such path.
    */
   readonly pattern: string;
@@ -143,7 +143,7 @@ export interface AttributeSchema<P extends Plain = Plain> extends AttributeOptio
 
 /** A nested block. Without it its value is null, or an empty list if it may be repeated. */
 export interface BlockSchema {
-  readonly describe: string;
+  readonly description: string;
   /**
    * Whether it may be repeated: its value is then a list of the blocks in the order written. Its
    * attributes must not be dynamic: all elements of a list have one type.
@@ -181,7 +181,7 @@ export interface Attribute<T> extends AttributeSchema {
 }
 
 /** The options that change the type in which a kind sees the attribute. */
-type TypeFlag = "required" | "computed" | "identity" | "observed" | "standard" | "inheritsHostValue";
+type TypeFlag = "required" | "computed" | "identity" | "observed" | "default" | "inheritsHostValue";
 
 /** An {@link Attribute} that remembers the literal values of the flags in its options `O`. */
 export type DeclaredAttribute<T, O> = Attribute<T> & Pick<O, TypeFlag & keyof O>;

@@ -28,7 +28,7 @@ const circuitFiles = folders
 
 /** With what the compiler needs of the kind of `examples/plugin`. */
 const link = builtIn.get("conn3x_link")!;
-const text = string({ optional: true, describe: "" });
+const text = string({ optional: true, description: "" });
 const kinds = new Map(builtIn).set("conn3x_profile_variable", {
   ...link,
   name: "profile_variable",

@@ -23,18 +23,18 @@ const settings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Name of the variable.",
+    description: "Name of the variable.",
     check: (name) => (/^[A-Za-z_]\w*$/.test(name) ? undefined : "must be letters, digits and underscores"),
   }),
   value: string({
     required: true,
     observed: true,
-    describe: "Its value, as it is: nothing in it is expanded.",
+    description: "Its value, as it is: nothing in it is expanded.",
   }),
   directory: string({
     optional: true,
     identity: true,
-    describe: "Where its file is. Default `/etc/profile.d`.",
+    description: "Where its file is. Default `/etc/profile.d`.",
     check: (path) => (path.startsWith("/") ? undefined : "must be an absolute path"),
   }),
   on_remove: onRemove,

@@ -146,8 +146,8 @@ function orDefault(
   old: Value | undefined,
   now: Value | undefined,
 ): Value | undefined {
-  if (!attribute?.observed || attribute.standard === undefined || unlessNull(now) !== undefined) return now;
-  const standard = fromPlain(attribute.standard, attribute.type);
+  if (!attribute?.observed || attribute.default === undefined || unlessNull(now) !== undefined) return now;
+  const standard = fromPlain(attribute.default, attribute.type);
   return differs(old, standard) ? standard : now;
 }
 

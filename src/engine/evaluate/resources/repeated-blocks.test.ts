@@ -11,15 +11,15 @@ import { objectValue, stringValue, Unknown, unknownValue, type Value } from "../
 import { bodyDecoder } from "./body-decoder.ts";
 
 const schema: BlockSchema = {
-  describe: "",
-  attributes: { name: string({ optional: true, describe: "" }) },
+  description: "",
+  attributes: { name: string({ optional: true, description: "" }) },
   blocks: {
     hop: {
-      describe: "",
+      description: "",
       repeated: true,
       attributes: {
-        to: string({ required: true, describe: "" }),
-        key: string({ optional: true, sensitive: true, describe: "" }),
+        to: string({ required: true, description: "" }),
+        key: string({ optional: true, sensitive: true, description: "" }),
       },
       blocks: {},
     },

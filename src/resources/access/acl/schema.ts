@@ -25,7 +25,7 @@ export const aclSettings = {
   entry: string({
     required: true,
     identity: true,
-    describe:
+    description:
       "Whom it is for: `user:alice`, `group:2000`. After `default:` it is what new files in a directory inherit; there `user`, `group` and `other` without a name are possible too.",
     check: badEntry,
     equivalent: (a, b) => longForm(a) === longForm(b),
@@ -34,7 +34,7 @@ export const aclSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       "Of `r`, `w` and `x`; `-` for none. `X` is `x` for directories and for files that somebody may execute. What the mask takes away counts as drift. Needed unless `state` is `absent`.",
     check: (text) => (/^[rwxX-]{1,3}$/.test(text) ? undefined : 'must be letters such as "rw" or "r-x"'),
     equivalent: (a, b) => permissionsText(a) === permissionsText(b),
@@ -42,13 +42,13 @@ export const aclSettings = {
   recurse: bool({
     optional: true,
     observed: true,
-    standard: false,
-    describe:
+    default: false,
+    description:
       "Whether all files and directories below have it too. Links are not followed, and other file systems are not entered. Default false.",
   }),
   triggers: stringMap({
     optional: true,
-    describe:
+    description:
       "Revisions of the steps that add files there: `{ site = step.site.revision }`. With them new files get the entry in the same run; without, in the next.",
   }),
   state: { ...presence("the entry is removed."), inheritsHostValue: true } as const,

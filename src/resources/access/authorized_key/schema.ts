@@ -36,14 +36,14 @@ export const authorizedKeySettings = {
   user: string({
     required: true,
     identity: true,
-    describe: "The user. A missing `~/.ssh` is created with mode `0700`, the file with `0600`.",
+    description: "The user. A missing `~/.ssh` is created with mode `0700`, the file with `0600`.",
     check: badAccountName,
   }),
   key: string({
     required: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       'One key or several, each on a line as in `authorized_keys`: options if any, type, key, comment. `restrict,from="10.0.0.0/8" ssh-ed25519 AAAA… backup`. A key that is edited out is removed from the host, unless another step declares it.',
     check: (text) => badKeys(text) ?? badKeyOptions(text),
     equivalent: (a, b) => sameSet(parseKeyLines(a).map(formatKeyLine), parseKeyLines(b).map(formatKeyLine)),
@@ -52,7 +52,7 @@ export const authorizedKeySettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       'Options of sshd(8) for every key in `key`, such as `restrict,command="/usr/bin/rrsync -ro /srv"`. A key that has options of its own is then an error, also with `options = ""`. Use it whenever the keys come from a file, a variable or another host.',
     check: (text) =>
       optionList.test(text) && !hasControlCharacter(text)
@@ -62,14 +62,14 @@ export const authorizedKeySettings = {
   replace_existing_options: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Whether `options` also replaces the options of a key that was authorized before this step declared it. Default false: such a key is an error unless `exclusive` is set, so that a value from another host cannot restrict an administrator's key.",
   }),
   exclusive: bool({
     optional: true,
     observed: true,
-    standard: false,
-    describe:
+    default: false,
+    description:
       'Whether all other keys are removed, also those of other steps; a plan names them. It covers the same files as `state = "absent"`, except files that users share. Default false.',
   }),
   state: partPresence(
@@ -78,7 +78,7 @@ export const authorizedKeySettings = {
   path: string({
     optional: true,
     identity: true,
-    describe:
+    description:
       "Absolute path of the file, where sshd's `AuthorizedKeysFile` is not `~/.ssh/authorized_keys`. The step then reads and changes only this file.",
     check: printablePath,
     occupies: fileUnlessAbsent(),

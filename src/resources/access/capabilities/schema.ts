@@ -28,7 +28,7 @@ export const capabilitiesSettings = {
     required: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       "All that the file has: `cap_net_bind_service`, or `NET_BIND_SERVICE`. An empty list takes all away.",
     check: each(badCapability),
     equivalent: (a, b) => sameSet(a.map(fullName), b.map(fullName)),
@@ -37,8 +37,8 @@ export const capabilitiesSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    standard: "ep",
-    describe: "The sets that they are in: `e`ffective, `i`nheritable, `p`ermitted. Default `ep`.",
+    default: "ep",
+    description: "The sets that they are in: `e`ffective, `i`nheritable, `p`ermitted. Default `ep`.",
     check: (flags) =>
       /^[eip]+$/.test(flags) && /[ip]/.test(flags)
         ? undefined

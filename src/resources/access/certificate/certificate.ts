@@ -168,7 +168,7 @@ function readValues({
 /** An apply issues only where the plan has left `pem` unknown: other steps may have been planned with the old one. */
 function planCertificate({ diff }: ModifyRequest<CertificateSettings>): void {
   const isEdited = changesAny(diff, [...contentSettings, "renew_days", "triggers"]);
-  if (!isEdited && !changesAny(diff, keyFileSettings) && diff.isTheirs("path")) return;
+  if (!isEdited && !changesAny(diff, keyFileSettings) && diff.isIgnored("path")) return;
   diff.setNew("differing", []);
   if (isEdited || needsIssuing(diff.prior("differing")))
     for (const name of ["pem", "not_after", "key_sha256"] as const) diff.setNewComputed(name);

@@ -82,14 +82,14 @@ export const certificateSettings = {
     optional: true,
     oneOf: "key",
     occupies: () => ({ what: "file", followsLinks: true }),
-    describe:
+    description:
       "Path of the private key. It is generated if it is missing, and never replaced. Removing the step deletes a generated key only if `on_remove` is `delete`.",
     check: hostPath,
   }),
   csr: string({
     optional: true,
     oneOf: "key",
-    describe:
+    description:
       "Instead of `key_path`: a signing request in PEM, to be signed by `ca_path`. Only its public key is used: names and rights come from this step.",
     check: (text) =>
       /-----BEGIN (NEW )?CERTIFICATE REQUEST-----/.test(text) && !text.includes("PRIVATE KEY")
@@ -98,32 +98,32 @@ export const certificateSettings = {
   }),
   request: bool({
     optional: true,
-    standard: false,
-    describe: "True writes a signing request (CSR) instead of a certificate. Default false.",
+    default: false,
+    description: "True writes a signing request (CSR) instead of a certificate. Default false.",
   }),
   ca_path: string({
     optional: true,
-    describe: "Path on the host of the certificate of the authority that signs. Unset: self-signed.",
+    description: "Path on the host of the certificate of the authority that signs. Unset: self-signed.",
     check: hostPath,
   }),
   ca_key_path: string({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Path on the host of that authority's private key. Nothing is signed if anyone but root, the effective user, `key_owner` and system accounts can modify it or `ca_path`.",
     check: hostPath,
   }),
-  common_name: string({ required: true, describe: "The subject's common name.", check: subjectText }),
+  common_name: string({ required: true, description: "The subject's common name.", check: subjectText }),
   subject: stringMap({
     optional: true,
-    describe: `Further fields of the subject: ${subjectFields.map((name) => `\`${name}\``).join(", ")}.`,
+    description: `Further fields of the subject: ${subjectFields.map((name) => `\`${name}\``).join(", ")}.`,
     check: (fields, show) =>
       entries(among(subjectFields), subjectText)(fields, show) ??
       (/^[A-Z]{2}$/.test(fields.C ?? "XX") ? undefined : "must have a country code of two capitals as C"),
   }),
   dns_names: stringList({
     optional: true,
-    describe:
+    description:
       "Host names that it is valid for. Default: `common_name`, if that is one and this is no authority: clients ignore the common name itself.",
     check: each((name, show) =>
       isIP(name) === 0
@@ -134,7 +134,7 @@ export const certificateSettings = {
   }),
   ip_addresses: stringList({
     optional: true,
-    describe: "IPv4 and IPv6 addresses that it is valid for. Default: `common_name`, if that is one.",
+    description: "IPv4 and IPv6 addresses that it is valid for. Default: `common_name`, if that is one.",
     check: each((address) =>
       isIP(address) === 0 || address.includes("%") ? "must be an IP address" : undefined,
     ),
@@ -142,12 +142,12 @@ export const certificateSettings = {
   }),
   is_ca: bool({
     optional: true,
-    standard: false,
-    describe: "Whether it may sign other certificates. Default false.",
+    default: false,
+    description: "Whether it may sign other certificates. Default false.",
   }),
   usages: stringList({
     optional: true,
-    describe: `Extended key usages: ${Object.keys(usageIds)
+    description: `Extended key usages: ${Object.keys(usageIds)
       .map((name) => `\`${name}\``)
       .join(", ")}. Default: the first two, and none for an authority.`,
     check: each(among(Object.keys(usageIds))),
@@ -155,51 +155,51 @@ export const certificateSettings = {
   }),
   valid_days: number({
     optional: true,
-    describe: "Its lifetime in days. Unset: a new one gets 365, an authority 3650.",
+    description: "Its lifetime in days. Unset: a new one gets 365, an authority 3650.",
     check: (days, show) =>
       wholeNumber(1)(days, show) ?? (days > 365_000 ? "must be at most 365000" : undefined),
   }),
   renew_days: number({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "It is issued again when fewer days than these are left, by the host's clock. Default: a third of `valid_days`.",
     check: wholeNumber(0),
   }),
   key_algorithm: oneOf(Object.keys(keyAlgorithms), {
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Of a key that is generated: `ecdsa-p256` (default), `ecdsa-p384`, `ed25519`, `rsa-2048`, `rsa-3072` or `rsa-4096`.",
   }),
   key_owner: string({
     optional: true,
-    describe: "Owner of the key's file. Unset: a new one belongs to the acting user.",
+    description: "Owner of the key's file. Unset: a new one belongs to the acting user.",
     check: principal,
   }),
-  key_group: string({ optional: true, describe: "Group of the key's file.", check: principal }),
+  key_group: string({ optional: true, description: "Group of the key's file.", check: principal }),
   key_mode: string({
     optional: true,
-    describe: "Permission bits of the key's file. Unset: a new one gets `0600`.",
+    description: "Permission bits of the key's file. Unset: a new one gets `0600`.",
     check: (mode, show) =>
       ambiguousModeProblem(mode, show) ??
       matching(/^0?[4-7][0-7]{2}$/, 'octal permission bits such as "0640"')(mode, show),
   }),
   triggers: {
     ...stepTriggers,
-    describe:
+    description:
       "Values whose change has it checked again in the same run: `{ ca = step.authority.revision }`. Without them, an authority that a run replaces is drift in the next plan.",
   },
-  pem: string({ computed: true, observed: true, describe: "The certificate or request in PEM." }),
+  pem: string({ computed: true, observed: true, description: "The certificate or request in PEM." }),
   not_after: string({
     computed: true,
     observed: true,
-    describe: "When it expires, in RFC 3339; null for a request.",
+    description: "When it expires, in RFC 3339; null for a request.",
   }),
   key_sha256: string({
     computed: true,
     observed: true,
-    describe: "SHA-256 of the key's file, by which a replaced key is noticed; null with `csr`.",
+    description: "SHA-256 of the key's file, by which a replaced key is noticed; null with `csr`.",
   }),
   differing: driftList(["path"], "Why it has to be issued again, or what is wrong with the key's file."),
   on_remove: onRemove,

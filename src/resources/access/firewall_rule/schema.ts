@@ -28,17 +28,17 @@ export type FirewallRuleSettings = typeof firewallRuleSettings;
 export const firewallRuleSettings = {
   port: string({
     optional: true,
-    describe: "A port of the host, or a range: `8000-8100`. Unset: all ports and protocols.",
+    description: "A port of the host, or a range: `8000-8100`. Unset: all ports and protocols.",
     check: badPort,
   }),
   protocol: oneOf(["tcp", "udp"], {
     optional: true,
-    standard: "tcp",
-    describe: "Of the port: `tcp` (default) or `udp`.",
+    default: "tcp",
+    description: "Of the port: `tcp` (default) or `udp`.",
   }),
   source: string({
     optional: true,
-    describe: "The address or network that connections come from. Unset: anywhere.",
+    description: "The address or network that connections come from. Unset: anywhere.",
     check: badSource,
     equivalent: (a, b) => networkText(a) === networkText(b),
   }),
@@ -46,8 +46,8 @@ export const firewallRuleSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    standard: "allow",
-    describe: "`allow` (default); `deny` drops packets; `reject` answers that the port is closed.",
+    default: "allow",
+    description: "`allow` (default); `deny` drops packets; `reject` answers that the port is closed.",
   }),
   state: {
     ...presence("the rule for this port and source is removed, whoever made it."),
@@ -56,19 +56,19 @@ export const firewallRuleSettings = {
   backend: oneOf(["firewalld", "ufw", "nftables"], {
     optional: true,
     identity: true,
-    describe:
+    description:
       "Unset: the first of `firewalld`, `ufw` and `nftables` that is in use, else ufw if it is installed, else nftables. There the rules have a table of their own, `inet conn3x`.",
   }),
   zone: string({
     identity: true,
     optional: true,
-    describe: "firewalld's zone. Unset: its default zone.",
+    description: "firewalld's zone. Unset: its default zone.",
     check: (zone) => (/^\w[\w/-]*$/.test(zone) ? undefined : "must be the name of a zone"),
   }),
   in_sync: bool({
     computed: true,
     observed: true,
-    describe: "Whether the rule is both running and stored for the next boot.",
+    description: "Whether the rule is both running and stored for the next boot.",
   }),
   on_remove: onRemove,
 };

@@ -17,7 +17,7 @@ import {
 export type GroupSettings = typeof groupSettings;
 
 export const groupSettings = {
-  name: string({ required: true, identity: true, describe: "Name of the group.", check: badAccountName }),
+  name: string({ required: true, identity: true, description: "Name of the group.", check: badAccountName }),
   state: {
     ...presence("the group is deleted. A user's primary group cannot be."),
     inheritsHostValue: true,
@@ -26,13 +26,13 @@ export const groupSettings = {
     optional: true,
     computed: true,
     observed: true,
-    describe: "Its number. Unset: the host picks one. When it changes, files keep the old number.",
+    description: "Its number. Unset: the host picks one. When it changes, files keep the old number.",
     check: badAccountId,
   }),
   members: stringList({
     optional: true,
     observed: true,
-    describe:
+    description:
       "All users that have it as a supplementary group: others are removed from it. Unset: members are left alone, for `groups` of `user` to set.",
     check: each(badAccountName),
     equivalent: sameSet,
@@ -40,7 +40,7 @@ export const groupSettings = {
   system: bool({
     optional: true,
     hostEffect: false,
-    describe: "Whether a new group gets a number from the system's range. Default false.",
+    description: "Whether a new group gets a number from the system's range. Default false.",
   }),
   on_remove: onRemoveUnused("the group is deleted"),
 };

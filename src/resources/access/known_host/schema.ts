@@ -25,7 +25,7 @@ export const knownHostSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Name or address of the other host, `[name]:2222` for another port than 22, or a pattern.",
+    description: "Name or address of the other host, `[name]:2222` for another port than 22, or a pattern.",
     check: badName,
     equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
   }),
@@ -33,7 +33,7 @@ export const knownHostSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       "All its keys, one on each line, as a `.pub` file or `ssh-keyscan` has them; after `@cert-authority`, the key that signs its certificate. Other keys of that name are removed. Needed unless `state` is `absent`.",
     check: (text) =>
       badKeys(text) ??
@@ -46,7 +46,7 @@ export const knownHostSettings = {
   hash: bool({
     optional: true,
     hostEffect: false,
-    describe: "Whether new entries have the name hashed, as with `HashKnownHosts`. Default false.",
+    description: "Whether new entries have the name hashed, as with `HashKnownHosts`. Default false.",
   }),
   ...locationSettings("known_hosts", systemFile),
   on_remove: onRemove,

@@ -14,7 +14,7 @@ export const sshConfigOptionSettings = {
   host: string({
     required: true,
     identity: true,
-    describe:
+    description:
       "What follows `Host`: names or patterns, `*` for all. A new block goes before the blocks with patterns, since the first value counts.",
     check: (host) =>
       /^[^\s#"']+( [^\s#"']+)*$/.test(host) && !hasLineBreak(host)
@@ -24,7 +24,7 @@ export const sshConfigOptionSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "The keyword, in any letter case: `IdentityFile`.",
+    description: "The keyword, in any letter case: `IdentityFile`.",
     check: badKeyword,
     equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
   }),
@@ -32,7 +32,7 @@ export const sshConfigOptionSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       "Its arguments; a line for each where the keyword is repeated. Needed unless `state` is `absent`.",
     check: badValue,
     equivalent: (a, b) => valuesOf(a).join("\n") === valuesOf(b).join("\n"),

@@ -27,7 +27,7 @@ export const sshdSettings = {
   name: string({
     required: true,
     identity: true,
-    describe:
+    description:
       "The file is `00-NAME.conf`: sshd takes the first value of a keyword, so it wins over cloud-init's and the distribution's files.",
     check: (name) =>
       /^\w[\w.-]*$/.test(name) ? undefined : 'must have only letters, digits, "_", "." and "-"',
@@ -36,7 +36,7 @@ export const sshdSettings = {
     required: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       'Keywords of sshd_config(5) with their arguments; a line for each where a keyword is repeated: `Port = "22\\n2222"`. `true` and `false` are `yes` and `no`. A value that an earlier line of another file overrides counts as drift.',
     check: badSettings,
     equivalent: (a, b) => sameSet(meaningOf(a), meaningOf(b)),
@@ -45,7 +45,8 @@ export const sshdSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    describe: "Criteria of a `Match` line, for settings that apply only to some connections: `Group sftp`.",
+    description:
+      "Criteria of a `Match` line, for settings that apply only to some connections: `Group sftp`.",
     check: (text) =>
       /^\S(\P{Cc}*\S)?$/u.test(text) && !hasLineBreak(text) && !/^match\b/i.test(text)
         ? undefined

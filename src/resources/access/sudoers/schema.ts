@@ -43,10 +43,10 @@ const badDefault = (text: string): string | undefined =>
     ? "must be one option. Use an element for each option, and double quotes around a value with a comma"
     : undefined);
 
-const nonEmptyList = (describe: string, check: typeof badCommand) =>
+const nonEmptyList = (description: string, check: typeof badCommand) =>
   stringList({
     optional: true,
-    describe,
+    description,
     check: (list, show) => (list.length === 0 ? "must not be empty" : each(check)(list, show)),
   });
 
@@ -56,7 +56,7 @@ export const sudoersSettings = {
   name: string({
     required: true,
     identity: true,
-    describe:
+    description:
       "Name of the file. Files are read in the order of their names, and the last rule that matches counts.",
     check: (name) =>
       /^\w[\w@-]*$/.test(name)
@@ -70,20 +70,20 @@ export const sudoersSettings = {
   ),
   run_as: string({
     optional: true,
-    standard: "root",
-    describe: "As whom: `postgres`, `ALL`, or with a group `ALL:ALL`. Default `root`.",
+    default: "root",
+    description: "As whom: `postgres`, `ALL`, or with a group `ALL:ALL`. Default `root`.",
     check: (text) =>
       /^[\w%#!.,:@$ -]+$/.test(text) ? undefined : 'must be users, or "USERS:GROUPS", without parentheses',
   }),
   nopasswd: bool({
     optional: true,
-    standard: false,
-    describe: "Whether sudo asks for no password. Default false.",
+    default: false,
+    description: "Whether sudo asks for no password. Default false.",
   }),
   setenv: bool({
     optional: true,
-    standard: false,
-    describe: "Whether the users may keep or set environment variables. Default false.",
+    default: false,
+    description: "Whether the users may keep or set environment variables. Default false.",
   }),
   defaults: nonEmptyList(
     "`Defaults` for the `users`, or without those for everybody, with one option in each element: `!requiretty`.",
@@ -91,7 +91,7 @@ export const sudoersSettings = {
   ),
   content: string({
     optional: true,
-    describe: "The whole file in the syntax of sudoers(5), instead of the settings above.",
+    description: "The whole file in the syntax of sudoers(5), instead of the settings above.",
   }),
   state: { ...presence("the file is removed, whoever wrote it."), inheritsHostValue: true } as const,
   rendered: renderedText(renderedFrom),

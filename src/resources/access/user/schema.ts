@@ -39,7 +39,7 @@ function badExpiry(text: string): string | undefined {
 }
 
 const managed = { optional: true, observed: true } as const;
-const choice = (describe: string) => bool({ optional: true, hostEffect: false, describe });
+const choice = (description: string) => bool({ optional: true, hostEffect: false, description });
 
 const badField = (text: string): string | undefined =>
   /[:\p{Cc}]/u.test(text) || hasLineBreak(text)
@@ -51,7 +51,7 @@ const badPath = (path: string, show: Show): string | undefined => printablePath(
 export type UserSettings = typeof userSettings;
 
 export const userSettings = {
-  name: string({ required: true, identity: true, describe: "Login name.", check: badAccountName }),
+  name: string({ required: true, identity: true, description: "Login name.", check: badAccountName }),
   state: {
     ...presence("the account is deleted, and its other settings do not count."),
     inheritsHostValue: true,
@@ -59,43 +59,43 @@ export const userSettings = {
   uid: number({
     ...managed,
     computed: true,
-    describe:
+    description:
       "Its number. Unset: the host picks one. It cannot change while the user has processes, and files outside the home keep the old one.",
     check: badAccountId,
   }),
   group: string({
     ...managed,
-    describe:
+    description:
       "Name of the primary group, which must exist. Unset: a new user gets the group of its own name, created if need be.",
     check: badAccountName,
   }),
   groups: stringList({
     ...managed,
-    describe:
+    description:
       "Supplementary groups, which must exist. The user is removed from all others, unless `append` is set.",
     check: each(badAccountName),
     equivalent: sameSet,
   }),
   append: bool({
     optional: true,
-    standard: false,
-    describe:
+    default: false,
+    description:
       "Whether the user may be in more groups than `groups` names. A group that is taken off the list is still left. Default false.",
   }),
-  comment: string({ ...managed, describe: "Full name or description: the GECOS field.", check: badField }),
+  comment: string({ ...managed, description: "Full name or description: the GECOS field.", check: badField }),
   home: string({
     ...managed,
     computed: true,
-    describe: "Home directory. Unset: the host's default. It cannot change while the user has processes.",
+    description: "Home directory. Unset: the host's default. It cannot change while the user has processes.",
     check: badPath,
     equivalent: (a, b) => simplePath(a) === simplePath(b),
   }),
-  shell: string({ ...managed, describe: "Absolute path of the login shell.", check: badPath }),
+  shell: string({ ...managed, description: "Absolute path of the login shell.", check: badPath }),
   password_hash: string({
     ...managed,
     sensitive: true,
     writeOnly: "password_intact",
-    describe:
+    description:
       "The password as crypt(5) hashes it (`openssl passwd -6`), or `*` for none. It is in no plan, state or process list; with other engines it needs OpenTofu or Terraform 1.11. Unset: a new user has no password and can log in by key. To set only a first password, name it in `drift.ignore`.",
     check: (hash) =>
       /^(\*|\$\w+(\$[\w./=,+-]*){2,})$/.test(hash)
@@ -106,16 +106,16 @@ export const userSettings = {
     computed: true,
     observed: true,
     follows: ["password_hash"],
-    describe: "Whether the account still has the `password_hash` that was written. Null without one.",
+    description: "Whether the account still has the `password_hash` that was written. Null without one.",
   }),
   locked: bool({
     ...managed,
-    describe:
+    description:
       "Whether the password is locked, as by `passwd -l`. Where sshd uses PAM, keys still work: `expires` stops those as well.",
   }),
   expires: string({
     ...managed,
-    describe: "The first day, in UTC, on which nobody can log in to it: `2030-12-31`, or `never`.",
+    description: "The first day, in UTC, on which nobody can log in to it: `2030-12-31`, or `never`.",
     check: badExpiry,
   }),
   system: choice("Whether a new user gets a number from the system's range. Default false."),

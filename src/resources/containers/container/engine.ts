@@ -34,7 +34,7 @@ export const engineSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Its name.",
+    description: "Its name.",
     check: (name) =>
       /^[A-Za-z0-9][\w.-]+$/.test(name)
         ? undefined
@@ -45,7 +45,7 @@ export const engineSettings = {
     computed: true,
     observed: true,
     identity: true,
-    describe: "`podman` or `docker`, run as the acting user. Default: the one that the host has.",
+    description: "`podman` or `docker`, run as the acting user. Default: the one that the host has.",
   }),
 };
 

@@ -41,12 +41,12 @@ import {
 } from "./engine.ts";
 
 /** Engines and Compose add entries of their own. */
-const someEntries = (describe: string) =>
+const someEntries = (description: string) =>
   stringMap({
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    describe: `${describe} Entries that are not named are not compared.`,
+    description: `${description} Entries that are not named are not compared.`,
     equivalent: sameEntries,
     check: badKeys,
   });

@@ -52,7 +52,7 @@ function checkMultilineSecrets(secrets: Readonly<Record<string, string>>): strin
 export const allowReplaceablePaths = bool({
   optional: true,
   hostEffect: false,
-  describe:
+  description:
     "Accepts a host path in a directory that other users can change, such as a home. They can replace it by a link, and the engine then mounts any directory of the host at the next start. Default false: with root, such a path is an error.",
 });
 
@@ -84,12 +84,12 @@ function badOption(option: string): string | undefined {
 /** The type is not narrower because an engine may report other policies. */
 const restartPolicies: readonly string[] = ["no", "on-failure", "always", "unless-stopped"];
 
-const list = { optional: true, observed: true, inheritsHostValue: true, standard: [] } as const;
+const list = { optional: true, observed: true, inheritsHostValue: true, default: [] } as const;
 const map = {
   optional: true,
   observed: true,
   inheritsHostValue: true,
-  standard: {},
+  default: {},
   equivalent: sameEntries,
 } as const;
 
@@ -101,14 +101,14 @@ export const containerSettings = {
     required: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       "Its image, pulled if the host lacks it. A tag that names another image on the host by now is drift; registries are not asked.",
     check: badImage,
   }),
-  command: stringList({ ...list, describe: "Program and arguments. Default: the image's." }),
+  command: stringList({ ...list, description: "Program and arguments. Default: the image's." }),
   environment: stringMap({
     ...map,
-    describe:
+    description:
       "Variables in addition to those of the image. A multi-line value is an argument of the engine, which other users of the host can see: put secrets into `secret_environment`.",
     check: badKeys,
   }),
@@ -117,27 +117,27 @@ export const containerSettings = {
     sensitive: true,
     inheritsHostValue: true,
     writeOnly: "secret_intact",
-    describe:
+    description:
       "As `environment`, but in no plan, state, unit or argument list. May be ephemeral. A multi-line value passes through the engine's own environment, and so cannot have a name that the engine reads, such as `PATH`, `LD_*` or `DOCKER_*`.",
     check: allOf(badKeys, checkMultilineSecrets),
   }),
   ports: stringList({
     ...list,
-    describe:
+    description:
       "Published ports: `8080:80`, `127.0.0.1:53:53/udp`. Without an address they are open to the network, past ufw's rules.",
     equivalent: (a, b) => sameSet(a.flatMap(singlePorts), b.flatMap(singlePorts)),
     check: (ports, show) => ports.map((port) => badPort(port, show)).find(Boolean),
   }),
   volumes: stringList({
     ...list,
-    describe:
+    description:
       "Mounts: `VOLUME:/path` or `/host/path:/path`, with options such as `:ro`. A path on the host must exist.",
     equivalent: (a, b) => sameSet(a.map(plainVolume), b.map(plainVolume)),
     check: (volumes, show) => volumes.map((volume) => badVolume(volume, show)).find(Boolean),
   }),
   networks: stringList({
     ...list,
-    describe:
+    description:
       "Its networks; or one of `host`, `none` and `container:NAME`. Default: the engine's own network.",
     equivalent: sameSet,
     check: (names) =>
@@ -145,25 +145,25 @@ export const containerSettings = {
         ? undefined
         : "must be names of networks",
   }),
-  labels: stringMap({ ...map, describe: "Labels in addition to those of the image.", check: badKeys }),
+  labels: stringMap({ ...map, description: "Labels in addition to those of the image.", check: badKeys }),
   user: string({
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    standard: "",
-    describe: "`USER[:GROUP]` inside of it. Default: the image's.",
+    default: "",
+    description: "`USER[:GROUP]` inside of it. Default: the image's.",
   }),
   restart: oneOf(restartPolicies, {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    standard: "no",
-    describe:
+    default: "no",
+    description:
       "`no` (default), `on-failure`, `always` or `unless-stopped`. The last two also start it at boot; Podman does that with `quadlet`, or for `always` with `podman-restart.service` enabled.",
   }),
   options: stringList({
     ...list,
-    describe: 'Any further options of the engine\'s `create`: `["--memory=512m", "--read-only"]`.',
+    description: 'Any further options of the engine\'s `create`: `["--memory=512m", "--read-only"]`.',
     check: (options) => options.map(badOption).find(Boolean),
   }),
   allow_replaceable_paths: allowReplaceablePaths,
@@ -171,26 +171,26 @@ export const containerSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    standard: true,
-    describe: "Whether it runs. Default true: it must still run a second after its start.",
+    default: true,
+    description: "Whether it runs. Default true: it must still run a second after its start.",
   }),
   triggers: {
     ...stepTriggers,
-    describe:
+    description:
       "The container is created anew when one of these values changes. `{ config = step.config.revision }` does so with a file that it mounts.",
   },
   quadlet: bool({
     optional: true,
-    standard: false,
-    describe:
+    default: false,
+    description:
       "Whether systemd runs it, as `NAME.service`, from `/etc/containers/systemd/NAME.container`. Needs root and Podman 4.4. Only named volumes outlast its restarts. Default false.",
   }),
-  rendered: { ...renderedText(definition), describe: "The text of the quadlet; null without one." },
+  rendered: { ...renderedText(definition), description: "The text of the quadlet; null without one." },
   secret_intact: bool({
     computed: true,
     observed: true,
     follows: ["secret_environment"],
-    describe: "Whether it still has the `secret_environment` that was set. Null without one.",
+    description: "Whether it still has the `secret_environment` that was set. Null without one.",
   }),
   on_remove: onRemove,
 };

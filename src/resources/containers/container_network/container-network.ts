@@ -44,15 +44,15 @@ const networkSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    standard: "bridge",
-    describe: "`bridge` (default), `macvlan`, `ipvlan`, ….",
+    default: "bridge",
+    description: "`bridge` (default), `macvlan`, `ipvlan`, ….",
   }),
   subnets: stringList({
     optional: true,
     observed: true,
     inheritsHostValue: true,
     equivalent,
-    describe: "Its subnets: of IPv4, and perhaps of IPv6 as well. Unset: the engine picks one.",
+    description: "Its subnets: of IPv4, and perhaps of IPv6 as well. Unset: the engine picks one.",
     check: (subnets) =>
       subnets.every(isSubnet) && subnets.some((subnet) => !subnet.includes(":"))
         ? undefined
@@ -63,15 +63,15 @@ const networkSettings = {
     observed: true,
     inheritsHostValue: true,
     equivalent,
-    describe: "One address for each of `subnets`. Unset: the first of each.",
+    description: "One address for each of `subnets`. Unset: the first of each.",
     check: (addresses) => (addresses.every(isIP) ? undefined : "must be IP addresses"),
   }),
   internal: bool({
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    standard: false,
-    describe: "Whether it has no route to the outside. Default false.",
+    default: false,
+    description: "Whether it has no route to the outside. Default false.",
   }),
   ...driverSettings('{ parent = "eth0" }'),
   on_remove: onRemove,

@@ -14,7 +14,7 @@ import { allowReplaceablePaths } from "../container/schema.ts";
 
 const volumeSettings = {
   ...engineSettings,
-  driver: string({ optional: true, describe: "Its driver. Default `local`." }),
+  driver: string({ optional: true, description: "Its driver. Default `local`." }),
   ...driverSettings('{ type = "tmpfs", device = "tmpfs" }'),
   allow_replaceable_paths: allowReplaceablePaths,
   on_remove: onRemoveUnused("the volume is removed with all of its data"),

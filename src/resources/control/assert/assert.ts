@@ -12,9 +12,9 @@ import { bool, defineStep, definite, nothingToRead, string } from "../../framewo
 const assertSettings = {
   condition: bool({
     required: true,
-    describe: "What has to be true: of facts, variables, or results of earlier steps.",
+    description: "What has to be true: of facts, variables, or results of earlier steps.",
   }),
-  message: string({ optional: true, hostEffect: false, describe: "What is reported where it is false." }),
+  message: string({ optional: true, hostEffect: false, description: "What is reported where it is false." }),
 };
 
 const defaultMessage = "The condition is false.";

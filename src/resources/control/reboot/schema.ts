@@ -13,17 +13,17 @@ export const rebootSettings = {
   only_if_required: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Whether it only reboots when the host itself reports that it needs to: `/run/reboot-required` of Debian, `needs-restarting` of RPM hosts. Default false.",
   }),
   timeout: number({
     optional: true,
     hostEffect: false,
-    describe: `Seconds after which the step fails if the host is not back. Default ${standardTimeout}.`,
+    description: `Seconds after which the step fails if the host is not back. Default ${standardTimeout}.`,
     check: (value) => (value > 0 ? undefined : "must be more than 0: it is a number of seconds"),
   }),
   boot_id: string({
     computed: true,
-    describe: "The kernel's boot id after the last reboot; null if there was none.",
+    description: "The kernel's boot id after the last reboot; null if there was none.",
   }),
 };

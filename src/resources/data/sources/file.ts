@@ -14,7 +14,7 @@ import {
   textFileFacts,
 } from "../../framework/index.ts";
 
-const computed = (describe: string) => string({ computed: true, describe });
+const computed = (description: string) => string({ computed: true, description });
 
 export const fileData = defineDataSource({
   name: "file",
@@ -28,17 +28,17 @@ export const fileData = defineDataSource({
   description:
     "A regular file of up to 4 MiB. A missing file is no error: `exists` is false, and the other attributes are null. In a directory such as `/tmp`, the file must belong to root or the effective user. Wrap a secret content in `sensitive()` where it is used.",
   settings: {
-    path: { ...absolutePath(() => undefined), identity: false, describe: "Absolute path on the host." },
+    path: { ...absolutePath(() => undefined), identity: false, description: "Absolute path on the host." },
     follow: bool({
       optional: true,
-      describe:
+      description:
         "Whether a symbolic link at the path is followed; one that another user can change never is. Default false.",
     }),
-    exists: bool({ computed: true, describe: "Whether there is a file." }),
+    exists: bool({ computed: true, description: "Whether there is a file." }),
     content: computed("The content as text; null if it is not UTF-8."),
     content_base64: computed("The content's bytes, in Base64."),
     sha256: computed("SHA-256 of the content, in hexadecimal."),
-    size: number({ computed: true, describe: "Size in bytes." }),
+    size: number({ computed: true, description: "Size in bytes." }),
     mode: computed("Permissions as four octal digits."),
     owner: computed("Name of the owner, or the number where it has none."),
     group: computed("Name of the group, or the number where it has none."),

@@ -47,11 +47,11 @@ import { badName, idOnServer, loginNames, type ServerIdentity } from "../shared/
 const spelled = (name: string): string => name.toLowerCase().replace(/^utf8(?=_|$)/, "utf8mb3");
 
 /** Not computed: each of the two changes with the other. */
-const textRule = (describe: string) =>
+const textRule = (description: string) =>
   string({
     optional: true,
     observed: true,
-    describe,
+    description,
     equivalent: (a, b) => spelled(a) === spelled(b),
     check: badName(64),
   });
@@ -59,7 +59,7 @@ const textRule = (describe: string) =>
 type DatabaseSettings = typeof databaseSettings;
 
 const databaseSettings = {
-  name: string({ required: true, identity: true, describe: "Its name.", check: badMysqlName(64) }),
+  name: string({ required: true, identity: true, description: "Its name.", check: badMysqlName(64) }),
   character_set: textRule(
     "Default for new tables, such as `utf8mb4`; existing ones are not converted. Unset: the server's choice.",
   ),

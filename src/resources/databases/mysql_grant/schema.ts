@@ -11,22 +11,22 @@ export const grantSettings = {
   user: string({
     required: true,
     identity: true,
-    describe: "User name of the account.",
+    description: "User name of the account.",
     check: badMysqlName(128),
   }),
   host: accountHost,
   database: string({
     required: true,
     identity: true,
-    describe:
+    description:
       "The database, or `*` for the whole server. Without `table` it is a pattern, as in GRANT: `_` and `%` are wildcards unless a backslash precedes them.",
     check: badMysqlName(64),
   }),
   table: string({
     optional: true,
     identity: true,
-    standard: "*",
-    describe: "One table. Default `*`: all of the database.",
+    default: "*",
+    description: "One table. Default `*`: all of the database.",
     check: badMysqlName(64),
   }),
   ...privilegeSettings,

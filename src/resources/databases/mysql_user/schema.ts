@@ -14,7 +14,7 @@ export const accountSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Its user name. Empty for an anonymous account, which can only be `absent`.",
+    description: "Its user name. Empty for an anonymous account, which can only be `absent`.",
     check: (name) => (name === "" ? undefined : badMysqlName(128)(name)),
   }),
   host: accountHost,
@@ -23,15 +23,15 @@ export const accountSettings = {
   ),
   plugin: string({
     ...keptUnlessSet,
-    describe:
+    description:
       "How it authenticates: `caching_sha2_password`, `unix_socket`, `ed25519`, …. Default for a new one: the server's.",
     check: badName(64),
   }),
-  locked: bool({ ...keptUnlessSet, describe: "Whether it is refused at login." }),
-  require_tls: bool({ ...keptUnlessSet, describe: "Whether it must connect with TLS." }),
+  locked: bool({ ...keptUnlessSet, description: "Whether it is refused at login." }),
+  require_tls: bool({ ...keptUnlessSet, description: "Whether it must connect with TLS." }),
   connection_limit: number({
     ...keptUnlessSet,
-    describe: "Most connections at a time; 0 for the server's limit.",
+    description: "Most connections at a time; 0 for the server's limit.",
     check: badCount(0),
   }),
   state: droppableState("the account of this `name` and `host` is dropped."),

@@ -24,38 +24,38 @@ export const databaseSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Its name, with letter case as written.",
+    description: "Its name, with letter case as written.",
     check: badIdentifier,
   }),
   owner: string({
     ...keptUnlessSet,
-    describe: "The role that owns it. Default for a new one: the login.",
+    description: "The role that owns it. Default for a new one: the login.",
     check: badIdentifier,
   }),
   encoding: string({
     ...atCreation,
     equivalent,
-    describe: "Its encoding, such as `UTF8`. Default: the template's.",
+    description: "Its encoding, such as `UTF8`. Default: the template's.",
   }),
   locale: string({
     ...atCreation,
     equivalent,
-    describe: "Its `LC_COLLATE` and `LC_CTYPE`, such as `C.UTF-8`. Default: the template's.",
+    description: "Its `LC_COLLATE` and `LC_CTYPE`, such as `C.UTF-8`. Default: the template's.",
   }),
   template: string({
     ...atCreation,
-    describe:
+    description:
       "The database that a new one is a copy of. Default: `template0` with `encoding` or `locale`, else `template1`.",
   }),
   connection_limit: number({
     ...keptUnlessSet,
-    describe: "Most connections at a time; -1 for any number.",
+    description: "Most connections at a time; -1 for any number.",
     check: badCount(-1),
   }),
   extensions: stringList({
     optional: true,
     observed: true,
-    describe: "Extensions that it must have, with those that they need. None is ever dropped.",
+    description: "Extensions that it must have, with those that they need. None is ever dropped.",
     equivalent: sameSet,
     check: (names) => names.map(badIdentifier).find(Boolean),
   }),

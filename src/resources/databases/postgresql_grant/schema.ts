@@ -19,25 +19,25 @@ const name = { identity: true, check: badIdentifier } as const;
 export type GrantSettings = typeof grantSettings;
 
 export const grantSettings = {
-  role: string({ ...name, required: true, describe: "Who holds them; `PUBLIC` for everybody." }),
-  database: string({ ...name, required: true, describe: "The database." }),
+  role: string({ ...name, required: true, description: "Who holds them; `PUBLIC` for everybody." }),
+  database: string({ ...name, required: true, description: "The database." }),
   on: oneOf(Object.keys(targets) as TargetName[], {
     required: true,
     identity: true,
-    describe:
+    description:
       "`database`, `schema`, one `table` or `sequence`; `all_tables`, `all_sequences` or `all_functions` in the schema, where a new one without the privileges is drift; or `future_tables`, `future_sequences` or `future_functions` for default privileges. Views count as tables.",
   }),
   schema: string({
     ...name,
     optional: true,
-    standard: "public",
-    describe: "The schema. Default `public`.",
+    default: "public",
+    description: "The schema. Default `public`.",
   }),
-  object: string({ ...name, optional: true, describe: "Name of the one table or sequence." }),
+  object: string({ ...name, optional: true, description: "Name of the one table or sequence." }),
   creator: string({
     ...name,
     optional: true,
-    describe: "The role whose future objects are meant. Default: the owner of the database.",
+    description: "The role whose future objects are meant. Default: the owner of the database.",
   }),
   ...privilegeSettings,
   ...postgresqlLogin,

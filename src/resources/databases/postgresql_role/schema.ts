@@ -41,7 +41,7 @@ export const roleSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Its name, with letter case as written.",
+    description: "Its name, with letter case as written.",
     check: badIdentifier,
   }),
   ...passwordSettings(
@@ -50,25 +50,25 @@ export const roleSettings = {
   ),
   login: bool({
     ...keptUnlessSet,
-    describe: "Whether it may log in. A new role may if it has a `password`.",
+    description: "Whether it may log in. A new role may if it has a `password`.",
   }),
-  superuser: bool({ ...keptUnlessSet, describe: "Whether it may do everything." }),
-  create_database: bool({ ...keptUnlessSet, describe: "Whether it may create databases." }),
-  create_role: bool({ ...keptUnlessSet, describe: "Whether it may create roles." }),
-  replication: bool({ ...keptUnlessSet, describe: "Whether it may connect for replication." }),
-  bypass_rls: bool({ ...keptUnlessSet, describe: "Whether row-level security does not apply to it." }),
+  superuser: bool({ ...keptUnlessSet, description: "Whether it may do everything." }),
+  create_database: bool({ ...keptUnlessSet, description: "Whether it may create databases." }),
+  create_role: bool({ ...keptUnlessSet, description: "Whether it may create roles." }),
+  replication: bool({ ...keptUnlessSet, description: "Whether it may connect for replication." }),
+  bypass_rls: bool({ ...keptUnlessSet, description: "Whether row-level security does not apply to it." }),
   inherit: bool({
     ...keptUnlessSet,
-    describe: "Whether it has the privileges of `member_of` without `SET ROLE`.",
+    description: "Whether it has the privileges of `member_of` without `SET ROLE`.",
   }),
   connection_limit: number({
     ...keptUnlessSet,
-    describe: "Most connections at a time; -1 for any number.",
+    description: "Most connections at a time; -1 for any number.",
     check: badCount(-1),
   }),
   valid_until: string({
     ...keptUnlessSet,
-    describe: "When its password expires: a date (midnight UTC), a time as in RFC 3339, or `infinity`.",
+    description: "When its password expires: a date (midnight UTC), a time as in RFC 3339, or `infinity`.",
     equivalent: (a, b) => Date.parse(a) === Date.parse(b),
     check: (text) =>
       text === "infinity" || isTime(text)
@@ -77,13 +77,13 @@ export const roleSettings = {
   }),
   member_of: stringList({
     ...keptUnlessSet,
-    describe: "Exactly the roles that it is a member of.",
+    description: "Exactly the roles that it is a member of.",
     equivalent: sameNames,
     check: (names) => names.map(badIdentifier).find(Boolean),
   }),
   settings: stringMap({
     ...keptUnlessSet,
-    describe: 'Exactly the defaults of its sessions in all databases: `{ search_path = "app, public" }`.',
+    description: 'Exactly the defaults of its sessions in all databases: `{ search_path = "app, public" }`.',
     equivalent: (a, b) => sameNames(assignments(a), assignments(b)),
     check: (settings) =>
       Object.keys(settings).every((name) => /^\w+(?:\.\w+)*$/.test(name))

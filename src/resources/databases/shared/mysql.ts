@@ -36,8 +36,8 @@ export const badMysqlName =
 export const accountHost = string({
   optional: true,
   identity: true,
-  standard: "localhost",
-  describe:
+  default: "localhost",
+  description:
     "Where the account connects from: a name, an address, or a pattern such as `10.0.%`. Default `localhost`.",
   equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
   check: badMysqlName(255),

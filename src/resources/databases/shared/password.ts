@@ -3,19 +3,19 @@
  */
 import { bool, type Changing, string, topName } from "../../framework/index.ts";
 
-export const passwordSettings = (describe: string, check?: (password: string) => string | undefined) => ({
+export const passwordSettings = (description: string, check?: (password: string) => string | undefined) => ({
   password: string({
     optional: true,
     sensitive: true,
     writeOnly: "password_intact",
-    describe: `${describe} It is in no plan or state, and may be ephemeral. Unset: it stays as it is.`,
+    description: `${description} It is in no plan or state, and may be ephemeral. Unset: it stays as it is.`,
     check: (password) => (password === "" ? "must not be empty" : check?.(password)),
   }),
   password_intact: bool({
     computed: true,
     observed: true,
     follows: ["password"],
-    describe: "Whether the password is still the one that was set. Null without `password`.",
+    description: "Whether the password is still the one that was set. Null without `password`.",
   }),
 });
 

@@ -18,7 +18,7 @@ export const privilegeSettings = {
   privileges: stringList({
     required: true,
     observed: true,
-    describe:
+    description:
       'Exactly what is held there, such as `["SELECT", "INSERT"]` or `["ALL"]`: others are revoked, and `[]` revokes all.',
     equivalent: (a, b) => sameSet(a.map(spelled), b.map(spelled)),
     // They stand in SQL without quotes.
@@ -30,9 +30,9 @@ export const privilegeSettings = {
   grant_option: bool({
     optional: true,
     observed: true,
-    standard: false,
+    default: false,
     inheritsHostValue: true,
-    describe: "Whether they may be passed on to others. Default false.",
+    description: "Whether they may be passed on to others. Default false.",
   }),
 };
 

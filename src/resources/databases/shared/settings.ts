@@ -33,19 +33,24 @@ export const badCount =
       : `must be a whole number from ${least} to ${most}`;
 
 /** None of them is part of the identity: another way to the same server must not drop and create a database. */
-export const loginSettings = (describe: { readonly host: string; readonly user: string }) => ({
-  login_host: string({ optional: true, describe: describe.host, check: badName(255) }),
+export const loginSettings = (description: { readonly host: string; readonly user: string }) => ({
+  login_host: string({ optional: true, description: description.host, check: badName(255) }),
   login_port: number({
     optional: true,
-    describe: "Port of the server. Default: the client's.",
+    description: "Port of the server. Default: the client's.",
     check: badCount(1, 65535),
   }),
-  login_user: string({ optional: true, hostEffect: false, describe: describe.user, check: badName(255) }),
+  login_user: string({
+    optional: true,
+    hostEffect: false,
+    description: description.user,
+    check: badName(255),
+  }),
   login_password: string({
     optional: true,
     hostEffect: false,
     sensitive: true,
-    describe:
+    description:
       "Password of `login_user`. It is in the state, since a refresh needs it; one in the acting user's `~/.pgpass` or `~/.my.cnf` on the host is not.",
   }),
 });
@@ -111,7 +116,7 @@ export const forgetServerDefaults =
   <S extends SettingDeclarations & LoginSettings & { readonly state: Attribute<string> }>(declarations: S) =>
   ({ diff }: ModifyRequest<S>): void => {
     const [before, after]: readonly unknown[] = [diff.lastApplied("state"), diff.get("state")];
-    const isRecreated = before === "absent" && after !== "absent" && !diff.isTheirs("state");
+    const isRecreated = before === "absent" && after !== "absent" && !diff.isIgnored("state");
     if (!isRecreated && !serverNames.some((name) => diff.hasChange(name))) return;
     for (const [name, { optional, computed }] of Object.entries(declarations))
       if (optional && computed && diff.config(name) === null) diff.setNewComputed(name);

@@ -46,7 +46,7 @@ export const blockKind = defineStep({
   plan: {
     ...file.plan,
     modify({ diff }) {
-      if (diff.meansOther("marker")) diff.forceReplace("marker");
+      if (diff.hasEffectiveChange("marker")) diff.forceReplace("marker");
     },
   },
   import: {

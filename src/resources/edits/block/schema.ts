@@ -22,19 +22,19 @@ export const blockSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Distinguishes the blocks of one file.",
+    description: "Distinguishes the blocks of one file.",
     check: badName,
   }),
   content: string({
     optional: true,
     observed: true,
     equivalent: sameContent,
-    describe: "The lines; they get the line ends that the file has. Needed unless `state` is `absent`.",
+    description: "The lines; they get the line ends that the file has. Needed unless `state` is `absent`.",
   }),
   marker: string({
     optional: true,
-    standard: standardMarker,
-    describe: `The line before and after them, a comment in the file's syntax: \`{mark}\` stands for \`BEGIN\` and \`END\`, \`{name}\` for the name. Another marker is another block. Default \`${standardMarker}\`; \`# {mark} {name}\` with the name \`ANSIBLE MANAGED BLOCK\` takes over Ansible's.`,
+    default: standardMarker,
+    description: `The line before and after them, a comment in the file's syntax: \`{mark}\` stands for \`BEGIN\` and \`END\`, \`{name}\` for the name. Another marker is another block. Default \`${standardMarker}\`; \`# {mark} {name}\` with the name \`ANSIBLE MANAGED BLOCK\` takes over Ansible's.`,
     check: (marker) =>
       marker.includes("{mark}") && marker.includes("{name}") && !/[\r\n]/.test(marker)
         ? undefined

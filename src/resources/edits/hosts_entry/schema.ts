@@ -22,12 +22,12 @@ const badHostName = (name: string, show: Show): string | undefined =>
 export type HostsEntrySettings = typeof hostsEntrySettings;
 
 export const hostsEntrySettings = {
-  name: string({ required: true, identity: true, describe: "The host name.", check: badHostName }),
+  name: string({ required: true, identity: true, description: "The host name.", check: badHostName }),
   addresses: stringList({
     optional: true,
     observed: true,
     equivalent: sameWords,
-    describe:
+    description:
       "All of its IPv4 and IPv6 addresses, one line each. The name is taken out of lines with other addresses. Needed unless `state` is `absent`.",
     check(addresses, show) {
       if (addresses.length === 0) return 'must not be empty: to remove the name set state = "absent"';
@@ -39,7 +39,7 @@ export const hostsEntrySettings = {
     optional: true,
     observed: true,
     equivalent: sameWords,
-    describe: "All further names on its lines. Unset: other names keep the addresses that they have.",
+    description: "All further names on its lines. Unset: other names keep the addresses that they have.",
     check: (names, show) => names.map((name) => badHostName(name, show)).find(Boolean),
   }),
   state: partPresence(),

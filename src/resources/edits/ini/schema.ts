@@ -37,13 +37,13 @@ export const iniSettings = {
   section: string({
     optional: true,
     identity: true,
-    describe: "Name of the section, which is added if it is missing. Unset: before the first section.",
+    description: "Name of the section, which is added if it is missing. Unset: before the first section.",
     check: badSection,
   }),
   key: string({
     required: true,
     identity: true,
-    describe: "Name of the key.",
+    description: "Name of the key.",
     check: (key) =>
       /^[#;[]|=/.test(key) ? 'must not contain "=", nor begin with "#", ";" or "["' : badName(key),
   }),
@@ -51,7 +51,7 @@ export const iniSettings = {
     optional: true,
     observed: true,
     oneOf: "value",
-    describe:
+    description:
       "The value as it is written in the file, with quotes if it needs them. Further lines of the key are removed. A line that the reader would split is an error: more than 4000 bytes in the option files of MySQL, or 900 in `login.defs`.",
     check: badValue,
   }),
@@ -59,7 +59,7 @@ export const iniSettings = {
     optional: true,
     observed: true,
     oneOf: "value",
-    describe: "For a key that is repeated: all of its values, in order, one line each.",
+    description: "For a key that is repeated: all of its values, in order, one line each.",
     check: (values) =>
       values.length === 0
         ? 'must not be empty: to remove the key set state = "absent"'
@@ -67,7 +67,7 @@ export const iniSettings = {
   }),
   separator: string({
     optional: true,
-    describe:
+    description:
       'What stands between key and value in a new line: `"="`, `" = "`, `": "`, or `" "` for files like `login.defs`. Empty, with an empty value, for a key that stands alone. Default: `=`, spaced as elsewhere in the file.',
     check: (text) =>
       /^[ \t]*[=:]?[ \t]*$/.test(text)
@@ -76,14 +76,14 @@ export const iniSettings = {
   }),
   inline_comments: bool({
     optional: true,
-    standard: false,
-    describe:
+    default: false,
+    description:
       "Whether `#` or `;` after white space begins a comment, as in `postgresql.conf`; it is then kept. Default false: it is part of the value.",
   }),
   ignore_case: bool({
     optional: true,
-    standard: false,
-    describe: "Whether section and key are found in any case, as Samba and Git do. Default false.",
+    default: false,
+    description: "Whether section and key are found in any case, as Samba and Git do. Default false.",
   }),
   state: partPresence(),
   ...createSettings,

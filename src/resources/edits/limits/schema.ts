@@ -43,10 +43,10 @@ function badDomain(domain: string): string | undefined {
     : "must be a user, @group, a range of ids or *, without white space";
 }
 
-const limits = (describe: string) =>
+const limits = (description: string) =>
   stringMap({
     optional: true,
-    describe,
+    description,
     check: (all, show) =>
       Object.entries(all)
         .map(([item, value]) => badLimit(item, value, show))
@@ -59,7 +59,7 @@ export const limitsSettings = {
   name: string({
     required: true,
     identity: true,
-    describe:
+    description:
       "Name of the file, without `.conf`. Files are read in the order of their names, and later ones win.",
     check: (name) =>
       /^\w[\w.-]*$/.test(name) && !name.endsWith(".conf")
@@ -68,7 +68,7 @@ export const limitsSettings = {
   }),
   domain: string({
     required: true,
-    describe:
+    description:
       "Whose limits: a user, `@group`, a range such as `1000:`, or `*`. On Debian and Ubuntu only `root` itself covers root.",
     check: badDomain,
   }),

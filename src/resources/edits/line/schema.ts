@@ -44,20 +44,20 @@ export const lineSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    describe: "The line, without its end. Needed unless `state` is `absent` and `regexp` is set.",
+    description: "The line, without its end. Needed unless `state` is `absent` and `regexp` is set.",
     check: (line) =>
       /[\r\n]/.test(line) ? "must be one line: use one step for each, or a file for all of them" : undefined,
   }),
   regexp: string({
     optional: true,
-    describe:
+    description:
       'Which line it is: the last one that matches is replaced by `line`; with `state = "absent"` all that match are removed, and the plan shows them. It must match `line` too (a warning says where not), and must not match whatever a line has. Without a match, or unset, `line` itself is looked for, and inserted where it is missing.',
     check: badRegexp,
   }),
   backrefs: bool({
-    standard: false,
+    default: false,
     optional: true,
-    describe:
+    description:
       "Whether `line` refers to groups of `regexp`: `\\1` to `\\9`, `\\g<10>`, `\\g<name>`; `\\\\` is a backslash. Without a match nothing is inserted. Default false.",
   }),
   ...anchorSettings("line"),
@@ -65,7 +65,7 @@ export const lineSettings = {
   create: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Whether a missing file is created, with mode `0644`; it is removed with the line if nothing else is in it. Default false: that is an error.",
   }),
   ...writeSettings,

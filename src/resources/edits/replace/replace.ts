@@ -68,7 +68,7 @@ export const replaceKind = defineStep({
   },
   plan: {
     modify({ diff }) {
-      if (!diff.isTheirs("regexp") || editSettings.some((name) => diff.hasChange(name)))
+      if (!diff.isIgnored("regexp") || editSettings.some((name) => diff.hasChange(name)))
         diff.setNew("pending", 0);
     },
     check: checkPlan,

@@ -32,23 +32,24 @@ export const replaceSettings = {
     required: true,
     inheritsHostValue: true,
     check: badRegexp,
-    describe:
+    description:
       "In RE2's syntax, matched against the whole text: `^` and `$` match at each line, `\\n` is a line end, and `(?s)` lets `.` match that too.",
   }),
   replacement: string({
     required: true,
-    describe:
+    description:
       "What each match becomes; empty removes it. `\\1` to `\\9`, `\\g<10>` and `\\g<name>` refer to groups; `\\\\` is a backslash.",
   }),
   after: string({
     optional: true,
     check: badRegexp,
-    describe: "A regular expression: only what follows its first match is searched, and nothing without one.",
+    description:
+      "A regular expression: only what follows its first match is searched, and nothing without one.",
   }),
   before: string({
     optional: true,
     check: badRegexp,
-    describe:
+    description:
       "A regular expression: the search ends at its first match after `after`. Without one nothing is searched.",
   }),
   ...writeSettings,
@@ -56,6 +57,6 @@ export const replaceSettings = {
     computed: true,
     observed: true,
     follows: ["regexp"],
-    describe: "How many matches are still to be replaced: 0 after an apply.",
+    description: "How many matches are still to be replaced: 0 after an apply.",
   }),
 };

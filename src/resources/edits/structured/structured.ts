@@ -42,7 +42,7 @@ const valueSettings = (occupies: Occupies) => ({
   key: stringList({
     required: true,
     identity: true,
-    describe:
+    description:
       'The names that lead to the value: `["log", "level"]`. A number selects an existing element of a list, from 0. Missing objects are added.',
     check: (key) =>
       key.length === 0 ? "must have at least one name: a whole file is a file step" : undefined,
@@ -51,7 +51,7 @@ const valueSettings = (occupies: Occupies) => ({
     optional: true,
     observed: true,
     equivalent: isDeepStrictEqual,
-    describe:
+    description:
       'A string, number, boolean, list or object: `80` and `"80"` differ. An object is set as a whole, so that other members of it are removed. Needed unless `state` is `absent`.',
   }),
   state: partPresence(),

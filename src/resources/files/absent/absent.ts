@@ -40,7 +40,7 @@ const absentSettings = {
   recurse: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Whether a directory is deleted with everything in it, unless something is mounted there. Default false: one that is not empty is an error.",
   }),
   exists: bool({
@@ -48,7 +48,7 @@ const absentSettings = {
     observed: true,
     inheritsHostValue: true,
     follows: ["path"],
-    describe: "Whether something is at the path: false after an apply.",
+    description: "Whether something is at the path: false after an apply.",
   }),
 };
 
@@ -87,7 +87,7 @@ export const absentKind = defineStep({
     willBeDeleted(planned, facts) && facts.kind === "directory" && !planned.recurse ? [notEmpty] : [],
   plan: {
     modify({ diff }) {
-      if (!diff.isTheirs("path") || diff.hasChange("path")) diff.setNew("exists", false);
+      if (!diff.isIgnored("path") || diff.hasChange("path")) diff.setNew("exists", false);
     },
     sideEffects: ({ planned, facts }) =>
       willBeDeleted(planned, facts) ? { text: [`removes ${describeEntry(facts)}`] } : undefined,

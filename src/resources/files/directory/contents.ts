@@ -140,8 +140,8 @@ function lengthOfNames(answer: Buffer): number {
 export function planContents({ diff }: ModifyRequest<DirectorySettings>): void {
   planNames(diff, "purge", "extra");
   planNames(diff, "recurse", "differing");
-  if (diff.isTheirs("recurse")) return;
-  const set = recursive.filter((name) => diff.config(name) !== null && !diff.isTheirs(name));
+  if (diff.isIgnored("recurse")) return;
+  const set = recursive.filter((name) => diff.config(name) !== null && !diff.isIgnored(name));
   const isKnown = [diff.get("recurse"), ...recursive.map((name) => diff.config(name))].every(
     (value) => !(value instanceof Unknown),
   );
@@ -155,7 +155,7 @@ function planNames(
   flag: "purge" | "recurse",
   names: "extra" | "differing",
 ): void {
-  if (!diff.isTheirs(flag)) diff.setNew(names, plannedNames(diff.get(flag)));
+  if (!diff.isIgnored(flag)) diff.setNew(names, plannedNames(diff.get(flag)));
 }
 
 /** Returns the planned value of a list of pending entries, given the flag that enables it. */

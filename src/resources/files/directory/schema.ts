@@ -35,48 +35,48 @@ export const directorySettings = {
   owner,
   group,
   recurse: bool({
-    standard: false,
+    default: false,
     optional: true,
     observed: true,
-    describe:
+    description:
       "Whether `owner`, `group` and `mode`, as far as the configuration sets them, apply to everything in it: differences there are drift. Files get the mode without set-id bits, and execute permission only if somebody has it already. Links are not followed. What a user of the host may have moved there, and could not read before, is an error. Left alone are mount points, what `keep` has, and what other steps put there, with their backups and, where those have `recurse` themselves, all below them. The plan lists what changes. Default false.",
   }),
   purge: bool({
-    standard: false,
+    default: false,
     optional: true,
-    describe:
+    description:
       "Whether everything is removed from it, at any depth, that no step put there: files, links, and directories that are then empty. The plan lists them in `extra`. Objects on the same host of circuits in the same configuration directory stay, with their backups, and so do mount points; name anything else in `keep`. Default false.",
   }),
   keep: stringList({
     optional: true,
     equivalent: sameSet,
-    describe:
+    description:
       "What else `purge` and `recurse` spare: paths, relative to the directory or absolute, with everything below them. `*`, `?` and `[…]` are patterns as in find(1)'s `-path`: `*` also matches slashes.",
     check: badNames,
   }),
   managed: stringList({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Absolute paths of objects of the circuits' steps on the host, which `purge` and `recurse` spare; with a slash at the end that of a directory with `recurse`, with `/**` one that its step fills. Set by the compiler.",
   }),
   hands_on: stringList({
     computed: true,
     hostEffect: false,
-    describe: "With `recurse`: which of `owner`, `group` and `mode` the configuration sets.",
+    description: "With `recurse`: which of `owner`, `group` and `mode` the configuration sets.",
   }),
   differing: stringList({
     computed: true,
     observed: true,
     follows: ["recurse"],
-    describe:
+    description:
       "With `recurse`: names whose owner, group or mode is to be set, relative to the directory; of more than 1,000 the first ones and the number of the rest. Empty after an apply.",
   }),
   extra: stringList({
     computed: true,
     observed: true,
     follows: ["purge"],
-    describe:
+    description:
       "With `purge`: names to remove, relative to the directory; of more than 1,000 the first ones and the number of the rest. Empty after an apply.",
   }),
   on_remove: onRemove,

@@ -31,7 +31,7 @@ const inlineSettings = ["content", "content_base64", "secret_content"] as const;
  * because a short secret could be guessed from its hash.
  */
 export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): void {
-  if (inlineSettings.some((name) => diff.isTheirs(name))) return;
+  if (inlineSettings.some((name) => diff.isIgnored(name))) return;
   const secret = diff.config("secret_content");
   if (!contentSettings.every((name) => diff.isKnown(name)) || secret instanceof Unknown) {
     diff.setNewComputed("sha256");
@@ -55,7 +55,7 @@ export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): voi
   if (file?.state === "file") {
     // The local file can be edited without any change to the setting that names it.
     const isEdited = file.sha256 !== diff.lastApplied("sha256");
-    if (isEdited || !diff.isTheirs("source")) diff.setNew("sha256", file.sha256);
+    if (isEdited || !diff.isIgnored("source")) diff.setNew("sha256", file.sha256);
   } else {
     const why = file?.why ?? "it was not looked at";
     diff.veto(

@@ -51,7 +51,7 @@ export const fileSettings = {
     oneOf: "body",
     // Only the resulting `sha256` counts as a change. The same holds for the next two settings.
     hostEffect: false,
-    describe:
+    description:
       "Content as text. Exactly one of `content`, `content_base64`, `source` and `secret_content` is needed.",
   }),
   content_base64: string({
@@ -59,7 +59,7 @@ export const fileSettings = {
     observed: true,
     oneOf: "body",
     hostEffect: false,
-    describe: "Content as base64 (RFC 4648), for bytes that are not text.",
+    description: "Content as base64 (RFC 4648), for bytes that are not text.",
     check: (text) =>
       isBase64(text) ? undefined : "must be base64 with padding (RFC 4648), without white space",
   }),
@@ -68,7 +68,7 @@ export const fileSettings = {
     localFile: true,
     oneOf: "body",
     hostEffect: false,
-    describe:
+    description:
       "Path of a file on the controller, the machine that Conn3x runs on, with the content. Relative paths start where Conn3x is run. Only the hash is stored.",
     check: (path) => (path === "" ? "must be the path of a file" : undefined),
   }),
@@ -79,7 +79,7 @@ export const fileSettings = {
     writeOnly: "secret_intact",
     twin: "sha256",
     oneOf: "body",
-    describe:
+    description:
       "Content as text that is written to the host and stored nowhere else: it is in no plan or state, and `sha256` is null. May be ephemeral. With other engines it needs OpenTofu 1.11, Terraform 1.11 or newer. Changes are detected by a salted slow hash (scrypt).",
   }),
   mode: fileMode("0644"),
@@ -95,13 +95,13 @@ export const fileSettings = {
     computed: true,
     observed: true,
     follows: ["content", "content_base64", "source"],
-    describe: "SHA-256 of the content in lower-case hexadecimal.",
+    description: "SHA-256 of the content in lower-case hexadecimal.",
   }),
   secret_intact: bool({
     computed: true,
     observed: true,
     follows: ["secret_content"],
-    describe:
+    description:
       "Whether the file still has the `secret_content` that was written: false when somebody changed it. Null without `secret_content`.",
   }),
   on_remove: onRemove,

@@ -114,7 +114,7 @@ function planAssembly({ diff }: ModifyRequest<FragmentsSettings>): void {
   } else {
     const isEdited = ([...renderedFrom, "pattern", "triggers"] as const).some((name) => diff.hasChange(name));
     diff.setNew("rendered", null);
-    if (isEdited || !diff.isTheirs("directory")) diff.setNew("assembled", true);
+    if (isEdited || !diff.isIgnored("directory")) diff.setNew("assembled", true);
   }
 }
 

@@ -23,43 +23,43 @@ export const fragmentsSettings = {
   path: absolutePath((known) => ({ what: "file", followsLinks: known("follow") === true, whole: {} })),
   parts: stringMap({
     optional: true,
-    describe:
+    description:
       'Texts by name: `{ "10-global" = "…" }`. One takes the place of a file of the same name in `directory`.',
   }),
   directory: string({
     optional: true,
     inheritsHostValue: true,
-    describe:
+    description:
       "Absolute path of a directory on the host with further parts, which are only read and are stored nowhere. Left out are directories, hidden files, and copies by editors and package managers (`*~`, `*.bak`, `*.dpkg-*`, `*.rpmnew`, …). The step fails if a user other than root, the effective user and the owner of the file or of the file's directory can modify this directory or a part.",
     check: absolutePath(() => undefined).check!,
   }),
   pattern: string({
     optional: true,
-    standard: "*",
+    default: "*",
     check: badGlob,
-    describe: "Which files of `directory` are parts, as in `fileset`: `*.conf`. Default `*`.",
+    description: "Which files of `directory` are parts, as in `fileset`: `*.conf`. Default `*`.",
   }),
-  header: string({ optional: true, describe: "Text before the first part." }),
+  header: string({ optional: true, description: "Text before the first part." }),
   separator: string({
     optional: true,
-    standard: "",
-    describe: 'Text between two parts: `"\\n"` for an empty line.',
+    default: "",
+    description: 'Text between two parts: `"\\n"` for an empty line.',
   }),
   triggers: stringMap({
     optional: true,
-    describe:
+    description:
       "Revisions of the steps that write into `directory`: `{ site = step.site.revision }`. With them the file is assembled in the same run as they change; without, in the next.",
   }),
   mode: fileMode("0644"),
   owner,
   group,
   ...writeSettings,
-  rendered: { ...renderedText(renderedFrom), describe: "The text of the file. Null with `directory`." },
+  rendered: { ...renderedText(renderedFrom), description: "The text of the file. Null with `directory`." },
   assembled: bool({
     computed: true,
     observed: true,
     follows: ["directory"],
-    describe: "With `directory`: whether the file is what its parts come to. True after an apply.",
+    description: "With `directory`: whether the file is what its parts come to. True after an apply.",
   }),
   on_remove: onRemove,
 };

@@ -17,7 +17,7 @@ export const linkSettings = {
     required: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       "Target as written into the link: an absolute path, or one relative to the link's directory. For a hard link the absolute path of the file, on the same file system.",
     check: (target, show) => {
       if (target === "") return "must not be empty";
@@ -27,17 +27,17 @@ export const linkSettings = {
     },
   }),
   kind: oneOf(["symbolic", "hard"], {
-    standard: "symbolic",
+    default: "symbolic",
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       "`symbolic` (default), or `hard`: another name of the target's file. A hard link is renewed when the target was replaced by a new file, as `file` and editors do: put its step after the one that writes the file. Hard links cannot be imported.",
   }),
   force: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Whether a file or an empty directory in its place is removed. Default false: that is an error. Another link is always replaced.",
   }),
   on_remove: onRemove,

@@ -34,17 +34,18 @@ export const permissionsSettings = {
   mode: string({
     optional: true,
     observed: true,
-    describe:
+    description:
       "All bits in octal, `0640`, or some of them as for chmod(1): `go-w`, `u-s`, `u=rwX,g=rX,o=`. Write `a+x` for `+x`, which depends on the umask. Unset: it stays as it is.",
     check: badMode,
     equivalent: (a, b) => isOctalMode(a) && isOctalMode(b) && parseMode(a) === parseMode(b),
     fits: areCompatibleModes,
   }),
-  owner: { ...owner, computed: false, describe: "User name or number. Unset: it stays as it is." },
-  group: { ...group, computed: false, describe: "Group name or number. Unset: it stays as it is." },
+  owner: { ...owner, computed: false, description: "User name or number. Unset: it stays as it is." },
+  group: { ...group, computed: false, description: "Group name or number. Unset: it stays as it is." },
   ignore_missing: bool({
     optional: true,
     hostEffect: false,
-    describe: "Whether the step does nothing while the path does not exist. Default false: that is an error.",
+    description:
+      "Whether the step does nothing while the path does not exist. Default false: that is an error.",
   }),
 };

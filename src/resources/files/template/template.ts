@@ -26,23 +26,23 @@ export const templateStep: KindReference = {
 }`,
   schema: {
     ...fileKind.schema,
-    describe:
+    description:
       "A file that is rendered from a template on the controller. The plan shows the rendered text. In `drift.ignore` and in references that text is `content`, as for a `file`.",
     attributes: {
       path: path!,
       source: string({
         required: true,
-        describe:
+        description:
           "Path of the template on the controller, in the syntax of `templatefile`. Relative paths start where Conn3x is run.",
       }),
       vars: dynamic({
         optional: true,
-        describe:
+        description:
           "The template's variables, as an object; it sees no others. For what is found on the host pass `host.facts`.",
       }),
       secret: bool({
         optional: true,
-        describe:
+        description:
           "Whether the text is kept out of plans and state, as a file's `secret_content`. Must be written out. Default false.",
       }),
       ...shared,

@@ -71,7 +71,7 @@ export function planFiles(diff: SettingsDiff<TreeSettings>, tree: LocalTree | un
   );
   const isEdited =
     !isDeepStrictEqual(files, diff.lastApplied("files")) || besideFiles.some((name) => diff.hasChange(name));
-  if (isEdited || !diff.isTheirs("source")) diff.setNew("files", files);
+  if (isEdited || !diff.isIgnored("source")) diff.setNew("files", files);
 }
 
 function formatEntry(entry: LocalEntry, fileMode: number, directoryMode: number | undefined): string {

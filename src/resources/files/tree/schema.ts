@@ -32,37 +32,38 @@ export const treeSettings = {
     required: true,
     inheritsHostValue: true,
     hostEffect: false,
-    describe:
+    description:
       "The directory on the controller whose contents are copied, with or without a slash at its end. Relative paths start where Conn3x is run.",
     check: (path) => (path === "" ? "must be the path of a directory" : undefined),
   }),
   exclude: stringList({
     ...inFiles,
-    describe:
+    description:
       "What is neither sent nor removed, with all below it. Patterns as in `fileset`; one without a slash matches at any depth: `.git`, `*.log`, `/cache`.",
     check: (patterns, show) => patterns.map((pattern) => badGlob(pattern, show)).find(Boolean),
   }),
   file_mode: string({
     ...inFiles,
-    describe:
+    description:
       "Permission bits of files, in octal. Whoever may read a file that is executable in the source may execute it. Default `0644`.",
     check: fileMode("0644").check!,
   }),
   directory_mode: string({
     ...inFiles,
-    describe: "Permission bits of directories. Unset: a new one gets `0755`, an existing one keeps its own.",
+    description:
+      "Permission bits of directories. Unset: a new one gets `0755`, an existing one keeps its own.",
     check: fileMode("0755").check!,
   }),
   owner: string({
     optional: true,
-    describe: `Of files and directories. ${owner.describe}`,
+    description: `Of files and directories. ${owner.description}`,
     check: owner.check!,
   }),
-  group: string({ optional: true, describe: group.describe, check: group.check! }),
+  group: string({ optional: true, description: group.description, check: group.check! }),
   purge: bool({
     optional: true,
-    standard: false,
-    describe:
+    default: false,
+    description:
       "Whether everything else in the directory is removed, but for what `exclude` matches, what other steps put there, and mount points. The plan lists it. Default false.",
   }),
   follow,
@@ -71,7 +72,7 @@ export const treeSettings = {
     computed: true,
     observed: true,
     follows: ["source"],
-    describe: "By relative path: `file MODE SHA256`, `directory`, `directory MODE` or `link TARGET`.",
+    description: "By relative path: `file MODE SHA256`, `directory`, `directory MODE` or `link TARGET`.",
   }),
   extra,
   on_remove: onRemove,

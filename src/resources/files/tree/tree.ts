@@ -73,7 +73,7 @@ export const treeKind = defineStep({
     },
     modify({ diff, localTree }) {
       planFiles(diff, localTree);
-      if (!diff.isTheirs("purge")) diff.setNew("extra", plannedNames(diff.get("purge")));
+      if (!diff.isIgnored("purge")) diff.setNew("extra", plannedNames(diff.get("purge")));
     },
     check: checkPlan,
     needs: ({ planned }) => namedOwners(planned),

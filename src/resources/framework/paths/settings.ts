@@ -19,7 +19,7 @@ export const absolutePath = (occupies: Occupies) =>
     identity: true,
     occupies,
     equivalent: (a: string, b: string) => simplePath(a) === simplePath(b),
-    describe: "Absolute path on the host. Another path is another object.",
+    description: "Absolute path on the host. Another path is another object.",
     check: (path, show) => {
       const problem = canonicalPath(path, show);
       if (problem !== undefined) return problem;
@@ -73,7 +73,7 @@ export const fileMode = (standard: string) =>
     optional: true,
     computed: true,
     observed: true,
-    describe: `Permission bits in octal: \`0640\`. Unset: a new one gets \`${standard}\`, independent of the umask, an existing one keeps its own.`,
+    description: `Permission bits in octal: \`0640\`. Unset: a new one gets \`${standard}\`, independent of the umask, an existing one keeps its own.`,
     check: (mode, show) =>
       isOctalMode(mode)
         ? ambiguousModeProblem(mode, show)
@@ -92,14 +92,14 @@ const principalSetting = {
 
 export const owner = string({
   ...principalSetting,
-  describe:
+  description:
     "User name or number. Unset: a new object belongs to the acting user, an existing one keeps its owner.",
   check: (name) => badPrincipal(name),
 });
 
 export const group = string({
   ...principalSetting,
-  describe: "Group name or number. Unset: as with `owner`.",
+  description: "Group name or number. Unset: as with `owner`.",
   check: (name) => badPrincipal(name),
 });
 

@@ -12,7 +12,7 @@ import type { OptionalSetting } from "./subject.ts";
 export const validate = string({
   optional: true,
   hostEffect: false,
-  describe:
+  description:
     "A command that checks the new file before it takes its place, such as `visudo -cf %s`. `%s` stands for the path of the new file, already quoted; `%%` for a percent sign. If it fails, the old file stays and the apply fails.",
   check: (command) => {
     const unescaped = command.replaceAll("%%", "");
@@ -26,21 +26,21 @@ export const validate = string({
 export const follow = (then: string) =>
   bool({
     optional: true,
-    standard: false,
-    describe: `Whether a symbolic link at the path is followed: ${then} It is followed only where root or the acting user owns it and nobody else can change the directory that it is in. Default false.`,
+    default: false,
+    description: `Whether a symbolic link at the path is followed: ${then} It is followed only where root or the acting user owns it and nobody else can change the directory that it is in. Default false.`,
   });
 
 export const backup = bool({
   optional: true,
   hostEffect: false,
-  describe:
+  description:
     "Whether a replaced file is kept as `PATH.YYYY-MM-DDTHHMMSSZ-RANDOM~`, with the time in UTC. Nothing removes these backups. Default false.",
 });
 
 export const unsafeWrite = bool({
   optional: true,
   hostEffect: false,
-  describe:
+  description:
     "Whether an existing file is overwritten in place instead of being replaced by a new one: it stays the same file for hard links, for a mount of its own (like `/etc/hosts` in a container) and for programs that have it open. Readers may see a part of it meanwhile, and after a crash of the host only a part may remain until the next apply. Default false.",
 });
 

@@ -22,6 +22,6 @@ export const recordedIdentity = {
 /** The `uuid` attribute of a swap area or mount: see `uuidToRecord`. */
 export const deviceUuid = string({
   ...recordedIdentity,
-  describe:
+  description:
     "The UUID on the device, if the device has a name that can change, such as `/dev/sdb`; otherwise null. Another UUID under that name is an error.",
 });

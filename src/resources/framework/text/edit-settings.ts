@@ -22,14 +22,14 @@ export const writeSettings = {
   unsafe_write: unsafeWrite,
 };
 
-const ofNewFile = ({ check }: AttributeSchema, describe: string) =>
-  string({ optional: true, hostEffect: false, describe, ...(check && { check }) });
+const ofNewFile = ({ check }: AttributeSchema, description: string) =>
+  string({ optional: true, hostEffect: false, description, ...(check && { check }) });
 
 export const createSettings = {
   create: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Whether a missing file is created, with its directories; it is removed with the step if nothing else is in it. Default false: that is an error.",
   }),
   create_mode: ofNewFile(
@@ -40,12 +40,12 @@ export const createSettings = {
   create_group: ofNewFile(group, "Group of a file that is created. Default: that of the acting user."),
 };
 
-const anchor = (word: "EOF" | "BOF", describe: string) =>
+const anchor = (word: "EOF" | "BOF", description: string) =>
   string({
     optional: true,
     hostEffect: false,
     oneOf: "anchor",
-    describe,
+    description,
     check: (regexp: string, show: Show) => (regexp === word ? undefined : badRegexp(regexp, show)),
   });
 

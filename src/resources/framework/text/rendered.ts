@@ -29,7 +29,7 @@ import { refuseUnreadableFile, removeText, type WriteOptions, writeText } from "
 
 /** The attribute `rendered`. @param from the settings that it is rendered from: it is as sensitive as they are */
 export const renderedText = (from: readonly string[]) =>
-  string({ computed: true, observed: true, follows: from, describe: "The text of the file on the host." });
+  string({ computed: true, observed: true, follows: from, description: "The text of the file on the host." });
 
 /** Describes how the text follows from the settings `K` of the declarations `S`. */
 export interface TextRendering<S, K extends SettingName<S>> {
@@ -50,10 +50,10 @@ export function planRenderedText<
     diff.setNewComputed("rendered");
     return;
   }
-  const values = from.map((name) => [name, diff.get<string>(name) ?? settings[name]!.standard ?? null]);
+  const values = from.map((name) => [name, diff.get<string>(name) ?? settings[name]!.default ?? null]);
   const text = render(Object.fromEntries(values));
   const isEdited = text !== diff.lastApplied("rendered");
-  if (isEdited || !from.some((name) => diff.isTheirs(name))) diff.setNew("rendered", text);
+  if (isEdited || !from.some((name) => diff.isIgnored(name))) diff.setNew("rendered", text);
 }
 
 type Rendered = { readonly rendered: string | null };

@@ -24,10 +24,10 @@ export const commandData = defineDataSource({
     ...commandSettings(),
     stdout: {
       ...stdout,
-      describe: "Standard output, at most the last 256 KiB; null if `sensitive` is set.",
+      description: "Standard output, at most the last 256 KiB; null if `sensitive` is set.",
     },
-    stderr: { ...stderr, describe: "Standard error, like `stdout`." },
-    exit_code: { ...exit_code, describe: "Exit status: one of `success_codes`." },
+    stderr: { ...stderr, description: "Standard error, like `stdout`." },
+    exit_code: { ...exit_code, description: "Exit status: one of `success_codes`." },
   },
   validate: checkCommand,
   query: nothingToRead,

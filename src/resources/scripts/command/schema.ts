@@ -5,7 +5,7 @@
 import { anyPath, badRegexp, bool, number, stepTriggers, string } from "../../framework/index.ts";
 import { commandSettings } from "./settings.ts";
 
-const guard = (describe: string) => string({ optional: true, hostEffect: false, describe });
+const guard = (description: string) => string({ optional: true, hostEffect: false, description });
 
 /** A command may print any of these, without the settings that are masked in what it prints. */
 const whatIsRun = ["run", "script", "interpreter", "environment", "cwd", "user"];
@@ -19,7 +19,7 @@ export const commandStepSettings = {
     optional: true,
     occupies: () => ({ what: "anything", followsLinks: true }),
     hostEffect: false,
-    describe:
+    description:
       "Absolute path of something that the command creates. If it exists the command is not run; if it is missing the plan shows that the command will run, and afterwards it must exist. In a directory such as `/tmp`, it must belong to root or to the user that runs the command.",
     check: anyPath,
   }),
@@ -32,27 +32,27 @@ export const commandStepSettings = {
   changed_when: string({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "A regular expression (RE2's, as in the language's `regex`): an update whose standard output does not match keeps its `revision`, and so runs no handler. (OpenTofu and Terraform run a handler that the plan said will run.) Unset: each run is a change.",
     check: badRegexp,
   }),
   stdout: string({
     computed: true,
     follows: whatIsRun,
-    describe:
+    description:
       "Standard output of the last run, at most the last 256 KiB; null if it has not run, or if `sensitive` is set.",
   }),
   stderr: string({
     computed: true,
     follows: whatIsRun,
-    describe: "Standard error of the last run, like `stdout`.",
+    description: "Standard error of the last run, like `stdout`.",
   }),
   exit_code: number({
     computed: true,
-    describe: "Exit status of the last run, 128 + N for signal N; null if it has not run.",
+    description: "Exit status of the last run, 128 + N for signal N; null if it has not run.",
   }),
   ran: bool({
     computed: true,
-    describe: "Whether it has run; false if `creates`, `unless` or `only_if` prevented that.",
+    description: "Whether it has run; false if `creates`, `unless` or `only_if` prevented that.",
   }),
 };

@@ -36,7 +36,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     ...flags,
     optional: true,
     oneOf: "text",
-    describe:
+    description:
       "Script for the host's `/bin/sh`, of one or more lines. Exactly one of `run` and `script` is needed.",
     check: notEmpty,
   }),
@@ -44,29 +44,29 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     ...flags,
     optional: true,
     oneOf: "text",
-    describe:
+    description:
       'Text for `interpreter`, which reads it from standard input: nothing is written to the host. `file("setup.sh")` takes it from a local file.',
     check: notEmpty,
   }),
   interpreter: stringList({
-    standard: ["/bin/sh"],
+    default: ["/bin/sh"],
     ...flags,
     optional: true,
-    describe:
+    description:
       'Program that `script` is for, with its arguments, such as `["bash", "-eu"]` or `["python3", "-"]`. Default `["/bin/sh"]`.',
     check: (words) => (words.length === 0 || words[0] === "" ? "must name a program" : undefined),
   }),
   environment: stringMap({
     ...flags,
     optional: true,
-    describe: "Variables in addition to those of the host. One with a null value is left out.",
+    description: "Variables in addition to those of the host. One with a null value is left out.",
     check: badNames,
   }),
   secret_environment: stringMap({
     ...flags,
     optional: true,
     sensitive: true,
-    describe:
+    description:
       "As `environment`, for secrets: the values are masked wherever output is shown or stored. The setting itself is in the state; a file that the script reads on the host is not.",
     check: badNames,
   }),
@@ -74,14 +74,14 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     equivalent: (a, b) => simplePath(a) === simplePath(b),
     ...flags,
     optional: true,
-    describe:
+    description:
       "Working directory. Default: the home directory of the user that it runs as. In a directory such as `/tmp`, it must belong to root or to that user.",
     check: anyPath,
   }),
   user: string({
     ...flags,
     optional: true,
-    describe: "User that it runs as, if not the acting user; this needs root, so `become`.",
+    description: "User that it runs as, if not the acting user; this needs root, so `become`.",
     check: (name, show) =>
       /^[A-Za-z_][A-Za-z0-9_.-]*\$?$/.test(name)
         ? undefined
@@ -92,17 +92,17 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     optional: true,
     anyCharacter: true,
     sensitive: true,
-    describe: "Its standard input. Default: empty. Masked wherever output is shown or stored.",
+    description: "Its standard input. Default: empty. Masked wherever output is shown or stored.",
   }),
   sensitive: bool({
     optional: true,
     hostEffect: false,
-    describe: "Whether its output is secret: it is then neither shown nor stored. Default false.",
+    description: "Whether its output is secret: it is then neither shown nor stored. Default false.",
   }),
   success_codes: numberList({
     optional: true,
     hostEffect: false,
-    describe: "Exit statuses that mean success. Default `[0]`.",
+    description: "Exit statuses that mean success. Default `[0]`.",
     check: (codes) =>
       codes.length > 0 && codes.every((code) => Number.isInteger(code) && code >= 0 && code <= 255)
         ? undefined
@@ -111,7 +111,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
   timeout: number({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Seconds after which it is killed with all of its children, and fails. Default: `command_timeout` of the `ssh` block.",
     check: (seconds) => (seconds > 0 ? undefined : "must be more than 0: it is a number of seconds"),
   }),

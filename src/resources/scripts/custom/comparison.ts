@@ -23,13 +23,13 @@ import { badPath, child, graft, parsePath } from "./json-path.ts";
 export const comparisonSettings = (standard: "text" | "json" | "json_subset") => ({
   compare: oneOf(["text", "json", "json_subset"], {
     optional: true,
-    standard,
-    describe: `\`text\`: equal but for line ends at the end. \`json\`: equal as JSON, whatever the layout and the order of members. \`json_subset\`: the same, and members that only the host has are left to it. Default \`${standard}\`.`,
+    default: standard,
+    description: `\`text\`: equal but for line ends at the end. \`json\`: equal as JSON, whatever the layout and the order of members. \`json_subset\`: the same, and members that only the host has are left to it. Default \`${standard}\`.`,
   }),
   ignore: stringList({
     optional: true,
-    standard: [],
-    describe:
+    default: [],
+    description:
       'Paths in the JSON that somebody else owns, such as `updated_at`, `items[*].id` or `labels["a.b"]`: they are not compared, and an update keeps the values of the host.',
     check: (paths, show) => paths.map((path) => badPath(path, show)).find(Boolean),
   }),

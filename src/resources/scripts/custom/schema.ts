@@ -16,7 +16,7 @@ export const scriptSettings = {
   user,
   timeout: {
     ...timeout,
-    describe: `Seconds after which a script is killed with all of its children. Default: ${readTimeout} for reading, else \`command_timeout\` of the \`ssh\` block.`,
+    description: `Seconds after which a script is killed with all of its children. Default: ${readTimeout} for reading, else \`command_timeout\` of the \`ssh\` block.`,
   },
 };
 
@@ -24,7 +24,8 @@ export const scriptSettings = {
 export const scriptSettingNames = ["environment", "secret_environment", "cwd", "user", "timeout"] as const;
 
 /** Editing how a state is reached changes nothing on a host that is in it. */
-const action = (describe: string) => string({ optional: true, hostEffect: false, describe, check: notEmpty });
+const action = (description: string) =>
+  string({ optional: true, hostEffect: false, description, check: notEmpty });
 
 export type CustomSettings = typeof customSettings;
 
@@ -32,13 +33,13 @@ export const customSettings = {
   name: string({
     required: true,
     identity: true,
-    describe:
+    description:
       "What the object is called, unique on its host. With another name the old one is deleted and a new one created.",
     check: notEmpty,
   }),
   read: string({
     required: true,
-    describe:
+    description:
       "Prints the present state. Status 1 means that the object is absent; a higher one is a failure, after which nothing is changed. Every plan runs it, so it must change nothing.",
     check: notEmpty,
   }),
@@ -46,14 +47,14 @@ export const customSettings = {
     optional: true,
     observed: true,
     oneOf: "want",
-    describe: "What `read` is to print. Without this and `secret_want` the object only has to exist.",
+    description: "What `read` is to print. Without this and `secret_want` the object only has to exist.",
   }),
   secret_want: string({
     optional: true,
     sensitive: true,
     writeOnly: "secret_intact",
     oneOf: "want",
-    describe: "As `want`, but in no plan or state. May be ephemeral. Implies `sensitive`.",
+    description: "As `want`, but in no plan or state. May be ephemeral. Implies `sensitive`.",
   }),
   ...comparisonSettings("text"),
   create: action("Creates the object, with the wanted state on standard input. Default: `update`."),
@@ -65,14 +66,14 @@ export const customSettings = {
   sensitive: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Whether what the scripts print is secret: it is neither shown nor stored, and a plan only says that it differs. A wanted state that is secret goes into `secret_want`. Default false.",
   }),
   secret_intact: bool({
     computed: true,
     observed: true,
     follows: ["secret_want"],
-    describe: "Whether `read` still prints `secret_want`. Null without that.",
+    description: "Whether `read` still prints `secret_want`. Null without that.",
   }),
   on_remove: onRemove,
 };

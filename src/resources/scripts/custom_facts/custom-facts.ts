@@ -40,7 +40,7 @@ type CustomFactsSettings = typeof customFactsSettings;
 const customFactsSettings = {
   read: string({
     required: true,
-    describe:
+    description:
       "Script for `/bin/sh` that prints one JSON value. Every plan runs it, so it must change nothing.",
     check: notEmpty,
   }),
@@ -51,7 +51,7 @@ const customFactsSettings = {
     observed: true,
     volatile: true,
     reveals: ["read", "environment"],
-    describe: "What the script printed, decoded.",
+    description: "What the script printed, decoded.",
   }),
 };
 

@@ -35,64 +35,64 @@ const transport = { optional: true, hostEffect: false } as const;
 export type HttpRequestSettings = typeof httpRequestSettings;
 
 export const httpRequestSettings = {
-  url: string({ required: true, identity: true, describe: "URL of the object.", check: badAddress }),
-  body: string({ required: true, observed: true, describe: "What is sent, and what `GET` is to return." }),
+  url: string({ required: true, identity: true, description: "URL of the object.", check: badAddress }),
+  body: string({ required: true, observed: true, description: "What is sent, and what `GET` is to return." }),
   ...comparisonSettings("json_subset"),
   select: string({
     optional: true,
-    describe: "Path of the object in the JSON that `GET` returns, where that wraps it: `data`.",
+    description: "Path of the object in the JSON that `GET` returns, where that wraps it: `data`.",
     check: (path, show) => (/(^|[.[])\*/.test(path) ? "must name one part" : badPath(path, show)),
   }),
   method: oneOf(methods, {
     ...transport,
-    describe:
+    description:
       "`PUT` (default), `PATCH` or `POST`. Since `PUT` replaces the object, it also sends back the members that are left to the host.",
   }),
   create_url: string({
     ...transport,
-    describe: "Where an absent object is created. Default: `url`.",
+    description: "Where an absent object is created. Default: `url`.",
     check: badAddress,
   }),
   create_method: oneOf(methods, {
     ...transport,
-    describe: "How it is created. Default: `POST` with `create_url`, else `method`.",
+    description: "How it is created. Default: `POST` with `create_url`, else `method`.",
   }),
   headers: stringMap({
     ...transport,
-    describe:
+    description:
       "Headers of every request. `Content-Type` and `Accept` default to `application/json`, unless text is compared.",
     check: badHeaders,
   }),
   secret_headers: stringMap({
     ...transport,
     sensitive: true,
-    describe:
+    description:
       "As `headers`, for tokens: masked wherever output is shown. They are in the state, since a refresh needs them; those of `headers_file` are not.",
     check: badHeaders,
   }),
   headers_file: string({
     ...transport,
-    describe:
+    description:
       "File on the host with further headers, one `Name: value` on each line: for tokens that are to be in no state. A `file` step with `secret_content` can write it. Set `sensitive` if the server repeats them.",
     check: anyPath,
   }),
   unix_socket: string({
     optional: true,
-    describe:
+    description:
       "Socket on the host to connect to instead of the URL's address. It may belong to a service's user. A path that any user can create or redirect, such as a user's socket in `/tmp`, is refused.",
     check: anyPath,
   }),
   ca_file: string({
     ...transport,
-    describe:
+    description:
       "File on the host with the certificates to trust. It is refused if anyone but root, the effective user and system accounts can modify it. Default: the host's own.",
     check: anyPath,
   }),
-  insecure: bool({ ...transport, describe: "Whether any certificate is accepted. Default false." }),
+  insecure: bool({ ...transport, description: "Whether any certificate is accepted. Default false." }),
   sensitive: bool({
     ...transport,
-    describe: "Whether responses are secret: they are then neither shown nor stored. Default false.",
+    description: "Whether responses are secret: they are then neither shown nor stored. Default false.",
   }),
-  timeout: { ...scriptSettings.timeout, describe: `Seconds for each request. Default ${readTimeout}.` },
+  timeout: { ...scriptSettings.timeout, description: `Seconds for each request. Default ${readTimeout}.` },
   on_remove: onRemove,
 };

@@ -47,7 +47,7 @@ export const cronSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Name of the job: letters, digits, `_` and `-`.",
+    description: "Name of the job: letters, digits, `_` and `-`.",
     check: matching(
       /^\w[\w-]{0,79}$/,
       'up to 80 letters, digits, "_" and "-" (cron ignores files with other names)',
@@ -57,7 +57,7 @@ export const cronSettings = {
     required: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       "Minute, hour, day, month and weekday, such as `30 2 * * mon-fri`; or `@daily`, `@reboot` and the like.",
     check: checkSchedule,
     equivalent: (a, b) => normalSchedule(a) === normalSchedule(b),
@@ -66,7 +66,7 @@ export const cronSettings = {
     required: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       "The command as in a crontab, where `%` begins its input and `\\%` is a percent sign. BusyBox's cron ends a command at any `#`, so a `#` within a word is an error there.",
     check: checkCommand,
     equivalent: (a, b) => a.trim() === b.trim(),
@@ -75,16 +75,16 @@ export const cronSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    standard: "root",
+    default: "root",
     oneOf: "account",
-    describe: "The user that a job in `/etc/cron.d` runs as. Default `root`.",
+    description: "The user that a job in `/etc/cron.d` runs as. Default `root`.",
     check: accountName,
   }),
   crontab: string({
     optional: true,
     identity: true,
     oneOf: "account",
-    describe:
+    description:
       "The user whose crontab holds the job; its other lines stay as they are. One's own needs no `become`, and BusyBox's cron reads nothing else.",
     check: accountName,
   }),
@@ -92,8 +92,8 @@ export const cronSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    standard: {},
-    describe:
+    default: {},
+    description:
       "Variables such as `PATH` and `MAILTO`, which every user of the host can read. Not with `crontab`.",
     check: allOf(environmentVariables, checkQuoting, checkLengths),
   }),
@@ -101,8 +101,8 @@ export const cronSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    standard: true,
-    describe:
+    default: true,
+    description:
       "False comments the job out. Default true. A file that cron ignores, for its owner, its mode or a missing final newline, reads as false.",
   }),
   on_remove: onRemove,

@@ -8,7 +8,7 @@ export const serviceName = (more?: string) =>
   string({
     required: true,
     equivalent: (a, b) => runningService(a) === runningService(b),
-    describe: `Name of the service, such as \`nginx\`; with systemd of any unit, such as \`backup.timer\`.${more === undefined ? "" : ` ${more}`}`,
+    description: `Name of the service, such as \`nginx\`; with systemd of any unit, such as \`backup.timer\`.${more === undefined ? "" : ` ${more}`}`,
     check(name, show) {
       if (!/^[A-Za-z0-9:_.@\\][A-Za-z0-9:_.@\\-]*$/.test(name))
         return `must be the name of a unit such as "nginx" or "nginx.service"${show(`, not "${name}"`)}`;

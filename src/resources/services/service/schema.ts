@@ -12,19 +12,20 @@ export const serviceSettings = {
     optional: true,
     computed: true,
     observed: true,
-    describe: "Whether it runs. Unset: left as it is.",
+    description: "Whether it runs. Unset: left as it is.",
   }),
   enabled: bool({
     optional: true,
     computed: true,
     observed: true,
-    describe: "Whether it starts at boot. Unset: left as it is.",
+    description: "Whether it starts at boot. Unset: left as it is.",
   }),
   masked: bool({
     optional: true,
     computed: true,
     observed: true,
-    describe: "Whether it is masked, so that nothing can start it; only with systemd. Unset: left as it is.",
+    description:
+      "Whether it is masked, so that nothing can start it; only with systemd. Unset: left as it is.",
   }),
   on_remove: onRemoveUnused("it is stopped and disabled"),
 };

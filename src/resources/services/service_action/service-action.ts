@@ -39,7 +39,7 @@ const actionSettings = {
   action: oneOf(["restart", "reload"], {
     required: true,
     hostEffect: false,
-    describe:
+    description:
       "`restart` or `reload`. `reload` does nothing for a service that is not running, because it reads its configuration when it starts, and for one that the same run has restarted if nothing else was done on the host since. With systemd, if a step of the same run has just started the service and nothing else was done on the host since, both only check that it stays up. A service that the host does not have is an error. A socket is restarted together with its service if that runs, and a service with its sockets if their files changed. Changing this setting alone runs nothing.",
   }),
   triggers: actionTriggers,

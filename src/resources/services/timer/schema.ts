@@ -16,10 +16,10 @@ import {
 } from "../../framework/index.ts";
 
 /** systemd.time(7), "Parsing Time Spans". */
-const timeSpan = (describe: string) =>
+const timeSpan = (description: string) =>
   string({
     optional: true,
-    describe,
+    description,
     check: matching(
       /^(?:\d+|(?:\d+(?:\.\d+)? ?(?:ms|s|sec|seconds?|m|min|minutes?|h|hr|hours?|d|days?|w|weeks?|months?|y|years?) ?)+)$/,
       'a time span such as "90s", "15min" or "1h 30min"',
@@ -49,7 +49,7 @@ export const timerSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Name of both units, without a type.",
+    description: "Name of both units, without a type.",
     check: matching(
       /^\w[\w.-]*(?<!\.timer|\.service)$/,
       'a name without ".timer" or ".service", such as "backup"',
@@ -57,13 +57,13 @@ export const timerSettings = {
   }),
   command: string({
     required: true,
-    describe:
+    description:
       "A script for `/bin/sh`, which gets it as it is written: `%`, `$` and quotes need no escaping for systemd.",
     check: matching(/\S/, "a command"),
   }),
   on_calendar: string({
     optional: true,
-    describe: "When it runs, as in systemd.time(7): `daily`, `Mon..Fri 02:30`, `*:0/15`.",
+    description: "When it runs, as in systemd.time(7): `daily`, `Mon..Fri 02:30`, `*:0/15`.",
     check: matching(
       /^(?!(?:\S+ +){4}\S)[\w*][\w *:,./~+-]*$/,
       'a calendar event of systemd such as "daily" or "Mon..Fri 02:30"',
@@ -78,18 +78,18 @@ export const timerSettings = {
   randomized_delay: timeSpan("Each run is delayed by up to this time, which spreads the load of many hosts."),
   persistent: bool({
     optional: true,
-    standard: false,
-    describe:
+    default: false,
+    description:
       "Whether a run of `on_calendar` that was missed while the host was off is made up for. Default false.",
   }),
   user: string({
     optional: true,
-    describe: "The user that it runs as. Default root.",
+    description: "The user that it runs as. Default root.",
     check: accountName,
   }),
   cwd: string({
     optional: true,
-    describe:
+    description:
       "Its working directory. Below a directory such as `/tmp`, it must exist and belong to root or to `user`.",
     check: allOf(
       anyPath,
@@ -99,24 +99,24 @@ export const timerSettings = {
   }),
   environment: stringMap({
     optional: true,
-    describe: "Its variables, which every user of the host can read.",
+    description: "Its variables, which every user of the host can read.",
     check: environmentVariables,
   }),
   description: string({
     optional: true,
-    describe: "What `systemctl` shows for it. Default: its name.",
+    description: "What `systemctl` shows for it. Default: its name.",
     check: unitValue,
   }),
   enabled: bool({
     optional: true,
     observed: true,
-    standard: true,
-    describe: "Whether the timer is active, now and after a boot. Default true.",
+    default: true,
+    description: "Whether the timer is active, now and after a boot. Default true.",
   }),
   rendered: {
     ...renderedText(renderedSettings.filter((name) => name !== "name")),
     reveals: ["name"],
-    describe: "The text of both unit files on the host.",
+    description: "The text of both unit files on the host.",
   },
   on_remove: onRemove,
 };

@@ -19,31 +19,31 @@ export const alternativesSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Name of the group of alternatives: `editor`, `java`.",
+    description: "Name of the group of alternatives: `editor`, `java`.",
     check: matching(/^\w[^\s/]*$/, 'a name such as "editor", without a slash'),
   }),
   path: string({
     required: true,
     observed: true,
-    describe: "The program to select. It must be writable only by root.",
+    description: "The program to select. It must be writable only by root.",
     check: hostPath,
   }),
   link: string({
     optional: true,
-    describe:
+    description:
       "The generic link: `/usr/bin/editor`. With it, a `path` that no package has registered is registered; without it, that is an error. Only root may have write access to its directory.",
     check: hostPath,
   }),
   priority: number({
     optional: true,
     observed: true,
-    describe: "Its priority in automatic mode. Unset: as it is registered, or 50.",
+    description: "Its priority in automatic mode. Unset: as it is registered, or 50.",
     check: wholeNumber(-(2 ** 31)),
   }),
   followers: stringMap({
     optional: true,
     observed: true,
-    describe:
+    description:
       'Links that switch along, with their targets: `{ "/usr/bin/javac" = "/opt/jdk/bin/javac" }`. Unset: as they are registered.',
     check: entries(hostPath, hostPath),
   }),

@@ -141,7 +141,7 @@ function planArchive({ diff, localFiles }: ModifyRequest<ArchiveSettings>): void
       fingerprintInputs.map((name) => [name, diff.get(name)]),
     ) as FingerprintInputs;
     const fingerprint = computeFingerprint(inputs);
-    if (fingerprint === diff.lastApplied("fingerprint") && sources.some((name) => diff.isTheirs(name)))
+    if (fingerprint === diff.lastApplied("fingerprint") && sources.some((name) => diff.isIgnored(name)))
       return;
     diff.setNew("fingerprint", fingerprint);
   } else diff.setNewComputed("fingerprint");

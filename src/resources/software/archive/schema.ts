@@ -44,19 +44,20 @@ const principal = matching(/^[^:\n]+$/, "a name or a number");
 export const archiveSettings = {
   path: {
     ...absolutePath(() => ({ what: "directory", followsLinks: true, fills: true })),
-    describe:
+    description:
       "Absolute path of the directory to unpack into, created if need be. Directories that exist keep their owner and mode.",
   },
   name: string({
     optional: true,
     identity: true,
-    describe: "Tells apart archives that are unpacked into the same directory: each needs a name of its own.",
+    description:
+      "Tells apart archives that are unpacked into the same directory: each needs a name of its own.",
     check: matching(/^[\w.-]+$/, "letters, digits, dots, dashes and underscores"),
   }),
   url: string({
     ...content,
     oneOf: "source",
-    describe:
+    description:
       "Where the host downloads the archive. Exactly one of `url`, `source` and `host_source` is needed.",
     check: checkUrl,
   }),
@@ -64,13 +65,13 @@ export const archiveSettings = {
     ...content,
     oneOf: "source",
     localFile: true,
-    describe: "Path of the archive on the controller. It is sent only when something is to be unpacked.",
+    description: "Path of the archive on the controller. It is sent only when something is to be unpacked.",
     check: matching(/./, "the path of a file"),
   }),
   host_source: string({
     ...content,
     oneOf: "source",
-    describe:
+    description:
       "Path of the archive on the host. If an earlier step writes it, set `checksum = step.NAME.sha256`, so that a new one is unpacked in the same run. Without `checksum`, the step refuses a file that anyone but root and the effective user can modify.",
     check: hostPath,
   }),
@@ -80,46 +81,47 @@ export const archiveSettings = {
   triggers: { ...stepTriggers, ...content },
   strip: number({
     ...content,
-    describe:
+    description:
       "Leading directories to drop: with 1, `app-1.2/bin` becomes `bin`. The archive must have exactly one directory at each of these levels. Default 0.",
     check: wholeNumber(0),
   }),
   include: stringList({
     ...content,
-    describe:
+    description:
       "Shell patterns of the only paths to unpack, after `strip`. `*` matches slashes, too; a directory stands for all in it. A pattern that matches nothing is an error.",
     check: patterns,
   }),
   exclude: stringList({
     ...content,
-    describe:
+    description:
       "Patterns of paths to leave out, such as files that other steps write. A new pattern removes the unpacked files that it matches, unless their size or time has changed on the host.",
     check: patterns,
   }),
   owner: string({
     ...content,
-    describe:
+    description:
       "Owner of what is unpacked, and of `path` if it is created. Default: the acting user, never the owner that the archive names.",
     check: principal,
   }),
-  group: string({ ...content, describe: "Group, as with `owner`.", check: principal }),
+  group: string({ ...content, description: "Group, as with `owner`.", check: principal }),
   allow_external_links: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Accepts symbolic links that are absolute or lead out of `path`. Default false: they are refused where they would belong to root or the acting user, whose links later steps follow.",
   }),
   source_sha256: string({
     computed: true,
     hostEffect: false,
     reveals: ["source"],
-    describe: "SHA-256 of `source`; null without one.",
+    description: "SHA-256 of `source`; null without one.",
   }),
   fingerprint: string({
     computed: true,
     observed: true,
     follows: contentSettings,
-    describe: "A hash of the settings that decide what is unpacked; `incomplete` after an interrupted apply.",
+    description:
+      "A hash of the settings that decide what is unpacked; `incomplete` after an interrupted apply.",
   }),
   differing: driftList(sources, "Unpacked files that were changed or removed on the host."),
   on_remove: onRemove,

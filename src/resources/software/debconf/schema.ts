@@ -15,26 +15,26 @@ export const debconfSettings = {
   question: string({
     required: true,
     identity: true,
-    describe: "Name of the question, as `debconf-show PACKAGE` lists it: `postfix/mailname`.",
+    description: "Name of the question, as `debconf-show PACKAGE` lists it: `postfix/mailname`.",
     check: matching(/^\w[\w+.-]*\/[\w+./:@-]+$/, 'a name such as "postfix/mailname"'),
   }),
   package: string({
     optional: true,
     hostEffect: false,
-    describe: "The package that asks it. Default: the part of `question` before the first slash.",
+    description: "The package that asks it. Default: the part of `question` before the first slash.",
     check: matching(/^[a-z0-9][a-z0-9+.:-]+$/, "the name of a package"),
   }),
   type: oneOf(["string", "boolean", "select", "multiselect"], {
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Type of `value`: `string` (default), `boolean`, `select`, or `multiselect`, whose choices are separated by commas and may be in any order.",
   }),
   value: string({
     optional: true,
     observed: true,
     oneOf: "answer",
-    describe: "The answer. One of `value` and `password` is needed.",
+    description: "The answer. One of `value` and `password` is needed.",
     check: checkAnswer,
   }),
   password: string({
@@ -42,15 +42,15 @@ export const debconfSettings = {
     sensitive: true,
     writeOnly: "password_set",
     oneOf: "answer",
-    describe:
+    description:
       "The answer to a question of type password; it is in no plan or state. Packages erase it once they have used it, so it is set when it changes here, and never drifts.",
     check: checkAnswer,
   }),
-  password_set: bool({ computed: true, describe: "True if `password` is set, else null." }),
+  password_set: bool({ computed: true, description: "True if `password` is set, else null." }),
   reconfigure: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Whether `dpkg-reconfigure` runs after the answer has changed, if the package is installed. Default false.",
   }),
   on_remove: onRemove,

@@ -49,13 +49,13 @@ const divertSettings = {
     observed: true,
     occupies: () => ({ what: "nothing", followsLinks: false }),
     inheritsHostValue: true,
-    describe: "Where the package's file goes instead. Default: `PATH.distrib`.",
+    description: "Where the package's file goes instead. Default: `PATH.distrib`.",
     check: hostPath,
   }),
   rename: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Whether the file is moved when the diversion is added or removed. Nothing is ever overwritten. Default true.",
   }),
   on_remove: onRemove,

@@ -83,7 +83,7 @@ function planDownload({ diff }: ModifyRequest<DownloadSettings>): void {
     diff,
     digest === undefined ? ["url", "checksum", "checksum_url", "triggers"] : ["checksum"],
   );
-  if (!isEdited && diff.isTheirs("url")) return;
+  if (!isEdited && diff.isIgnored("url")) return;
   if (digest?.length === 64) diff.setNew("sha256", digest);
   else if (isEdited || diff.prior("sha256") !== diff.lastApplied("sha256")) diff.setNewComputed("sha256");
 }

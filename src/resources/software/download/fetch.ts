@@ -66,7 +66,7 @@ export const fetchSettings = {
   checksum: string({
     ...transfer,
     oneOf: "checksum",
-    describe:
+    description:
       "What the content must hash to: `sha256:HEX`, or `sha512`, `sha384`, `sha1`, `md5`. The prefix may be left out.",
     check: checkChecksum,
     equivalent: (a, b) => digestOf(a) === digestOf(b),
@@ -74,13 +74,13 @@ export const fetchSettings = {
   checksum_url: string({
     ...transfer,
     oneOf: "checksum",
-    describe:
+    description:
       "URL of a list of checksums, such as `SHA256SUMS`, with a line for the file name of `url`, or with one checksum alone.",
     check: checkUrl,
   }),
   headers: stringMap({
     ...transfer,
-    describe:
+    description:
       "HTTP headers by name. They are stored in the state: see `authorization`. They are sent to the server of `url` only. Needs curl on the host.",
     check: entries(matching(/^[\w-]+$/, "the name of a header"), oneLine),
   }),
@@ -88,24 +88,24 @@ export const fetchSettings = {
     ...transfer,
     sensitive: true,
     writeOnly: "authorized",
-    describe:
+    description:
       "Value of the `Authorization` header: `Bearer TOKEN`. It is in no plan, state or argument list, and is sent to the server of `url` only. Needs curl on the host.",
     check: oneLine,
   }),
   authorized: bool({
     computed: true,
     hostEffect: false,
-    describe: "True if `authorization` is set, else null.",
+    description: "True if `authorization` is set, else null.",
   }),
   ca_file: string({
     ...transfer,
-    describe:
+    description:
       "Path on the host of the certificates of the authorities to trust. Without `checksum`, or with `authorization`, a file that another user can modify is refused. Default: those of the system.",
     check: hostPath,
   }),
   proxy: string({
     ...transfer,
-    describe:
+    description:
       "URL of a proxy: `http://proxy:3128`. Default: as the host's environment says. It must have no login, since URLs are shown and stored.",
     check: (url, show) =>
       withoutPassword(url, "leave proxy out, and set http_proxy and https_proxy in the host's environment") ??
@@ -113,7 +113,7 @@ export const fetchSettings = {
   }),
   attempts: number({
     ...transfer,
-    describe: `How often a transfer is tried, with pauses of 1, 2, 3 … seconds. Answers that will not change, such as 404, are not tried again. Default ${defaultAttempts}.`,
+    description: `How often a transfer is tried, with pauses of 1, 2, 3 … seconds. Answers that will not change, such as 404, are not tried again. Default ${defaultAttempts}.`,
     check: wholeNumber(1),
   }),
   timeout,

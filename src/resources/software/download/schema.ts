@@ -20,7 +20,7 @@ export const downloadSettings = {
     required: true,
     inheritsHostValue: true,
     hostEffect: false,
-    describe: "Where the host gets it: `https://`, `http://` or `ftp://`. Redirects are followed.",
+    description: "Where the host gets it: `https://`, `http://` or `ftp://`. Redirects are followed.",
     check: checkUrl,
   }),
   ...fetchSettings,
@@ -36,7 +36,7 @@ export const downloadSettings = {
     observed: true,
     inheritsHostValue: true,
     follows: ["url", "checksum"],
-    describe: "SHA-256 of the content in lower-case hexadecimal.",
+    description: "SHA-256 of the content in lower-case hexadecimal.",
   }),
   on_remove: onRemove,
 };

@@ -10,7 +10,7 @@ export const flatpakSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Its full id, `org.gnome.Calculator`; with a branch `org.freedesktop.Platform//24.08`.",
+    description: "Its full id, `org.gnome.Calculator`; with a branch `org.freedesktop.Platform//24.08`.",
     check: matching(
       /^[A-Za-z_][\w-]*(\.[\w-]+){2,}(\/\/\w[\w.-]*)?$/,
       'a full id such as "org.gnome.Calculator"',
@@ -20,14 +20,14 @@ export const flatpakSettings = {
   remote: string({
     optional: true,
     observed: true,
-    describe:
+    description:
       "The remote that it comes from; it is reinstalled if it came from another. Unset: the one remote that has it.",
     check: matching(/^\w[\w.-]*$/, "the name of a remote"),
   }),
   remote_url: string({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "URL, or path on the host, of a `.flatpakrepo` file from which `remote` is added if the host lacks it.",
     check: (url, show) =>
       withoutPassword(url, "everybody on the host may read it") ??
@@ -36,7 +36,7 @@ export const flatpakSettings = {
   commit: string({
     optional: true,
     observed: true,
-    describe:
+    description:
       "The commit to have, as `flatpak remote-info --log` lists them. Unset: the latest is installed, and updates are left to the host.",
     check: matching(/^[0-9a-f]{64}$/, "64 hexadecimal digits"),
   }),

@@ -143,7 +143,7 @@ function readValues({
 function planGit({ diff }: ModifyRequest<GitSettings>): void {
   const ref = diff.get("ref");
   const isRetargeted = changesAny(diff, ["url", "ref"]);
-  if (!isRetargeted && diff.isTheirs("path")) return;
+  if (!isRetargeted && diff.isIgnored("path")) return;
   diff.setNew("upstream", null);
   diff.setNew("modified", []);
   if (isCommit(ref)) {

@@ -42,7 +42,7 @@ export const gitSettings = {
     required: true,
     inheritsHostValue: true,
     observed: true,
-    describe:
+    description:
       "The repository, as the host reaches it: a URL, `USER@SERVER:PATH`, or an absolute path. It becomes the remote `origin`. A repository on the host is refused if a user other than root and the checkout's owner can modify it or the path to it; reach such a repository over SSH.",
     check: (url, show) =>
       withoutPassword(url, "use ssh_key_file, or a credential helper of the owner") ??
@@ -53,7 +53,7 @@ export const gitSettings = {
   }),
   ref: string({
     optional: true,
-    describe:
+    description:
       "A branch, a tag, a full name such as `refs/pull/7/head`, or a commit with all of its digits. Default: the repository's default branch.",
     check: matching(
       /^(?![-+/])(?!.*(\.\.|@\{))[^\s\p{Cc}~^:?*[\\]+$/u,
@@ -63,29 +63,29 @@ export const gitSettings = {
   update: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Whether a branch is followed: each plan then asks the repository for its latest commit. Tags and commits need no network. Default true.",
   }),
   depth: number({
     optional: true,
     hostEffect: false,
-    describe: "Number of commits of history to fetch, from the next fetch on. Default: all.",
+    description: "Number of commits of history to fetch, from the next fetch on. Default: all.",
     check: wholeNumber(1),
   }),
   submodules: bool({
     optional: true,
-    standard: true,
-    describe: "Whether submodules are checked out, recursively. Default true.",
+    default: true,
+    description: "Whether submodules are checked out, recursively. Default true.",
   }),
   local_changes: oneOf(["refuse", "discard", "keep"], {
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "What becomes of edits of tracked files, and of commits made on the host. `refuse` (default): they are drift, and the step fails rather than lose them. `discard`: they are reverted, while untracked and ignored files stay. `keep`: edits are no drift, and stay as long as Git can carry them over.",
   }),
   signed_by: stringList({
     optional: true,
-    describe:
+    description:
       "Public keys, OpenSSH or ASCII-armored OpenPGP. The commit, or the tag that `ref` names, must be signed by one of them, or nothing is checked out. Keys that the host trusts do not count.",
     check: (keys, show) =>
       keys.length === 0
@@ -96,19 +96,19 @@ export const gitSettings = {
   ssh_key_file: string({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Path on the host of the private key for an SSH `url`. The server must be among the known hosts of the owner or the system. A path that any user can create or redirect is refused.",
     check: hostPath,
   }),
   timeout,
-  commit: string({ ...checkedOut, describe: "The commit that is checked out." }),
+  commit: string({ ...checkedOut, description: "The commit that is checked out." }),
   branch: string({
     ...checkedOut,
-    describe: "The branch that is checked out; null for a tag or a commit.",
+    description: "The branch that is checked out; null for a tag or a commit.",
   }),
   upstream: string({
     ...checkedOut,
-    describe: "The latest commit of a followed branch, if that is not the applied one; else null.",
+    description: "The latest commit of a followed branch, if that is not the applied one; else null.",
   }),
   modified: driftList(
     ["path"],

@@ -75,12 +75,12 @@ export const packageKind = defineStep({
 
 /** An unset version or hold may change when packages are installed or removed. */
 function planComputedValues({ diff }: ModifyRequest<PackageSettings>): void {
-  if (!diff.isTheirs("state")) {
+  if (!diff.isIgnored("state")) {
     const state = diff.get("state");
     if (state instanceof Unknown) diff.setNewComputed("automatic");
     else diff.setNew("automatic", isRemoval({ state }) ? null : false);
   }
-  if (!(["name", "names", "state", "version"] as const).some((name) => diff.meansOther(name))) return;
+  if (!(["name", "names", "state", "version"] as const).some((name) => diff.hasEffectiveChange(name))) return;
   for (const name of ["version", "hold"] as const) if (diff.config(name) === null) diff.setNewComputed(name);
 }
 

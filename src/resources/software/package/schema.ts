@@ -47,13 +47,13 @@ export type InstallState = "present" | "absent" | "purged" | "broken";
 
 const state: DeclaredAttribute<
   InstallState,
-  { standard: "present"; observed: true; inheritsHostValue: true }
+  { default: "present"; observed: true; inheritsHostValue: true }
 > = oneOf(["present", "absent", "purged"], {
-  standard: "present",
+  default: "present",
   optional: true,
   observed: true,
   inheritsHostValue: true,
-  describe:
+  description:
     "`present` (default); `absent`: not installed; `purged`: its configuration files are gone, too (the same as `absent` with dnf, yum and zypper).",
 });
 
@@ -64,7 +64,7 @@ export const packageSettings = {
     optional: true,
     identity: true,
     oneOf: "names",
-    describe:
+    description:
       "Exact name of the package, with its architecture if that is not the host's own: `libc6:i386` (with apt, dnf, yum and zypper). A name that other packages provide counts as installed when one of them is. Exactly one of `name` and `names` is needed.",
     check: badName,
   }),
@@ -73,7 +73,7 @@ export const packageSettings = {
     observed: true,
     oneOf: "names",
     inheritsHostValue: true,
-    describe:
+    description:
       "Names of packages that are installed or removed together, in any order. Packages that are taken off the list stay on the host.",
     check: (names, show) =>
       names.length === 0 ? "must name a package" : names.map((name) => badName(name, show)).find(Boolean),
@@ -84,7 +84,7 @@ export const packageSettings = {
     optional: true,
     computed: true,
     observed: true,
-    describe:
+    description:
       "Version of a single package, in the exact form of its manager, or a prefix and an asterisk: `1.22.*`. Unset: the newest for a new package; an installed one keeps its version.",
     check: (version, show) =>
       /^[A-Za-z0-9.+:~_-]+\*?$/.test(version)
@@ -97,20 +97,20 @@ export const packageSettings = {
     computed: true,
     observed: true,
     explicitOnly: true,
-    describe:
+    description:
       "Whether upgrades of the host leave it at its version. With dnf and yum this needs their versionlock plugin; pacman cannot do it. Unset: left as it is, and a change of a package that somebody else holds is refused.",
   }),
   automatic: bool({
     computed: true,
     observed: true,
     follows: ["state"],
-    describe:
+    description:
       "Whether the package counts as installed for the sake of others only, so that it goes when they go (`apt-get autoremove`). False for what a step wants to be present: a package that is there already is marked so.",
   }),
   allow_removal: stringList({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       'Names of packages that may be removed besides, because they depend on one that goes or conflict with one that comes; `*` and `?` are patterns, and `["*"]` allows all. What the plan did not show stays nevertheless. Packages that other package steps of the circuit want to be absent need not be named. Default: none.',
     check: badPattern,
   }),
@@ -118,7 +118,7 @@ export const packageSettings = {
     optional: true,
     hostEffect: false,
     permissionOnly: true,
-    describe:
+    description:
       "Names of packages that later steps of the circuit remove, and that may go earlier. Set by the compiler.",
     // What it was when the step was applied means nothing to the next change.
     equivalent: () => true,
@@ -126,20 +126,20 @@ export const packageSettings = {
   update_cache: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Whether the host's package lists are updated before an installation: where their last complete update is longer ago than `cache_valid_time` or than a change of the sources, and once more where a package is not in them or cannot be fetched. Default true.",
   }),
   cache_valid_time: number({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Seconds for which package lists count as current. An update that got only some of them does not count. Default 3600.",
     check: notNegative,
   }),
   lock_timeout: number({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Seconds to wait for another process that works on packages, such as unattended upgrades. Default 300.",
     check: notNegative,
   }),

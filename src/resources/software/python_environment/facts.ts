@@ -49,7 +49,7 @@ export const environmentFacts: FactQuery<
 > = {
   subject: (settings) => [
     settings.path,
-    definite(settings.python) ?? environmentSettings.python.standard,
+    definite(settings.python) ?? environmentSettings.python.default,
     definite(settings.requirements_file) ?? "",
     definite(settings.owner) ?? "",
   ],

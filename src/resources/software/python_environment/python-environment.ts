@@ -91,7 +91,7 @@ const requirementSettings = ["packages", "requirements_file", "triggers"] as con
 
 /** Plans `versions` as unknown if the apply has to run pip. */
 function planEnvironment({ diff }: ModifyRequest<EnvironmentSettings>): void {
-  const hasDrifted = (diff.prior("differing") ?? []).length > 0 && !diff.isTheirs("path");
+  const hasDrifted = (diff.prior("differing") ?? []).length > 0 && !diff.isIgnored("path");
   if (!hasDrifted && !changesAny(diff, [...requirementSettings, "python", "system_site_packages", "owner"]))
     return;
   diff.setNew("differing", []);

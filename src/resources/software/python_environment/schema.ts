@@ -40,40 +40,40 @@ export const environmentSettings = {
   } as const,
   packages: stringList({
     optional: true,
-    describe:
+    description:
       "Requirements as pip takes them: `gunicorn`, `django>=5,<6`, `shop @ file:///srv/shop`. Each element is one PEP 508 requirement, optionally with `--hash`; other options of pip belong in `requirements_file`. What satisfies one is not upgraded. A package that is dropped from the list is uninstalled, unless another one needs it.",
     check: each(checkRequirement),
     equivalent: sameSet,
   }),
   requirements_file: string({
     optional: true,
-    describe:
+    description:
       "Path on the host of a `requirements.txt`. A change of it, or of a file that it includes with `-r` or `-c`, is drift; if an earlier step writes it, put that step's `revision` into `triggers`, so that it is installed in the same run. The file, and the files and directories that it refers to, must be writable only by root and the environment's owner. In a shared directory such as `/tmp`, it must name projects and wheels by absolute paths.",
     check: hostPath,
   }),
   triggers: stepTriggers,
   python: string({
     optional: true,
-    standard: "python3",
-    describe:
+    default: "python3",
+    description:
       "The interpreter, by name or path. With another one the environment is built anew. Default `python3`.",
     check: matching(/^(\/.+|\w[\w.-]*)$/, "the name or the absolute path of a program"),
   }),
   system_site_packages: bool({
     optional: true,
-    standard: false,
-    describe: "Whether the system's packages can be imported, too. Default false.",
+    default: false,
+    description: "Whether the system's packages can be imported, too. Default false.",
   }),
   index_url: string({
     optional: true,
     hostEffect: false,
-    describe: "The package index. Default: as pip is configured on the host.",
+    description: "The package index. Default: as pip is configured on the host.",
     check: location,
   }),
   find_links: stringList({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Directories on the host, or URLs, with wheels. Unless `index_url` is set as well, no index is asked.",
     check: each(location),
   }),
@@ -82,7 +82,7 @@ export const environmentSettings = {
   versions: stringMap({
     computed: true,
     observed: true,
-    describe: "The versions of all packages after the last apply, by normalised name.",
+    description: "The versions of all packages after the last apply, by normalised name.",
   }),
   differing: driftList(["path"], "What has changed in the environment since then."),
   on_remove: onRemove,

@@ -130,7 +130,7 @@ function planFiles({ diff }: ModifyRequest<RepositorySettings>): void {
 
   const [key, url] = [diff.get("key"), diff.get("key_url")];
   const isEdited = changesAny(diff, keySettings);
-  if (!isEdited && (diff.isTheirs("key") || diff.isTheirs("key_url"))) return;
+  if (!isEdited && (diff.isIgnored("key") || diff.isIgnored("key_url"))) return;
   if (typeof key === "string") diff.setNew("key_sha256", hashOf(Buffer.from(key)));
   else if (key === null && url === null) diff.setNew("key_sha256", null);
   else if (isEdited || diff.prior("key_sha256") !== diff.lastApplied("key_sha256"))

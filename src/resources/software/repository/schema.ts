@@ -46,14 +46,14 @@ export const repositorySettings = {
   name: string({
     required: true,
     identity: true,
-    describe:
+    description:
       "Name of the repository and its file: `/etc/apt/sources.list.d/NAME.sources`, `/etc/yum.repos.d/NAME.repo`, `/etc/zypp/repos.d/NAME.repo` or `/etc/apk/repositories.d/NAME.list`.",
     check: fileName,
   }),
   url: string({
     required: true,
     inheritsHostValue: true,
-    describe: "Base URL. Variables of the package manager, such as `$releasever`, stay as they are.",
+    description: "Base URL. Variables of the package manager, such as `$releasever`, stay as they are.",
     check: (url, show) =>
       withoutPassword(
         url,
@@ -67,27 +67,27 @@ export const repositorySettings = {
   suites: stringList({
     optional: true,
     inheritsHostValue: true,
-    describe:
+    description:
       'apt, required there: `["bookworm"]`, or for a flat repository a path with a slash at its end: `["./"]`.',
     check: words,
   }),
   components: stringList({
     optional: true,
     inheritsHostValue: true,
-    describe: 'apt: default `["main"]`, and none for a flat repository.',
+    description: 'apt: default `["main"]`, and none for a flat repository.',
     check: words,
   }),
   architectures: stringList({
     optional: true,
     inheritsHostValue: true,
-    describe: "apt: architectures to fetch. Default: those of the host.",
+    description: "apt: architectures to fetch. Default: those of the host.",
     check: words,
   }),
   key: string({
     optional: true,
     oneOf: "key",
     inheritsHostValue: true,
-    describe:
+    description:
       "The public signing key, ASCII-armored OpenPGP; for apk PEM. Without a key, those that the host trusts count.",
     check: (key) =>
       /-----BEGIN (PGP )?PUBLIC KEY/.test(key) && !key.includes("PRIVATE KEY")
@@ -98,40 +98,41 @@ export const repositorySettings = {
     optional: true,
     oneOf: "key",
     inheritsHostValue: true,
-    describe: "Where the host downloads the key, armored or binary. It needs curl or wget, but no gpg.",
+    description: "Where the host downloads the key, armored or binary. It needs curl or wget, but no gpg.",
     check: (url, show) => checkUrl(url, show, "give the key itself, as key"),
   }),
   key_checksum: string({
     optional: true,
     inheritsHostValue: true,
-    describe: "What the file at `key_url` must hash to: `sha256:HEX`. Required unless the URL is `https://`.",
+    description:
+      "What the file at `key_url` must hash to: `sha256:HEX`. Required unless the URL is `https://`.",
     check: checkChecksum,
   }),
   key_name: string({
     optional: true,
     inheritsHostValue: true,
-    describe:
+    description:
       "apk, required there with a key: the name of its file in `/etc/apk/keys`, which must be the one that the signatures name.",
     check: matching(/^\w[\w.@+-]*$/, "a file name"),
   }),
   enabled: bool({
     optional: true,
     observed: true,
-    standard: true,
+    default: true,
     inheritsHostValue: true,
-    describe: "Whether the package manager uses it. Default true.",
+    description: "Whether the package manager uses it. Default true.",
   }),
   trusted: bool({
     optional: true,
-    standard: false,
+    default: false,
     inheritsHostValue: true,
-    describe:
+    description:
       "True turns the verification of signatures off. A repository on the host must then be writable only by root. Not with apk. Default false.",
   }),
   options: stringMap({
     optional: true,
     inheritsHostValue: true,
-    describe:
+    description:
       'Further fields, which replace those of the same name: `{ Types = "deb deb-src" }`, `{ priority = 10 }`. An empty value leaves a field out. Not with apk.',
     check: entries(
       matching(/^(?!enabled$)[A-Za-z][\w-]*$/i, "the name of a field other than enabled"),
@@ -141,16 +142,16 @@ export const repositorySettings = {
   update_cache: bool({
     optional: true,
     hostEffect: false,
-    describe: "Whether a change is tried by fetching the index. Default true.",
+    description: "Whether a change is tried by fetching the index. Default true.",
   }),
-  manager: string({ computed: true, observed: true, describe: "The host's package manager." }),
+  manager: string({ computed: true, observed: true, description: "The host's package manager." }),
   rendered: { ...renderedText(definitionSettings), inheritsHostValue: true } as const,
   key_sha256: string({
     computed: true,
     observed: true,
     follows: ["key", "key_url"],
     inheritsHostValue: true,
-    describe: "SHA-256 of the key's file; null without one.",
+    description: "SHA-256 of the key's file; null without one.",
   }),
   on_remove: onRemove,
 };

@@ -32,7 +32,7 @@ import reportOwnerLibrary from "./report-owner.sh";
 export const directoryOwner = (tool: string) =>
   string({
     optional: true,
-    describe: `Name of the user who owns the directory, and as whom ${tool} runs. Unset: the owner of an existing directory; a new one belongs to the acting user, or to the user in whose directory it is. Another owner of the directory is drift. One with content is never given to another user: the step fails until that is done by hand, or by a \`directory\` step with \`recurse\`.`,
+    description: `Name of the user who owns the directory, and as whom ${tool} runs. Unset: the owner of an existing directory; a new one belongs to the acting user, or to the user in whose directory it is. Another owner of the directory is drift. One with content is never given to another user: the step fails until that is done by hand, or by a \`directory\` step with \`recurse\`.`,
     check: matching(/^[A-Za-z_][\w.@-]*\$?$/, "the name of a user"),
   });
 

@@ -11,7 +11,7 @@ const defaultTimeout = 3600;
 export const timeout = number({
   optional: true,
   hostEffect: false,
-  describe: `Seconds after which the work on the host is stopped and fails. Default ${defaultTimeout}.`,
+  description: `Seconds after which the work on the host is stopped and fails. Default ${defaultTimeout}.`,
   check: wholeNumber(1),
 });
 

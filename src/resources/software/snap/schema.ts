@@ -25,7 +25,7 @@ export const snapSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Name of the snap.",
+    description: "Name of the snap.",
     check: matching(
       /^[a-z0-9]+(-[a-z0-9]+)*(_[a-z0-9]{1,10})?$/,
       "the name of a snap: lower-case letters, digits and dashes",
@@ -35,7 +35,7 @@ export const snapSettings = {
   channel: string({
     optional: true,
     observed: true,
-    describe:
+    description:
       "The channel to track: `1.30/stable`; `edge` is `latest/edge`. Unset: the snap's default, or what it tracks.",
     check: matching(/^\w[\w.-]*(\/\w[\w.-]*){0,2}$/, 'a channel such as "latest/stable"'),
     equivalent: (a, b) => fullChannel(a) === fullChannel(b),
@@ -43,18 +43,18 @@ export const snapSettings = {
   classic: bool({
     optional: true,
     hostEffect: false,
-    describe: "Whether a snap without confinement may be installed. Default false.",
+    description: "Whether a snap without confinement may be installed. Default false.",
   }),
   hold: bool({
     optional: true,
     observed: true,
-    describe: "Whether automatic refreshes are held back; needs snapd 2.58. Unset: as it is.",
+    description: "Whether automatic refreshes are held back; needs snapd 2.58. Unset: as it is.",
   }),
   options: stringMap({
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    describe:
+    description:
       'Options as `snap set` takes them: `{ "ports.http" = 8080 }`. A value that is JSON counts as that. One that is dropped is unset; others are left alone. Not for secrets: `snap` takes them as arguments.',
     check: entries(matching(/^[a-z0-9]+([.-][a-z0-9]+)*$/, "the name of an option"), oneLine),
   }),

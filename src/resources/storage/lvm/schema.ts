@@ -26,13 +26,13 @@ export const lvmSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Name of the volume group.",
+    description: "Name of the volume group.",
     check: matching(validName, "a name of letters, digits and any of _ + . -"),
   }),
   devices: stringList({
     optional: true,
     observed: true,
-    describe:
+    description:
       "Its physical volumes: blank devices, or physical volumes of no group. Unset: the group must exist.",
     check: (devices, show) =>
       new Set(devices).size < devices.length ? "must name each device once" : devicePaths(devices, show),
@@ -40,7 +40,7 @@ export const lvmSettings = {
   volumes: stringMap({
     optional: true,
     observed: true,
-    describe:
+    description:
       "The least size of each logical volume, by name: `10G`, `50%VG` of the group, or `100%FREE` of what the others leave when it is created. An ext or XFS file system grows with its volume.",
     check: entries(
       matching(validName, "a name of letters, digits and any of _ + . -"),
@@ -53,22 +53,22 @@ export const lvmSettings = {
   lvcreate_options: stringList({
     optional: true,
     hostEffect: false,
-    describe: 'Further arguments of `lvcreate` for new volumes, such as `["--stripes", "2"]`.',
+    description: 'Further arguments of `lvcreate` for new volumes, such as `["--stripes", "2"]`.',
     check: each(singleLine),
   }),
   uuid: string({
     ...recordedIdentity,
-    describe: "The UUID of the volume group. Another group with its name is an error.",
+    description: "The UUID of the volume group. Another group with its name is an error.",
   }),
   device_uuids: stringMap({
     ...recordedIdentity,
     reveals: ["devices"],
-    describe: "The UUIDs of the physical volumes in `devices`, by path.",
+    description: "The UUIDs of the physical volumes in `devices`, by path.",
   }),
   volume_uuids: stringMap({
     ...recordedIdentity,
     reveals: ["volumes"],
-    describe: "The UUIDs of the logical volumes in `volumes`, by name.",
+    description: "The UUIDs of the logical volumes in `volumes`, by name.",
   }),
   on_remove: onRemoveUnused(
     "the named volumes are removed **with their data**, and with `devices` also the group if it has no others",

@@ -37,13 +37,13 @@ export type MountSettings = typeof mountSettings;
 export const mountSettings = {
   path: {
     ...path,
-    describe: "The mount point. A missing directory is created.",
+    description: "The mount point. A missing directory is created.",
     check: (value: Plain, show: Show) => (value === "/" ? undefined : path.check?.(value, show)),
   },
   source: string({
     required: true,
     observed: true,
-    describe:
+    description:
       "What is mounted: a device, `UUID=…`, `LABEL=…`, `server:/export`, an image file, the directory of a bind mount, or `tmpfs`.",
     check: matching(
       /^[^-~\s"][^"\n]*$/,
@@ -53,7 +53,7 @@ export const mountSettings = {
   type: string({
     required: true,
     observed: true,
-    describe: "Type of the file system: `ext4`, `nfs`, `tmpfs`; `none` for a bind mount.",
+    description: "Type of the file system: `ext4`, `nfs`, `tmpfs`; `none` for a bind mount.",
     check: (type, show) =>
       type === "swap"
         ? "must be a file system: swap space has the kind swap"
@@ -62,8 +62,8 @@ export const mountSettings = {
   options: stringList({
     optional: true,
     observed: true,
-    standard: [],
-    describe:
+    default: [],
+    description:
       "Mount options. A change remounts. All are compared with fstab; with the live mount `ro`, `nosuid`, `nodev`, `noexec`, `noatime`, `nodiratime` and the `size` of a tmpfs are.",
     check: each(checkOption),
     equivalent: sameOptions,
@@ -71,7 +71,7 @@ export const mountSettings = {
   pass: number({
     optional: true,
     observed: true,
-    describe:
+    description:
       "When `fsck` checks it at boot: 0 never, 1 first, 2 afterwards. Unset: 0 in a new entry, otherwise left as it is.",
     check: (pass) =>
       Number.isInteger(pass) && pass >= 0 && pass <= 9 ? undefined : "must be a whole number from 0 to 9",
@@ -79,20 +79,20 @@ export const mountSettings = {
   mounted: bool({
     optional: true,
     observed: true,
-    describe:
+    description:
       "Whether it is mounted now. Default true; with the option `noauto` or `x-systemd.automount` it is left as it is. The options decide about the next boot.",
   }),
   allow_replaceable_paths: bool({
     optional: true,
     hostEffect: false,
-    describe:
+    description:
       "Accepts a mount point, a local source or a path in an option such as `lowerdir` in a directory that other users can change, such as a home. They can replace it by a link that the next boot follows, and so become root. Also accepts an image file that they can modify, without the options `nosuid` and `nodev`. Default false: such an entry is not written, and nothing is mounted for it.",
   }),
   uuid: deviceUuid,
   boot_error: string({
     computed: true,
     observed: true,
-    describe:
+    description:
       "Why the entry in `/etc/fstab` cannot be mounted at the next boot; null if no reason is known. While it is set, the plan is not empty.",
   }),
   on_remove: onRemove,

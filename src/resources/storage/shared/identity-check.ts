@@ -35,7 +35,7 @@ export const identityError = (setting: string) =>
     observed: true,
     hostEffect: false,
     reveals: [setting],
-    describe:
+    description:
       "How the host differs from the identity in the state; null if it matches. Plans fail while it is set.",
   });
 
@@ -43,7 +43,7 @@ export const identityError = (setting: string) =>
 export const deviceMissing = bool({
   computed: true,
   observed: true,
-  describe: "True while the disk in the state is not attached; otherwise null. The state keeps its UUID.",
+  description: "True while the disk in the state is not attached; otherwise null. The state keeps its UUID.",
 });
 
 type IdentitySettings = { readonly uuid: Attribute<string>; readonly identity_error: Attribute<string> };

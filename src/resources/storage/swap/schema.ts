@@ -11,12 +11,12 @@ export type SwapSettings = typeof swapSettings;
 export const swapSettings = {
   path: {
     ...absolutePath(() => ({ what: "anything", followsLinks: true })),
-    describe: "The swap file, or a block device.",
+    description: "The swap file, or a block device.",
   },
   size: string({
     optional: true,
     observed: true,
-    describe:
+    description:
       "Size of the file in whole MiB: `512M`, `2G`. For another size a new file is made before the old one is given up. Unset for a device, or to keep an existing file.",
     check(size) {
       const bytes = parseSize(size) ?? 0;
@@ -29,8 +29,8 @@ export const swapSettings = {
   priority: number({
     optional: true,
     observed: true,
-    standard: -1,
-    describe: "0 to 32767: higher ones are used first. Default -1: the kernel chooses.",
+    default: -1,
+    description: "0 to 32767: higher ones are used first. Default -1: the kernel chooses.",
     check: (priority) =>
       Number.isInteger(priority) && priority >= -1 && priority <= 32767
         ? undefined
@@ -39,8 +39,8 @@ export const swapSettings = {
   active: bool({
     optional: true,
     observed: true,
-    standard: true,
-    describe: "Whether it is in use, now and after a boot. Default true.",
+    default: true,
+    description: "Whether it is in use, now and after a boot. Default true.",
   }),
   uuid: deviceUuid,
   on_remove: onRemove,

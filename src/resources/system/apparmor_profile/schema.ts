@@ -9,25 +9,25 @@ export const profileSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Name of the file in `/etc/apparmor.d`: `usr.sbin.nginx`.",
+    description: "Name of the file in `/etc/apparmor.d`: `usr.sbin.nginx`.",
     check: matching(/^\w[\w.+-]*$/, 'a file name such as "usr.sbin.nginx"'),
   }),
   content: string({
     optional: true,
     observed: true,
-    describe:
+    description:
       "The policy, which `apparmor_parser` must accept before it is written. Unset: the file must exist, and is never changed or removed.",
   }),
   mode: oneOf(["enforce", "complain", "disabled"], {
     optional: true,
     observed: true,
-    standard: "enforce",
-    describe: "`enforce` (default); `complain` only logs violations; `disabled` unloads the profiles.",
+    default: "enforce",
+    description: "`enforce` (default); `complain` only logs violations; `disabled` unloads the profiles.",
   }),
   live: bool({
     optional: true,
-    standard: true,
-    describe:
+    default: true,
+    description:
       "False leaves the running kernel alone, for images and for a host that has AppArmor from its next boot on. Default true.",
   }),
   on_remove: onRemove,

@@ -34,7 +34,7 @@ const hostnameSettings = {
   name: string({
     required: true,
     observed: true,
-    describe: "A single label, or a fully qualified name.",
+    description: "A single label, or a fully qualified name.",
     check: matching(
       /^(?=.{1,64}$)(?!-)[a-z\d-]{1,63}(?<!-)(?:\.(?!-)[a-z\d-]+(?<!-))*$/i,
       "up to 64 characters: labels of letters, digits and inner hyphens, separated by dots",

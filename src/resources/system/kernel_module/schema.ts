@@ -9,21 +9,21 @@ export const moduleSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Name of the module, as `lsmod` or its file has it: `br_netfilter`.",
+    description: "Name of the module, as `lsmod` or its file has it: `br_netfilter`.",
     check: matching(/^\w[\w-]*$/, 'the name of a module such as "br_netfilter"'),
   }),
   state: oneOf(["loaded", "blocked", "on_demand"], {
     optional: true,
     observed: true,
-    standard: "loaded",
-    describe:
+    default: "loaded",
+    description:
       "`loaded` (default); `blocked`: unloaded, and `modprobe` refuses it; `on_demand`: only its options are managed.",
   }),
   options: stringMap({
     optional: true,
     observed: true,
-    standard: {},
-    describe:
+    default: {},
+    description:
       "Its parameters. A loaded module gets changed ones at once where the kernel allows that; a warning names those that wait until it is loaded again.",
     check: entries(
       matching(/^\w[\w.-]*$/, "the name of a parameter"),
@@ -32,8 +32,8 @@ export const moduleSettings = {
   }),
   live: bool({
     optional: true,
-    standard: true,
-    describe:
+    default: true,
+    description:
       "False only writes the files, for images and for a module that is in use until the next boot. Default true.",
   }),
   on_remove: onRemove,

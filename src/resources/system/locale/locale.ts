@@ -40,14 +40,14 @@ const localeSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Name of the locale: `de_DE.UTF-8`.",
+    description: "Name of the locale: `de_DE.UTF-8`.",
     check: matching(/^[A-Za-z]\w*(?:\.[\w-]+)?(?:@\w+)?$/, 'the name of a locale such as "en_US.UTF-8"'),
     equivalent: (a, b) => normalLocale(a) === normalLocale(b),
   }),
   default: bool({
     optional: true,
     observed: true,
-    describe: "Whether it is the host's `LANG`, from the next login on. Unset: left as it is.",
+    description: "Whether it is the host's `LANG`, from the next login on. Unset: left as it is.",
   }),
   on_remove: onRemove,
 };

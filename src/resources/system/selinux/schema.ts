@@ -18,22 +18,22 @@ export const selinuxSettings = {
     optional: true,
     observed: true,
     oneOf: "subject",
-    describe:
+    description:
       "`enforcing`, `permissive` or `disabled`. To and from `disabled` takes a reboot. From there only `permissive` is accepted, and that boot labels all files.",
   }),
   boolean: string({
     optional: true,
     identity: true,
     oneOf: "subject",
-    describe: "Name of a boolean of the policy. Needs `enabled`.",
+    description: "Name of a boolean of the policy. Needs `enabled`.",
     check: matching(/^\w+$/, 'the name of a boolean such as "httpd_can_network_connect"'),
   }),
-  enabled: bool({ optional: true, observed: true, describe: "The value of `boolean`." }),
+  enabled: bool({ optional: true, observed: true, description: "The value of `boolean`." }),
   files: string({
     optional: true,
     identity: true,
     oneOf: "subject",
-    describe:
+    description:
       "A regular expression for paths, such as `/srv/web(/.*)?`. Needs `type`. Existing files are labelled anew whenever the rule changes.",
     check: matching(/^\/\S+$/, 'a pattern for absolute paths without spaces, such as "/srv/web(/.*)?"'),
   }),
@@ -41,13 +41,13 @@ export const selinuxSettings = {
     optional: true,
     identity: true,
     oneOf: "subject",
-    describe: "A port or range with its protocol: `8080/tcp`. Needs `type`.",
+    description: "A port or range with its protocol: `8080/tcp`. Needs `type`.",
     check: checkPort,
   }),
   type: string({
     optional: true,
     observed: true,
-    describe: "The type of `files` or `port`: `httpd_sys_content_t`, `http_port_t`.",
+    description: "The type of `files` or `port`: `httpd_sys_content_t`, `http_port_t`.",
     check: matching(/^\w[\w.]*$/, 'a type such as "http_port_t"'),
   }),
   on_remove: onRemove,

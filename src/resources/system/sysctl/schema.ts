@@ -22,14 +22,14 @@ export const sysctlSettings = {
   name: string({
     required: true,
     identity: true,
-    describe: "Name of the parameter: `vm.swappiness`, or with slashes `net/ipv4/conf/eth0.2/rp_filter`.",
+    description: "Name of the parameter: `vm.swappiness`, or with slashes `net/ipv4/conf/eth0.2/rp_filter`.",
     check: parameterName,
     equivalent: (a, b) => dottedName(a) === dottedName(b),
   }),
   value: string({
     required: true,
     observed: true,
-    describe: "Its value. Any run of white space counts as one separator.",
+    description: "Its value. Any run of white space counts as one separator.",
     check: (value, show) =>
       /^(?:true|false)$/.test(value)
         ? "must be 1 or 0: the kernel knows no booleans"
@@ -40,26 +40,26 @@ export const sysctlSettings = {
   file: string({
     optional: true,
     identity: true,
-    standard: defaultFile,
-    describe: `Name of the file in \`/etc/sysctl.d\` that holds the line. Default \`${defaultFile}\`, which is read after numbered files.`,
+    default: defaultFile,
+    description: `Name of the file in \`/etc/sysctl.d\` that holds the line. Default \`${defaultFile}\`, which is read after numbered files.`,
     check: matching(/^\w[\w.+-]*\.conf$/, 'a file name that ends with ".conf", without a directory'),
   }),
   live: bool({
     optional: true,
-    standard: true,
-    describe:
+    default: true,
+    description:
       "False only writes the file, for images and for parameters that must wait for a boot. Default true.",
   }),
   ignore_missing: bool({
     optional: true,
-    standard: false,
-    describe:
+    default: false,
+    description:
       "Whether a parameter that this kernel does not have is only written to the file. Default false: that is an error.",
   }),
   effective: string({
     computed: true,
     reveals: ["value"],
-    describe:
+    description:
       "What the kernel made of `value` when it was set. It differs where the kernel rounds, which is no drift.",
   }),
   on_remove: onRemove,

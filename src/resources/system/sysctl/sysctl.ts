@@ -95,8 +95,9 @@ export const sysctlKind = defineStep({
 });
 
 function planEffectiveValue({ diff }: ModifyRequest<SysctlSettings>): void {
-  const isEdited = !diff.isTheirs("value") && diff.get("value") !== diff.lastApplied("value");
-  if (isEdited || diff.hasChange("value") || diff.meansOther("live")) diff.setNewComputed("effective");
+  const isEdited = !diff.isIgnored("value") && diff.get("value") !== diff.lastApplied("value");
+  if (isEdited || diff.hasChange("value") || diff.hasEffectiveChange("live"))
+    diff.setNewComputed("effective");
 }
 
 function readValues({

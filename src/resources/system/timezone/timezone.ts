@@ -33,7 +33,7 @@ const timezoneSettings = {
   name: string({
     required: true,
     observed: true,
-    describe: "A name of the tz database: `Europe/Berlin`, `UTC`.",
+    description: "A name of the tz database: `Europe/Berlin`, `UTC`.",
     check: matching(/^[A-Z][\w+-]*(?:\/[\w+-]+)*$/, 'the name of a zone such as "UTC" or "America/New_York"'),
   }),
 };
