@@ -1,7 +1,6 @@
 /**
  * @module The program `terraform-provider-conn3x`, which OpenTofu and Terraform start.
  */
-import { version } from "../src/core/index.ts";
 import { keepHeapSmallWhileWaiting } from "../src/platform/v8/flags.ts";
 import { runProviderProcess } from "./process.ts";
 
@@ -34,5 +33,6 @@ void runProviderProcess({
     const checked = guardRemovals(refusingInEachWalk(deferringChangeableFacts(provider)));
     return warningOfTakeovers(reportingBesides(checked));
   },
-  version,
+  // A static import would have to use the index of the core, which loads every kind.
+  loadVersion: async () => (await import("../src/core/version.ts")).version,
 });

@@ -7,15 +7,16 @@ import { unexpectedTrace } from "../src/diagnostics/defect.ts";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import { type Certificate, selfSignedCertificate } from "../src/platform/grpc/certificate.ts";
 import { createSocketDirectory, type SocketDirectory } from "../src/platform/grpc/socket.ts";
+import { createFaults } from "./faults.ts";
 import { type Handshake, handshakeLine, protocolVersion, readHandshake } from "./handshake.ts";
 import { createLog } from "./log.ts";
-import { createFaults } from "./rpc/rpc.ts";
 import { type Serving, serve } from "./serve.ts";
 
 export interface ProviderProcess {
   /** Makes the provider; called after the handshake, which need not wait for it. */
   readonly openProvider: () => Provider | Promise<Provider>;
-  readonly version: string;
+  /** Returns the version for the message that a user sees after starting the program by hand. */
+  readonly loadVersion: () => Promise<string>;
 }
 
 /** go-plugin kills a process that has not ended two seconds after it was asked to. */
@@ -24,10 +25,10 @@ const longestEnd = 1500;
 const parentInterval = 2000;
 
 /** Runs until OpenTofu asks the process to end; then the process exits. */
-export async function runProviderProcess({ openProvider, version }: ProviderProcess): Promise<void> {
+export async function runProviderProcess({ openProvider, loadVersion }: ProviderProcess): Promise<void> {
   const handshake = readHandshake(process.env);
   if (handshake === undefined) {
-    process.stderr.write(startedByHand(version));
+    process.stderr.write(startedByHand(await loadVersion()));
     process.exitCode = 1;
     return;
   }

@@ -9,6 +9,7 @@ import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { createMethod, type Method, type MethodSchema } from "../../src/platform/grpc/protobuf.ts";
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import type { Type } from "../../src/values/type.ts";
+import type { Faults } from "../faults.ts";
 import type { Log } from "../log.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { WireValueError } from "../wire/values.ts";
@@ -42,32 +43,6 @@ export type AnyRpc = Method<DescMessage, DescMessage> & Handler<DescMessage, Des
 export const onlyDiagnostics = (diagnostics: readonly Diagnostic[]) => ({
   diagnostics: toWireDiagnostics(diagnostics),
 });
-
-/**
- * Reports errors that were thrown outside any call, such as in a socket event or a timer. The calls in progress might wait
- * forever after such an error, so each of them fails with a diagnostic.
- */
-export interface Faults {
-  /** Settles as `work` does, or rejects with what is raised before. */
-  guard<T>(work: Promise<T>): Promise<T>;
-  /** Rejects all that is being guarded now. */
-  raise(error: unknown): void;
-}
-
-export function createFaults(): Faults {
-  // Not a race with one long-lived promise: that would keep every answer in memory.
-  const waiting = new Set<(error: unknown) => void>();
-  return {
-    guard: (work) =>
-      new Promise((resolve, reject) => {
-        waiting.add(reject);
-        work.then(resolve, reject).finally(() => waiting.delete(reject));
-      }),
-    raise: (error) => {
-      for (const reject of waiting) reject(error);
-    },
-  };
-}
 
 /**
  * Bytes of a request to bytes of the response. Never rejects: whatever goes wrong inside becomes a diagnostic, because

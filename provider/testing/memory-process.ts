@@ -6,5 +6,5 @@ import { createMemoryProvider } from "./memory-provider.ts";
 
 void runProviderProcess({
   openProvider: () => createMemoryProvider(process.env.CONN3X_MEMORY_HOST ?? "/dev/null"),
-  version: "test",
+  loadVersion: async () => "test",
 });

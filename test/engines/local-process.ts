@@ -17,5 +17,5 @@ process.on("exit", () => {
 
 void runProviderProcess({
   openProvider: () => createProvider({ sessions: localSessions() }),
-  version: "test",
+  loadVersion: async () => "test",
 });

@@ -8,5 +8,5 @@ import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 
 void runProviderProcess({
   openProvider: () => createProvider({ sessions: createSessionPool() }),
-  version: "test",
+  loadVersion: async () => "test",
 });

@@ -269,6 +269,16 @@ describe("src/engine", () => {
   });
 });
 
+test("the provider loads no kind and no protobuf message before its handshake", () => {
+  // The iteration of a set includes the elements that are added meanwhile.
+  const loaded = new Set(["provider/main.ts"]);
+  for (const file of loaded)
+    for (const [, target] of read(file).matchAll(/^(?:import|export) (?!type )[^"';]*from "(\.[^"]+\.ts)"/gm))
+      loaded.add(join(dirname(file), target!));
+  expect(loaded).toContain("provider/serve.ts");
+  expect([...loaded].filter((file) => /^src\/resources\/|protobuf|\.generated\./.test(file))).toEqual([]);
+});
+
 describe("src/resources", () => {
   test("has at most 15 entries", () => {
     expect(readdirSync(join(root, "src/resources")).length).toBeLessThanOrEqual(15);

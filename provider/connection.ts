@@ -1,0 +1,101 @@
+/**
+ * @module Serves the plugin protocol on one connection.
+ */
+import type { Socket } from "node:net";
+import { Server, type ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
+import type { Provider } from "../src/core/index.ts";
+import { createFaults, type Faults } from "./faults.ts";
+import type { Log } from "./log.ts";
+import { loggingDefects } from "./logged-defects.ts";
+import { addPluginServices, method } from "./plugin-services.ts";
+import * as providerCalls from "./rpc/provider-calls.ts";
+import * as resourceCalls from "./rpc/resource-calls.ts";
+import { type AnyRpc, answer, type Context } from "./rpc/rpc.ts";
+
+export interface ConnectionOptions {
+  /** Creates the connection's provider on the first call that needs one. It is closed when the connection ends. */
+  readonly openProvider: () => Provider | Promise<Provider>;
+  readonly log: Log;
+  readonly faults?: Faults;
+  /** Called when the client requests the end of the process. An attached client never does. */
+  readonly onShutdown?: () => void;
+}
+
+/** A client's connection with its own gRPC server and provider. */
+export interface Connection {
+  /** Stops the calls in progress and closes the provider. It may be called more than once. */
+  close(): Promise<void>;
+}
+
+/** The time in milliseconds that a closing connection has to send its remaining responses. */
+const closingTime = 500;
+
+/** Starts to serve the plugin protocol on an accepted socket. */
+export function openConnection(
+  socket: Socket,
+  credentials: ServerCredentials,
+  options: ConnectionOptions,
+): Connection {
+  const { log, faults = createFaults(), onShutdown = () => undefined } = options;
+  let context: Promise<Context> | undefined;
+  const open = (): Promise<Context> => {
+    context ??= Promise.resolve(options.openProvider()).then((provider) => ({
+      provider: loggingDefects(provider, log),
+      log,
+    }));
+    return context;
+  };
+  // No limits: the other side is the program that runs us, and a plan of large files is large.
+  const server = new Server({ "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 });
+  addProviderService(server, (call, request) => answer(call, request, open, { log, faults }));
+  const services = addPluginServices(server, onShutdown);
+  const injector = server.createConnectionInjector(credentials);
+  injector.injectConnection(socket);
+
+  let closing: Promise<void> | undefined;
+  const close = async (): Promise<void> => {
+    services.endStreams();
+    const provider = (await context?.catch(() => undefined))?.provider;
+    provider?.stop();
+    await shutDown(server);
+    socket.destroy();
+    await provider?.close();
+  };
+  return {
+    close: () => {
+      closing ??= close();
+      return closing;
+    },
+  };
+}
+
+/** Any other method gets the status Unimplemented, which tells the engine that it is not supported. */
+function addProviderService(
+  server: Server,
+  respond: (call: AnyRpc, request: Buffer) => Promise<Buffer>,
+): void {
+  const calls: readonly AnyRpc[] = Object.values({ ...providerCalls, ...resourceCalls });
+  for (const call of calls) {
+    server.addService(
+      { [call.name]: method("tfplugin6.Provider", call.name) },
+      {
+        [call.name]: ({ request }: { request: Buffer }, reply: sendUnaryData<Buffer>) => {
+          void respond(call, request).then((response) => reply(null, response));
+        },
+      },
+    );
+  }
+}
+
+function shutDown(server: Server): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => {
+      server.forceShutdown();
+      resolve();
+    }, closingTime);
+    server.tryShutdown(() => {
+      clearTimeout(timer);
+      resolve();
+    });
+  });
+}

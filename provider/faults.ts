@@ -1,0 +1,30 @@
+/**
+ * @module Fails the calls in progress when the process has an uncaught error.
+ */
+
+/**
+ * Reports errors that were thrown outside any call, such as in a socket event or a timer. The calls in progress might wait
+ * forever after such an error, so each of them fails with a diagnostic.
+ */
+export interface Faults {
+  /** Settles as `work` does, or rejects with what is raised before. */
+  guard<T>(work: Promise<T>): Promise<T>;
+  /** Rejects all that is being guarded now. */
+  raise(error: unknown): void;
+}
+
+/** Creates the {@link Faults} that all connections of a process share. */
+export function createFaults(): Faults {
+  // Not a race with one long-lived promise: that would keep every answer in memory.
+  const waiting = new Set<(error: unknown) => void>();
+  return {
+    guard: (work) =>
+      new Promise((resolve, reject) => {
+        waiting.add(reject);
+        work.then(resolve, reject).finally(() => waiting.delete(reject));
+      }),
+    raise: (error) => {
+      for (const reject of waiting) reject(error);
+    },
+  };
+}
