@@ -2,7 +2,7 @@
  * @module Serves the plugin protocol on one connection.
  */
 import type { Socket } from "node:net";
-import { Server, type ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
+import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
 import type { Provider } from "../src/core/index.ts";
 import { createFaults, type Faults } from "./faults.ts";
 import type { Log } from "./log.ts";
@@ -30,12 +30,8 @@ export interface Connection {
 /** The time in milliseconds that a closing connection has to send its remaining responses. */
 const closingTime = 500;
 
-/** Starts to serve the plugin protocol on an accepted socket. */
-export function openConnection(
-  socket: Socket,
-  credentials: ServerCredentials,
-  options: ConnectionOptions,
-): Connection {
+/** Starts to serve the plugin protocol on a socket. The caller has already authenticated the client. */
+export function openConnection(socket: Socket, options: ConnectionOptions): Connection {
   const { log, faults = createFaults(), onShutdown = () => undefined } = options;
   let context: Promise<Context> | undefined;
   const open = (): Promise<Context> => {
@@ -49,7 +45,7 @@ export function openConnection(
   const server = new Server({ "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 });
   addProviderService(server, (call, request) => answer(call, request, open, { log, faults }));
   const services = addPluginServices(server, onShutdown);
-  const injector = server.createConnectionInjector(credentials);
+  const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   injector.injectConnection(socket);
 
   let closing: Promise<void> | undefined;
