@@ -4,7 +4,6 @@
 import { keepHeapSmallWhileWaiting } from "../src/platform/v8/flags.ts";
 import { runProviderProcess } from "./process.ts";
 
-keepHeapSmallWhileWaiting();
 void runProviderProcess({
   // The handshake does not wait for the resources and the SSH client to be loaded.
   openProvider: async () => {
@@ -27,6 +26,8 @@ void runProviderProcess({
       import("./first-facts.ts"),
       import("../src/plugins/load-plugins.ts"),
     ]);
+    // After a change of its flags, V8 rejects the code cache of Node's own modules. Most of them have been loaded by now.
+    keepHeapSmallWhileWaiting();
     // An engine starts its providers in the directory of the root module.
     const { problems } = await loadPlugins(process.cwd(), process.env);
     const provider = createProvider({ sessions: createSessionPool(), problems });
