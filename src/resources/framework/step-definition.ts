@@ -108,7 +108,10 @@ export interface ObjectRequest<S> extends Explicitness<S> {
 export interface IdHooks<S, F> {
   /** The settings that the id consists of, including every required identity setting. The id is known as soon as they are. */
   readonly from: readonly SettingName<S>[];
-  /** Returns the id. It may use only the settings in {@link from}. */
+  /**
+   * Returns the id. It may use only the settings in {@link from}. Without {@link DisplayHooks.title}, a plan also calls it with a
+   * {@link Displayed} object, so a kind whose id has a list or a map must accept placeholders here or define a title.
+   */
   readonly format: (request: { readonly settings: Stored<S> } & Explicitness<S>) => string;
   /** Returns an id that is equal for all spellings of one object on a host, and different for all other objects. */
   readonly canonical?: (request: IdRequest<S> & { readonly facts: F }) => string;

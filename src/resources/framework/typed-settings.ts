@@ -74,7 +74,10 @@ export type Planned<S> = {
   readonly [K in keyof S]: S[K] extends RequiredIdentity ? ValueType<S[K]> : MaybeUnknown<StoredValue<S[K]>>;
 };
 
-/** An object as a plan displays it. A placeholder string replaces each sensitive or unknown value. */
+/**
+ * An object as a plan displays it. A placeholder string replaces each sensitive or unknown value. The elements of a list or map can
+ * still be unknown, although this type does not show it.
+ */
 export type Displayed<S> = { readonly [K in keyof S]?: ValueType<S[K]> | string | null };
 
 /** Values for some of the settings. A missing or undefined one stays as it is. */

@@ -3,6 +3,7 @@ import { getStaticTOMLValue, parseTOML } from "toml-eslint-parser";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import type { Plain } from "../../../values/plain.ts";
+import { Unknown } from "../../../values/value.ts";
 import { editsOf } from "../../framework/text/testing/edits.ts";
 import { jsonValueKind, tomlValueKind, yamlValueKind } from "./structured.ts";
 
@@ -128,4 +129,12 @@ describe.each([
       key: ["a", "b.c"],
       value: [1],
     }));
+});
+
+test.each<[string, Plain, string]>([
+  ["a known key", ["a", "b.c"], "a.b\\.c in /f"],
+  ["a sensitive key", "(sensitive)", "(sensitive) in /f"],
+  ["a key with an unknown name", ["a", new Unknown()], "a.(known after apply) in /f"],
+])("formats the title for %s", (_, key, title) => {
+  expect(jsonValueKind.title?.({ path: "/f", key })).toBe(title);
 });

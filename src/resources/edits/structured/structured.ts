@@ -14,9 +14,11 @@ import {
   checkPresence,
   createSettings,
   defineStep,
+  definite,
   dynamic,
   fileOfPart,
   filePartHooks,
+  type MaybeUnknown,
   type Occupies,
   onRemove,
   partPresence,
@@ -33,6 +35,12 @@ import { parseYaml } from "./yaml.ts";
 /** `a.b`, with a backslash before a dot that is part of a name. */
 const formatKey = (key: readonly string[]): string =>
   key.map((name) => name.replace(/[.\\]/g, "\\$&")).join(".");
+
+/** A plan replaces a sensitive or unknown key by a string, but single names of the list can be unknown too. */
+const displayKey = (key: readonly MaybeUnknown<string>[] | string | null | undefined): string =>
+  typeof key === "string"
+    ? key
+    : formatKey((key ?? []).map((name) => definite(name) ?? "(known after apply)"));
 
 const parseKey = (text: string): readonly string[] =>
   (text.match(/(?:\\.|[^.])+/g) ?? []).map((name) => name.replace(/\\(.)/g, "$1"));
@@ -82,7 +90,7 @@ function valueKind(format: string, parse: Parse, notes: string, example: string)
       },
     },
     display: {
-      title: ({ settings: { path, key } }) => `${Array.isArray(key) ? formatKey(key) : key} in ${path}`,
+      title: ({ settings: { path, key } }) => `${displayKey(key)} in ${path}`,
     },
   });
 }
