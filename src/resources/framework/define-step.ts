@@ -196,14 +196,16 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       object: PlainObject;
       phase: ReadFailureRequest<S>["phase"];
       context?: PlanContext | undefined;
+      stored?: PlainObject | undefined;
     },
     report: (problem: Diagnostic | Refusal) => T,
     proceed: (facts: F | A) => readonly T[],
   ): readonly T[] {
     if (found.state === "present") return proceed(found.facts);
     if (found.state === "absent" && read.absent !== undefined) return proceed(read.absent);
-    const { object, phase, context } = request;
-    return onFailure({ ...requests.object(object), failure: found, phase, context }).map(report);
+    const { object, phase, context, stored } = request;
+    const prior = stored && requests.stored(stored);
+    return onFailure({ ...requests.object(object), failure: found, phase, context, prior }).map(report);
   }
 
   const planCheck: StepKind<F, Q>["planCheck"] = (object, found, context) =>
@@ -232,7 +234,7 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     planCheck:
       plan?.checksHost === false ? undefined : (preconditions ?? plan?.check ?? read.onFailure) && planCheck,
     operate: (object, found, stored, changing, removals) =>
-      withFacts(found, { object, phase: "apply" }, asRefusal, (facts) => {
+      withFacts(found, { object, phase: "apply", stored }, asRefusal, (facts) => {
         const desired = requests.settings.desired(object, stored !== undefined && found.state === "present");
         const prior = stored && requests.stored(stored);
         const request = {

@@ -6,13 +6,13 @@ import { isDeepStrictEqual } from "node:util";
 import type { Plain } from "../../values/plain.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import type { ModifyRequest } from "./step-definition.ts";
-import type { Desired, SettingDeclarations, SettingName, Stored } from "./typed-settings.ts";
+import type { Desired, Planned, SettingDeclarations, SettingName, Stored } from "./typed-settings.ts";
 
 /** Decides when a step without an observable result runs. */
 export interface RunCondition<S> {
   /** Returns whether the step is new, or a setting that affects the host differs from the stored one. */
   readonly hasToRun: (request: {
-    readonly desired: Desired<S>;
+    readonly desired: Desired<S> | Planned<S>;
     readonly prior: Stored<S> | undefined;
   }) => boolean;
   /** The hook `plan.modify`. It plans the results of a run as unknown, and keeps the stored ones if the step does not run. */

@@ -208,6 +208,8 @@ export interface ReadFailureRequest<S> extends ObjectRequest<S> {
   /** The result of the query. During a plan it is `notKnownYet` if the subject depends on unknown values. */
   readonly failure: Exclude<Found<never>, { readonly state: "present" }>;
   readonly phase: "plan" | "apply" | "delete";
+  /** The object from the state during an apply. It is undefined in the other phases, and if the object is being created. */
+  readonly prior: Stored<S> | undefined;
   /** The rest of the run, during a plan. */
   readonly context: PlanContext | undefined;
 }

@@ -48,6 +48,14 @@ describe("operate", () => {
     expect(rebootKind.operate(want({}), found({ isRoot: false }))).toMatchObject([{ do: "refuse" }]);
   });
 
+  test("needs the boot id only if an update has to reboot", () => {
+    const unreadable = { state: "unreadable", why: "has no boot id" } as const;
+    expect(rebootKind.operate(want({ timeout: 9 }), unreadable, want({ timeout: 8 }))).toEqual([]);
+    expect(rebootKind.operate(want({ triggers: { a: "2" } }), unreadable, want({}))).toMatchObject([
+      { do: "refuse" },
+    ]);
+  });
+
   test("a boot that cannot be told from another is not ended", () => {
     expect(rebootKind.operate(want({}), { state: "unreadable", why: "has no boot id" })).toMatchObject([
       { do: "refuse" },

@@ -61,8 +61,8 @@ step "boot" {
     query: noBootFacts,
     followUp: bootFacts(),
     values: () => ({}),
-    onFailure: ({ failure, phase }) =>
-      phase === "apply"
+    onFailure: ({ failure, phase, settings, prior }) =>
+      phase === "apply" && condition.hasToRun({ desired: settings, prior })
         ? [refuse(`the host ${failure.state === "absent" ? "cannot be seen" : failure.why}.`)]
         : [],
   },
