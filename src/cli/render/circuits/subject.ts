@@ -18,7 +18,9 @@ export function objectTitle({ type, before, after, deposed, decision }: PlannedC
   // Where drift is shown, `after` is what was found: the step is named by what was expected.
   const isFound = decision.action === "none" && decision.drift.length > 0;
   const object = shownObject(isNull(after) || isFound ? before : after);
-  const id = kind === undefined ? String(object.id ?? "") : (kind.title ?? kind.id.of)(object);
+  // An object that is neither on the host nor in the configuration has no settings from which a kind could format a title.
+  const hasSettings = Object.keys(object).length > 0;
+  const id = kind !== undefined && hasSettings ? (kind.title ?? kind.id.of)(object) : String(object.id ?? "");
   const text = id === name || id === "" ? name : `${name} ${id}`;
   return `${text}${deposed === undefined ? "" : " (its old object)"}`;
 }
