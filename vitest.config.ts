@@ -97,7 +97,11 @@ export default defineConfig({
     coverage: {
       provider: "v8",
       include: ["{src,provider}/**/*.ts"],
-      exclude: ["**/*.{test,test-d,test-helper,generated,d}.ts", "**/fixtures/**", "src/!(sdk)/**/testing/**"],
+      exclude: [
+        "**/*.{test,test-d,test-helper,generated,d}.ts",
+        "**/fixtures/**",
+        "src/!(sdk)/**/testing/**",
+      ],
       reporter: ["text-summary", "html"],
     },
     sequence: { sequencer: LabFirstSequencer },

@@ -3,9 +3,9 @@
  */
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { readState } from "../../src/engine/state/read-state.ts";
 import { selectInstances } from "../../src/engine/state/select-instances.ts";
 import { storedInstances, storedValue } from "../../src/engine/state/stored-instances.ts";
-import { readState } from "../../src/engine/state/read-state.ts";
 import { at } from "../../src/values/path.ts";
 import { isMarked, type Value } from "../../src/values/value.ts";
 import { getPath } from "../../src/values/walk.ts";

@@ -14,7 +14,7 @@ import type { Members } from "../../values/schema/members.ts";
 import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandAnswer, Operation } from "./operation.ts";
-import type { DataLoss, PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
+import type { DataLoss, PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
 import type { FactQuery, FollowUpQuery, Found } from "./reading.ts";
 import type { InSeries } from "./series.ts";
 import type { ShownInPlan } from "./shown.ts";
@@ -44,7 +44,7 @@ export interface Identifier {
   readonly presumed?: (object: PlainObject) => string;
 }
 
-export type { PlanContext, PlannedRemovals, RunLogin, SideEffects };
+export type { PlanContext, PlannedRemovals, SideEffects };
 
 /** A file on the controller that a setting names. */
 export type LocalFile =

@@ -9,12 +9,6 @@ export function hasUnknown(value: Plain | undefined): boolean {
   return typeof value === "object" && value !== null && Object.values(value).some(hasUnknown);
 }
 
-/** Whether the named settings, by default all, are wholly known. */
-export const areKnown = <O extends PlainObject>(
-  object: O,
-  names: readonly (keyof O & string)[] = Object.keys(object),
-): boolean => !names.some((name) => hasUnknown(object[name]));
-
 /** The type `T` without unknown values, also in the elements of a list or map. */
 export type Known<T> = T extends Unknown
   ? never

@@ -39,8 +39,8 @@ import {
   wantsAbsent,
   without,
 } from "../../framework/index.ts";
-import { planHostChoices, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
-import { accountOperations, accountsLock, toolsFor } from "../shared/accounts/tools.ts";
+import { planHostChoices, refuseUnreadableAccount, toolsFor } from "../shared/accounts/hooks.ts";
+import { accountOperations, accountsLock } from "../shared/accounts/tools.ts";
 import { type GroupSettings, groupSettings } from "./schema.ts";
 
 export interface GroupFacts {

@@ -3,11 +3,7 @@
  */
 
 import { type NamedNeed, type Planned, type Settings, stringsOf } from "../../framework/index.ts";
-import type { SudoersSettings } from "./schema.ts";
-
-export const ruleSettings = ["users", "commands", "run_as", "nopasswd", "setenv", "defaults"] as const;
-
-export const renderedFrom = [...ruleSettings, "content"] as const;
+import type { renderedFrom, SudoersSettings } from "./schema.ts";
 
 /** Returns the text of the file. */
 export function renderSudoers(

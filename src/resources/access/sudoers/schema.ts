@@ -12,7 +12,10 @@ import {
   string,
   stringList,
 } from "../../framework/index.ts";
-import { renderedFrom } from "./rules.ts";
+
+export const ruleSettings = ["users", "commands", "run_as", "nopasswd", "setenv", "defaults"] as const;
+
+export const renderedFrom = [...ruleSettings, "content"] as const;
 
 /** sudo continues a line after a backslash, even if blanks follow it. */
 const badLine = (text: string): string | undefined =>

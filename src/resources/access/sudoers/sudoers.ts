@@ -49,8 +49,8 @@ import {
   withheldText,
 } from "../../framework/index.ts";
 import { findGrant } from "./grant.ts";
-import { accountsOfRule, renderedFrom, renderSudoers, ruleSettings } from "./rules.ts";
-import { type SudoersSettings, sudoersSettings } from "./schema.ts";
+import { accountsOfRule, renderSudoers } from "./rules.ts";
+import { renderedFrom, ruleSettings, type SudoersSettings, sudoersSettings } from "./schema.ts";
 
 export interface SudoersFacts extends TextFile {
   /** Read only for a plan of a change. */

@@ -11,7 +11,8 @@ import {
   script,
   wantsAbsent,
 } from "../../framework/index.ts";
-import { type AccountTools, accountOperations, toolsFor } from "../shared/accounts/tools.ts";
+import { toolsFor } from "../shared/accounts/hooks.ts";
+import { type AccountTools, accountOperations } from "../shared/accounts/tools.ts";
 import { findMissingGroup, findUserProblem } from "./check.ts";
 import { changedFields, changedGroups, hasAny } from "./differences.ts";
 import type { Shadow, UserFacts } from "./facts.ts";

@@ -55,7 +55,7 @@ export interface FetchedContent {
 /** Metadata and hash, and the bytes where they were looked at. */
 export type FileFacts = (PathFacts & FetchedContent) | DanglingLink;
 
-export const fileFacts: FactQuery<FileFacts, PathSubject, PathSettings> = {
+const fileFacts: FactQuery<FileFacts, PathSubject, PathSettings> = {
   subject: pathSubject,
   split: sharing(pathsQuery),
   ask: (subjects, acts) =>

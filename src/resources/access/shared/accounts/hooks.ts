@@ -1,13 +1,18 @@
 /**
  * @module The hooks that users and groups share.
  */
+
 import {
   cannotRead,
+  type Database,
   type Plain,
   type ReadFailureRequest,
   type Refusal,
   wantsAbsent,
 } from "../../../framework/index.ts";
+import { accountFiles } from "./account-files.ts";
+import { shadowUtils } from "./shadow-utils.ts";
+import type { AccountTools } from "./tools.ts";
 
 /** The part of an account's diff that {@link planHostChoices} uses. `N` is the names of the settings that the host chooses. */
 interface AccountDiff<N> {
@@ -45,3 +50,7 @@ export const refuseUnreadableAccount =
     phase === "plan" || (phase === "delete" && wantsAbsent(settings))
       ? []
       : [cannotRead(`The ${noun} ${settings.name}`, failure)];
+
+/** Returns the tools that change the accounts of a host. */
+export const toolsFor = ({ hasShadowUtils }: Database): AccountTools =>
+  hasShadowUtils ? shadowUtils : accountFiles;

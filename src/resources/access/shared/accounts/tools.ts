@@ -11,8 +11,6 @@ import {
   script,
   type User,
 } from "../../../framework/index.ts";
-import { accountFiles } from "./account-files.ts";
-import { shadowUtils } from "./shadow-utils.ts";
 
 /** Fields of an account; undefined ones stay as they are, or get the host's default. */
 export interface UserFields {
@@ -50,10 +48,6 @@ export interface AccountTools {
   changeGroupId(group: Group, gid: number, database: Database): Script;
   deleteGroup(name: string): Script;
 }
-
-/** Returns the tools that change the accounts of a host. */
-export const toolsFor = ({ hasShadowUtils }: Database): AccountTools =>
-  hasShadowUtils ? shadowUtils : accountFiles;
 
 /** The key under which changes of users and groups take turns on a host: they share its files and locks. */
 export const accountsLock = (): string => "/etc/passwd";
