@@ -17,12 +17,12 @@ import {
 
 /** @param version The version of the stored form. A provider's own schema has none. */
 export function toWireSchema(schema: BlockSchema, version = 0): MessageInitShape<typeof SchemaSchema> {
-  return { version: BigInt(version), block: convertBlock(schema) };
+  return { version: BigInt(version), block: encodeBlock(schema) };
 }
 
 const toWireType = (type: Type): Uint8Array => Buffer.from(jsonText(typeToJson(type)));
 
-/** Every kind has the same `ssh` block, which is most of its schema, so each nested block is encoded only once. */
+/** Each block is encoded only once. All kinds share the `ssh` block, and an attached engine requests all schemas repeatedly. */
 const encodedBlocks = new WeakMap<BlockSchema, Uint8Array>();
 
 function encodeBlock(schema: BlockSchema): Uint8Array {

@@ -24,7 +24,9 @@ import {
 } from "../../../provider/rpc/resource-calls.ts";
 import { createMemoryProvider } from "../../../provider/testing/memory-provider.ts";
 import { providerProcesses } from "../../../provider/testing/process.ts";
+import { BlockSchema } from "../../../provider/wire/tfplugin6.generated.ts";
 import { fromWireValue, toWireValue } from "../../../provider/wire/values.ts";
+import { createCodec } from "../../../src/platform/grpc/protobuf.ts";
 import { fromPlain, type Plain, toPlain } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { nullValue } from "../../../src/values/value.ts";
@@ -34,6 +36,7 @@ const { directory, start } = providerProcesses();
 const { schema } = createMemoryProvider("/dev/null");
 const noteType = schemaType(schema.resources.get("conn3x_note")!);
 const providerType = schemaType(schema.provider);
+const decodeBlock = createCodec(BlockSchema).decode;
 const typeName = "conn3x_note";
 const none = new Uint8Array();
 const wireNote = (note: { [name: string]: Plain }) => toWireValue(fromPlain(note, noteType), noteType);
@@ -50,16 +53,18 @@ describe("the schema", () => {
       getProviderSchemaOptional: true,
       moveResourceState: true,
     });
-    expect(provider?.block?.attributes.map(({ name }) => name)).toEqual(["prefix"]);
+    expect(decodeBlock(provider!.block).attributes.map(({ name }) => name)).toEqual(["prefix"]);
     const note = resources[typeName]!;
     expect(note.version).toBe(1n);
-    const byName = new Map(note.block!.attributes.map((attribute) => [attribute.name, attribute]));
+    const byName = new Map(
+      decodeBlock(note.block).attributes.map((attribute) => [attribute.name, attribute]),
+    );
     expect(byName.get("name")).toMatchObject({ required: true, optional: false, computed: false });
     expect(byName.get("secret")).toMatchObject({ optional: true, sensitive: true });
     expect(byName.get("revision")).toMatchObject({ optional: false, computed: true });
     expect(Buffer.from(byName.get("labels")!.type).toString()).toBe('["map","string"]');
     expect(Buffer.from(byName.get("triggers")!.type).toString()).toBe('"dynamic"');
-    expect(note.block!.blocks).toMatchObject([{ typeName: "place", nesting: 1 }]);
+    expect(decodeBlock(note.block).blocks).toMatchObject([{ typeName: "place", nesting: 1 }]);
   });
 });
 
