@@ -7,7 +7,7 @@ import { type DecidedStep, type ReadStep, resolvedKey } from "../series.ts";
 import type { OptionalSetting } from "./subject.ts";
 
 /** The settings that exclude a step from a batch. A kind need not have any of them. */
-interface BatchSettings {
+export interface BatchSettings {
   /** It has no effect. TypeScript rejects the settings of a kind that shares no member with this type. */
   readonly on_remove?: unknown;
   readonly validate?: OptionalSetting<string>;
