@@ -4,7 +4,7 @@
 
 import { setMaxListeners } from "node:events";
 import { PlainError } from "../diagnostics/defect.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { type Diagnostic, withoutFailureCause } from "../diagnostics/diagnostic.ts";
 import { providerBlock } from "../host/login/index.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../platform/files/boundary.ts";
@@ -127,8 +127,10 @@ export function createProvider({
       // Write-only values are only in the configuration.
       ...secrets.learn(schema, config),
     ];
-    return (response: ApplyResponse) =>
-      hiding(withBecomeAdvice(context.configured.now, request, response), own);
+    return (response: ApplyResponse): ApplyResponse => {
+      const advised = withBecomeAdvice(context.configured.now, request, response);
+      return hiding({ ...advised, diagnostics: advised.diagnostics.map(withoutFailureCause) }, own);
+    };
   };
   return {
     schema: kinds === registeredKinds ? providerSchema : schemaOf(kinds),

@@ -2,6 +2,7 @@
  * @module The form in which every layer reports problems: what is wrong, where, and what to do about it.
  */
 import type { Path } from "../values/path.ts";
+import type { FailureCause } from "./failure-cause.ts";
 import { quoted } from "./quoted.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
 
@@ -34,6 +35,11 @@ export interface Diagnostic {
   readonly host?: string;
   /** The error behind a defect, for a trace. It is never part of a message. */
   readonly cause?: unknown;
+  /**
+   * The machine-readable cause of the failure on a host that the detail describes, such as `unsafe-path`. It selects the severity
+   * and the advice inside the provider, and is not shown or stored.
+   */
+  readonly failureCause?: FailureCause;
 }
 
 /** The code and summary of a problem whose detail is only known where it occurs. */
@@ -66,6 +72,12 @@ export const warningDiagnostic = (
   detail,
   ...location,
 });
+
+/** Removes the field `failureCause`, which has no use outside the provider. */
+export const withoutFailureCause = <T extends Diagnostic>({
+  failureCause: _,
+  ...rest
+}: T): Omit<T, "failureCause"> => rest;
 
 export const hasErrors = (diagnostics: readonly Diagnostic[]): boolean =>
   diagnostics.some((diagnostic) => diagnostic.severity === "error");

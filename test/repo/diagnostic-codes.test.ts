@@ -35,13 +35,13 @@ describe("diagnostic codes", () => {
 const allowedMatches: Readonly<Record<string, string>> = {
   "src/core/hosts/host-diagnostics.ts": "It searches for messages of the C library, systemd and polkit.",
   "src/engine/external/plan/located-errors.ts":
-    "It searches the engine's error for a string from compiled HCL.",
+    "It searches the engine's error for a string that identifies a module in compiled HCL.",
   "src/engine/external/program/complaint.ts": "It splits the engine's summaries into lines.",
   "src/engine/external/program/engine-commands.ts": "It drops a warning of the engine, which has no code.",
   "src/engine/external/run/ui-lines.ts": "It drops messages of the engine, which have no codes.",
   "src/engine/plan/left-out.ts": "It uses the summary as a key to remove duplicates.",
-  "src/resources/containers/container/engine.ts":
-    "It searches for a constant that its own host script prints.",
+  "src/resources/access/firewall_rule/check.ts":
+    "It adds a full stop unless the reason ends with a question mark.",
 };
 
 const searchMethods = new Set([
@@ -55,8 +55,9 @@ const searchMethods = new Set([
 ]);
 const lookupMethods = new Set(["test", "exec", "has"]);
 
+/** Returns whether a node is the summary or detail of a diagnostic, or the field `why` of a failed read. */
 const isMessage = (node: SyntaxNode | undefined): boolean =>
-  ["summary", "detail"].includes((node?.property ?? node)?.name ?? "");
+  ["summary", "detail"].includes((node?.property ?? node)?.name ?? "") || node?.property?.name === "why";
 
 const isWording = (node: SyntaxNode | undefined): boolean =>
   node?.type === "TemplateLiteral" || (typeof node?.value === "string" && node.value !== "");
@@ -72,10 +73,26 @@ function matchesOnMessage(node: SyntaxNode): boolean {
 }
 
 test("no source file matches on the text of our own diagnostics", () => {
-  const matches = parseSources(/\b(summary|detail)\b/)
+  const matches = parseSources(/\b(summary|detail|why)\b/)
     .filter(({ path }) => !(path in allowedMatches))
     .flatMap(({ path, text, nodes }) =>
       nodes.filter(matchesOnMessage).map(({ start, end }) => `${path}: ${text.slice(start, end)}`),
+    );
+  expect(matches).toEqual([]);
+});
+
+/** Returns whether a node searches a variable that holds the reason for a refused path or a failed read. */
+function searchesReason({ callee, arguments: [first] = [] }: SyntaxNode): boolean {
+  const isReason = (node: SyntaxNode | undefined) => ["why", "reason", "problem"].includes(node?.name ?? "");
+  const method = callee?.property?.name ?? "";
+  return searchMethods.has(method) ? isReason(callee?.object) : method === "test" && isReason(first);
+}
+
+test("kinds and host scripts classify a failure by its cause, not by its reason", () => {
+  const matches = parseSources(/\b(why|reason|problem)\b/)
+    .filter(({ path }) => /^src\/(resources|core|host\/shell)\//.test(path))
+    .flatMap(({ path, text, nodes }) =>
+      nodes.filter(searchesReason).map(({ start, end }) => `${path}: ${text.slice(start, end)}`),
     );
   expect(matches).toEqual([]);
 });

@@ -4,6 +4,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { type Chain, newChain, type RunRequest, type Session } from "../../host/ssh/index.ts";
 import type {
   CommandAnswer,
@@ -132,7 +133,12 @@ async function performOne(
       await renewLogins(session, operation, progress.note);
       return undefined;
     case "refuse":
-      throw new Failure(errorDiagnostic(operation.code, operation.summary, operation.detail));
+      throw new Failure(
+        withFailureCause(
+          errorDiagnostic(operation.code, operation.summary, operation.detail),
+          operation.failureCause,
+        ),
+      );
   }
 }
 
@@ -169,7 +175,7 @@ async function runScript(
       throw failed(
         session,
         purpose,
-        answer.status,
+        outcomeOf(answer, isQuiet),
         shownLines(shownUnless(isQuiet, reported(answer))),
         advice,
       );
@@ -194,7 +200,7 @@ async function runCommand(
   const [stdout = "", stderr = ""] = [answer.stdout, answer.stderr].map((stream) =>
     shownUnless(isQuiet, shown(stream.toString("utf8").trim())),
   );
-  throw failed(session, purpose, answer.status, bothStreams(stdout, stderr), undefined);
+  throw failed(session, purpose, outcomeOf(answer, isQuiet), bothStreams(stdout, stderr), undefined);
 }
 
 /** Either may have the cause: a warning on standard error must not hide the failed test on standard output. */
@@ -245,10 +251,16 @@ function shownLines(output: string): readonly string[] {
   return shown.map((line) => `  ${line}`);
 }
 
+/** Returns the status and the cause of a failure. Hidden output hides its cause too, so that no advice reveals it. */
+const outcomeOf = ({ status, cause }: CommandAnswer, isQuiet: boolean) => ({
+  status,
+  cause: isQuiet ? undefined : cause,
+});
+
 function failed(
   { login }: Session,
   purpose: string,
-  status: number,
+  { status, cause }: ReturnType<typeof outcomeOf>,
   shown: readonly string[],
   advice: string | undefined,
 ): Failure {
@@ -256,5 +268,6 @@ function failed(
     ...(advice === undefined ? [] : [advice]),
     ...(shown.some(isNotPermitted) ? [notPermitted] : []),
   ];
-  return new Failure(operationError({ host: login.host, purpose, status, output: shown, advice: hints }));
+  const error = operationError({ host: login.host, purpose, status, output: shown, advice: hints });
+  return new Failure(withFailureCause(error, cause));
 }

@@ -1,8 +1,10 @@
 /**
  * @module Checks that an object is as wanted after its operations.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Found } from "../../resources/framework/reading.ts";
 import { at, formatPath } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -40,5 +42,6 @@ const mismatchOf =
   (problem: string): Failure => {
     const cause = kind.explainMismatch?.(want, after, show) ?? "Somebody else may be changing it.";
     const detail = `${kind.id.of(want)}: everything was done, and when it was read again ${problem}. ${cause}`;
-    return new Failure(errorDiagnostic("verification-failed", "Host does not show what was done", detail));
+    const error = errorDiagnostic("verification-failed", "Host does not show what was done", detail);
+    return new Failure(withFailureCause(error, after.state === "unreadable" ? after.cause : undefined));
   };

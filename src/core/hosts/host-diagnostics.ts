@@ -7,7 +7,7 @@ import {
   errorDiagnostic,
   warningDiagnostic,
 } from "../../diagnostics/diagnostic.ts";
-import { isSearchDenied } from "../../host/shell/failure-reasons.ts";
+import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { HostError, HostErrorCode } from "../../host/ssh/index.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { isNull } from "../../values/value.ts";
@@ -42,11 +42,9 @@ export function hostError(error: HostError, isOnce = false): Diagnostic {
       ? "It was being done when the connection ended and may have had its effect: the next run looks and goes on from there."
       : "";
   const immutable = error.code === "write" && isNotPermitted(error.message) ? notPermitted : "";
-  return errorDiagnostic(
-    titles[error.code].code,
-    titles[error.code].summary,
-    sentences(withHost(error), error.advice, interrupted, immutable),
-  );
+  const { code, summary } = titles[error.code];
+  const detail = sentences(withHost(error), error.advice, interrupted, immutable);
+  return withFailureCause(errorDiagnostic(code, summary, detail), error.failureCause);
 }
 
 /**
@@ -122,8 +120,8 @@ export function failureReason(diagnostic: Pick<Diagnostic, "code" | "summary" | 
 const denied =
   /Permission denied(?! \([a-z,-]+\)|, please)|Access denied|Interactive authentication required/;
 
-const isDenial = ({ severity, detail }: Diagnostic): boolean =>
-  severity === "error" && (denied.test(detail) || isSearchDenied(detail));
+const isDenial = ({ severity, detail, failureCause }: Diagnostic): boolean =>
+  severity === "error" && (denied.test(detail) || failureCause === "search-denied");
 
 /** Adds the advice to set `become` to permission errors of a user who logged in without it. */
 export function withBecomeAdvice(

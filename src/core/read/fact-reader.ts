@@ -5,10 +5,11 @@
  * in one question for all of them.
  */
 
+import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { hostOf } from "../../host/login/index.ts";
-import { reasonPhrases } from "../../host/shell/failure-reasons.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import type { CommandAnswer } from "../../resources/framework/operation.ts";
 import {
   AnswerError,
   type Found,
@@ -19,6 +20,7 @@ import {
   lookup,
   type Query,
   type SplitQuery,
+  unreadable,
 } from "../../resources/framework/reading.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { askHost, withoutAnswer, writtenUnless } from "../hosts/ask-host.ts";
@@ -122,7 +124,7 @@ async function joined<F>(
     return join(<A>(part: Lookup<A>) => answers[lookups.indexOf(part)] as Found<A>);
   } catch (error) {
     if (!isAnswerError(error)) throw error;
-    return { state: "unreadable", why: withoutEnd(error.message) };
+    return asUnreadable(error);
   }
 }
 
@@ -144,8 +146,7 @@ async function askAll(
   } catch (error) {
     if (!isAnswerError(error)) throw error;
     const [first] = subjects;
-    if (subjects.length === 1)
-      return new Map([[first![0], { state: "unreadable", why: withoutEnd(error.message) }]]);
+    if (subjects.length === 1) return new Map([[first![0], asUnreadable(error)]]);
     const answers = await Promise.all(
       subjects.map((subject) => askAll(session, type, facts, [subject], acts)),
     );
@@ -153,13 +154,18 @@ async function askAll(
   }
 }
 
-/** Why a closer look at one object failed; undefined for failures of the host, and for defects. */
-function whyUnreadable(error: unknown): string | undefined {
-  if (isAnswerError(error)) return withoutEnd(error.message);
-  return error instanceof HostError && error.code === "timeout"
-    ? `${reasonPhrases.queryFailed} in time: ${withoutEnd(error.message)}`
-    : undefined;
-}
+/** @param scriptCause the cause that the script has reported, which is more specific than that of the error */
+const asUnreadable = (error: AnswerError, scriptCause?: FailureCause): Found<never> =>
+  unreadable(withoutEnd(error.message), scriptCause ?? error.failureCause);
+
+/** Converts a timeout into an error of the objects that were queried. Any other error is returned unchanged. */
+const timeoutAsAnswerError = (error: unknown): unknown =>
+  error instanceof HostError && error.code === "timeout"
+    ? new AnswerError(`could not be looked at in time: ${withoutEnd(error.message)}`, {
+        cause: error,
+        failureCause: "query-failed",
+      })
+    : error;
 
 /** A part of a sentence, which has an end of its own: tools end theirs with a stop, with dots, or not. */
 const withoutEnd = (text: string): string => text.replace(/[\s.\u2026]+$/u, "");
@@ -179,7 +185,10 @@ async function askTogether(
   } catch (error) {
     const complaint = answer.stderr.toString("utf8").trim();
     if (!isAnswerError(error) || complaint === "") throw error;
-    throw new AnswerError(`${reasonPhrases.queryFailed}: ${complaint.split("\n", 1)[0]}`, { cause: error });
+    throw new AnswerError(`could not be looked at: ${complaint.split("\n", 1)[0]}`, {
+      cause: error,
+      failureCause: answer.cause ?? "query-failed",
+    });
   }
 }
 
@@ -207,12 +216,11 @@ async function send(
       written: writtenUnless(true, purpose),
     });
   } catch (error) {
-    const why = whyUnreadable(error);
-    throw why === undefined ? error : new AnswerError(why, { cause: error });
+    throw timeoutAsAnswerError(error);
   }
 }
 
-const nothing = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
+const nothing: CommandAnswer = { status: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
 
 async function lookCloser<F, S extends Plain>(
   session: Session,
@@ -224,16 +232,18 @@ async function lookCloser<F, S extends Plain>(
   if (closer === undefined || found.state !== "present") return found;
   const question = closer.ask(found.facts, object, look);
   if (question === undefined) return found;
+  let answer: CommandAnswer | undefined;
   try {
-    const answer = await askHost(session, question, {
+    answer = await askHost(session, question, {
       written: { purpose: `look closer at ${type}` },
       reads: true,
     });
     const facts = closer.parse(answer, found.facts);
     return foundAs({ state: "present", facts }, found.realNames);
-  } catch (error) {
-    const why = whyUnreadable(error);
-    if (why === undefined) throw error;
-    return foundAs({ state: "unreadable", why }, found.realNames);
+  } catch (thrown) {
+    const error = timeoutAsAnswerError(thrown);
+    if (!isAnswerError(error)) throw error;
+    // The cause belongs to the message on standard error, which the kinds quote.
+    return foundAs(asUnreadable(error, answer?.stderr.length ? answer.cause : undefined), found.realNames);
   }
 }

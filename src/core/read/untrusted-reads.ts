@@ -4,7 +4,7 @@
  *
  * A refresh reads objects from the state, which the operator supplies. All other reads use settings from the checkout.
  */
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import type { SideEffects } from "../../resources/framework/kind.ts";
 import type { Found } from "../../resources/framework/reading.ts";
@@ -55,7 +55,10 @@ export function withholdContents<F, S extends Plain>(
 ): readonly Diagnostic[] {
   if (!isCheckoutUntrusted() || facts.hidesAnswer !== true) return diagnostics;
   const detail = "Details are not shown with -untrusted, because they can quote a file on the host.";
-  return diagnostics.map(({ withoutValues: _, ...diagnostic }) => ({ ...diagnostic, detail }));
+  return diagnostics.map(({ withoutValues: _, ...diagnostic }) => ({
+    ...withoutFailureCause(diagnostic),
+    detail,
+  }));
 }
 
 /** Returns the plan's lines for the side effects of a change. With `-untrusted`, they quote no file on the host. */

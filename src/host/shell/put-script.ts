@@ -82,7 +82,7 @@ function replaceFile(request: PutRequest, fill: Script): Script {
   return script`
 old="" old_mode="" old_owner="" like_mode="" like_owner="" temp=
 refuse() { printf '%s\n' "$1" >&2; exit ${refusedStatus}; }
-c3x_refuse() { refuse "it $1"; }
+c3x_refuse() { c3x_print_error it "$1"; exit ${refusedStatus}; }
 ${inPlace ? capabilities : raw("")}
 trap '[ -z "$temp" ] || rm -f -- "$temp"; c3x_remove_created' EXIT
 trap 'exit 1' HUP INT TERM PIPE

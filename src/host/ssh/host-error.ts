@@ -1,6 +1,7 @@
 /**
  * @module Errors of requests to a host.
  */
+import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 
 export type HostErrorCode =
   /** No TCP connection, no SSH on it, or no shell of the other user, in time. */
@@ -37,6 +38,8 @@ export type HostErrorCode =
 /** An expected failure. Its message is for people and has no secrets. */
 export class HostError extends Error {
   override readonly name = "HostError";
+  /** The cause that the script has reported, if a file could not be written. */
+  readonly failureCause: FailureCause | undefined;
 
   /**
    * @param code what kind of failure it is
@@ -51,9 +54,10 @@ export class HostError extends Error {
     message: string,
     readonly advice: string = "",
     readonly started: boolean = false,
-    options?: ErrorOptions,
+    options?: ErrorOptions & { readonly failureCause?: FailureCause | undefined },
   ) {
     super(message, options);
+    this.failureCause = options?.failureCause;
   }
 
   /** Whether the host as a whole failed: what is stored about it stays as it is (C12). */

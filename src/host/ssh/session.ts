@@ -2,6 +2,7 @@
  * @module The interface to hosts for all other layers. Nothing above it knows how a host is reached.
  */
 
+import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { PutRequest } from "../shell/put-request.ts";
 import type { Script } from "../shell/script.ts";
 import type { HostError } from "./host-error.ts";
@@ -17,6 +18,8 @@ export interface Answer {
   readonly stderr: Buffer;
   /** Whether the command had a terminal (sudo's `requiretty`): both streams are then in `stdout`, in order. */
   readonly merged?: true;
+  /** The cause that one of our scripts has reported. Its cause line is not part of the streams. */
+  readonly cause?: FailureCause;
 }
 
 /** Bytes that the answer to one request may have, where no more are asked for: both streams together. */

@@ -1,6 +1,8 @@
 /**
  * @module The operations that a kind's program asks for: Operate, Remove.
  */
+
+import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { visibleLine } from "../../diagnostics/visible.ts";
 import type { Operation, PutOperation, Refusal } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -21,15 +23,16 @@ export function actingParts(
   { schema, id }: Declaration,
   isOurs: (facts: string, object: PlainObject) => boolean,
 ): Pick<ProgramKind, "operate" | "remove"> {
-  const unreadable = (object: PlainObject, why: string): Refusal => ({
+  const unreadable = (object: PlainObject, why: string, cause: FailureCause | undefined): Refusal => ({
     do: "refuse",
     code: "host-read-failed",
     summary: "Cannot be read on the host",
     detail: `${id.of(object)} ${why}. It was left as it is.`,
+    ...(cause && { failureCause: cause }),
   });
   return {
     operate(want, found, prior, changing) {
-      if (found.state === "unreadable") return [unreadable(want, found.why)];
+      if (found.state === "unreadable") return [unreadable(want, found.why, found.cause)];
       const objects = { want: wireObject(schema, want), prior: prior && wireObject(schema, prior) };
       const request = { ...objects, found: wireFound(found), ...wireChanging(changing) };
       try {
@@ -44,7 +47,7 @@ export function actingParts(
       }
     },
     remove(prior, found) {
-      if (found.state === "unreadable") return [unreadable(prior, found.why)];
+      if (found.state === "unreadable") return [unreadable(prior, found.why, found.cause)];
       if (found.state === "absent" || !isOurs(found.facts, prior)) return [];
       return call(service.remove, { prior: wireObject(schema, prior), factsJson: found.facts }, operationsIn);
     },

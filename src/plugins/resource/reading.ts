@@ -5,7 +5,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { visibleLine } from "../../diagnostics/visible.ts";
-import { reasonPhrases } from "../../host/shell/failure-reasons.ts";
 import { script } from "../../host/shell/script.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { AnswerError, type FactQuery, type Found } from "../../resources/framework/reading.ts";
@@ -59,7 +58,9 @@ const factsOf = (call: Call, { schema, queried }: Declaration): FactQuery<string
     ),
   parse(output, subjects) {
     if (output.subarray(-complete.length).toString() !== complete)
-      throw new AnswerError(`${reasonPhrases.queryFailed}: the plug-in's query failed`);
+      throw new AnswerError("could not be looked at: the plug-in's query failed", {
+        failureCause: "query-failed",
+      });
     const request = { subjects: [...subjects], stdout: output.subarray(0, -complete.length) };
     return call(service.parse, request, ({ found }) => {
       if (found.length !== subjects.length)

@@ -1,7 +1,9 @@
 /**
  * @module Builds the untyped kind that the core calls from a typed definition.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import {
@@ -205,7 +207,9 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     if (found.state === "absent" && read.absent !== undefined) return proceed(read.absent);
     const { object, phase, context, stored } = request;
     const prior = stored && requests.stored(stored);
-    return onFailure({ ...requests.object(object), failure: found, phase, context, prior }).map(report);
+    const cause = found.state === "unreadable" ? found.cause : undefined;
+    const problems = onFailure({ ...requests.object(object), failure: found, phase, context, prior });
+    return problems.map((problem) => report(withFailureCause(problem, cause)));
   }
 
   const planCheck: StepKind<F, Q>["planCheck"] = (object, found, context) =>
@@ -266,7 +270,9 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 const isIgnoredIn = (object: PlainObject) => (setting: string) => ignoredSettings(object).includes(setting);
 
 const asDiagnostic = (problem: Diagnostic | Refusal): Diagnostic =>
-  "severity" in problem ? problem : errorDiagnostic(problem.code, problem.summary, problem.detail);
+  "severity" in problem
+    ? problem
+    : withFailureCause(errorDiagnostic(problem.code, problem.summary, problem.detail), problem.failureCause);
 
 function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { removal = {} }: StepDefinition<S, F, Q, A>,

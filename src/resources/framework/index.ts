@@ -150,6 +150,7 @@ export {
   type WaitOperation,
 } from "./operation.ts";
 export {
+  unreadable,
   AnswerError,
   type FactQuery,
   type Found,

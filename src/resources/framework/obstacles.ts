@@ -1,10 +1,15 @@
 /**
  * @module Reasons why an object cannot be made as wanted, stated once: as errors of a plan, and as refusals of an apply.
  */
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  errorDiagnostic,
+  warningDiagnostic,
+  withoutFailureCause,
+} from "../../diagnostics/diagnostic.ts";
+import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import { isUnsafePath } from "../../host/shell/failure-reasons.ts";
 import { at } from "../../values/path.ts";
 import type { Refusal } from "./operation.ts";
 import type { Found } from "./reading.ts";
@@ -26,12 +31,9 @@ export const asRefusal = ({
   code,
   summary,
   detail,
-}: Pick<Diagnostic, "code" | "summary" | "detail">): Refusal => ({
-  do: "refuse",
-  code,
-  summary,
-  detail,
-});
+  failureCause,
+}: Pick<Diagnostic, "code" | "summary" | "detail" | "failureCause">): Refusal =>
+  withFailureCause({ do: "refuse", code, summary, detail }, failureCause);
 
 type MaybeLasting = Diagnostic & { readonly lasting?: true };
 
@@ -62,7 +64,7 @@ export const reportedInPlan = (
 ): readonly Diagnostic[] =>
   found.flatMap(({ blocking: isBlocking, ...one }) =>
     isBlocking
-      ? [one]
+      ? [withoutFailureCause(one)]
       : lastingAsWarnings([one], othersChange).filter(
           ({ severity }) => !othersChange || severity === "warning",
         ),
@@ -80,7 +82,7 @@ export const lastingAsWarnings = (
   othersChange: boolean,
 ): readonly Diagnostic[] =>
   found.map(({ lasting: isLasting, ...one }) =>
-    isLasting && othersChange ? { ...one, severity: "warning" } : one,
+    withoutFailureCause(isLasting && othersChange ? { ...one, severity: "warning" } : one),
   );
 
 /**
@@ -94,9 +96,9 @@ export function showingUnsafePath(
   what: string,
   found: Found<unknown>,
 ): readonly Diagnostic[] {
-  if (checked.some(({ detail }) => isUnsafePath(detail)))
-    return checked.map((one) => (isUnsafePath(one.detail) ? lasting(one) : one));
-  if (found.state !== "unreadable" || !isUnsafePath(found.why)) return checked;
+  const isUnsafePath = ({ failureCause }: Diagnostic) => failureCause === "unsafe-path";
+  if (checked.some(isUnsafePath)) return checked.map((one) => (isUnsafePath(one) ? lasting(one) : one));
+  if (found.state !== "unreadable" || found.cause !== "unsafe-path") return checked;
   const detail = `${what} ${found.why}. The step fails unless that is changed before: write the path without links, or choose another one.`;
   return [...checked, warningDiagnostic("unsafe-path", "Path is not safe", detail)];
 }

@@ -1,6 +1,7 @@
 /**
  * @module The operations of kinds on a host, as plain data: `src/core` carries them out through `src/host/ssh`.
  */
+import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { PutRequest } from "../../host/shell/put-request.ts";
 import { type Script, script } from "../../host/shell/script.ts";
 
@@ -19,6 +20,8 @@ export interface CommandAnswer {
   readonly status: number;
   readonly stdout: Buffer;
   readonly stderr: Buffer;
+  /** The cause that the script has reported beside its message. */
+  readonly cause?: FailureCause;
 }
 
 /** The whole output of a removal that left the object in place. */
@@ -131,6 +134,8 @@ export interface Refusal {
   readonly code: string;
   readonly summary: string;
   readonly detail: string;
+  /** The cause of the failed read that the detail describes. It is set automatically for the results of `read.onFailure`. */
+  readonly failureCause?: FailureCause;
 }
 
 /** Asks a URL from the controller; the answer's status is 0 when it is as wanted. */

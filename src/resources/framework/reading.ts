@@ -2,6 +2,7 @@
  * @module How a kind reads its objects: one query for all of them on a host, and what is found.
  */
 
+import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Script } from "../../host/shell/script.ts";
 import { raw } from "../../host/shell/script.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
@@ -14,11 +15,23 @@ export type RealNames = Readonly<Record<string, string>>;
 export type Found<F> = (
   | { readonly state: "present"; readonly facts: F }
   | { readonly state: "absent" }
-  | { readonly state: "unreadable"; readonly why: string }
+  | { readonly state: "unreadable"; readonly why: string; readonly cause?: FailureCause }
 ) & {
   /** By the name that was asked about, only where it is another. Absent: none is, or that is not known. */
   readonly realNames?: RealNames;
 };
+
+/**
+ * Returns the result of a failed read.
+ *
+ * @param why the rest of a sentence that begins with the object
+ * @param cause the machine-readable cause. A result that quotes the `why` of another one passes its cause on.
+ */
+export const unreadable = (why: string, cause?: FailureCause): Found<never> => ({
+  state: "unreadable",
+  why,
+  ...(cause && { cause }),
+});
 
 /** The result with the canonical names that the host reported. */
 export const foundAs = <F>(found: Found<F>, realNames: RealNames | undefined): Found<F> =>
@@ -98,6 +111,16 @@ export interface FollowUpQuery<F> {
 /** Thrown for output that is not the expected answer. The object then counts as unreadable, with this message. */
 export class AnswerError extends Error {
   override readonly name = "AnswerError";
+  /** Becomes the `cause` of the unreadable object. `Error.cause` remains the underlying error. */
+  readonly failureCause: FailureCause | undefined;
+
+  constructor(
+    message: string,
+    options?: ErrorOptions & { readonly failureCause?: FailureCause | undefined },
+  ) {
+    super(message, options);
+    this.failureCause = options?.failureCause;
+  }
 }
 
 /** By its name: a plug-in's copy of the class is another one. */

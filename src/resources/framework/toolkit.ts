@@ -209,7 +209,12 @@ export { accountName, deviceUuid, environmentVariables, recordedIdentity } from 
 export { leftRunningBy, type Properties, propertiesOf, runningService } from "./systemd-units.ts";
 
 // Shared shell code.
-export { isUnsafePath, reasonPhrases } from "../../host/shell/failure-reasons.ts";
+export {
+  type FailureCause,
+  parseFailureCause,
+  takeCauseLines,
+  withFailureCause,
+} from "../../diagnostics/failure-cause.ts";
 export { canonicalHostName } from "../../host/shell/known-hosts-name.ts";
 export { cloneFile } from "../../host/shell/preserve-attributes.ts";
 export { produceFile } from "../../host/shell/put-script.ts";

@@ -257,6 +257,18 @@ describe("a symbolic link", () => {
     expect(readdirSync(join(dir, "sub"))).toEqual([]);
   });
 
+  it("that other users can replace is refused with a cause that the message does not show", async () => {
+    const dir = directory();
+    chmodSync(dir, 0o777);
+    symlinkSync(directory(), join(dir, "link"));
+    // A small file is written by the shared shell, and a large one on a channel of its own.
+    for (const content of ["x", Buffer.alloc(1_000_000)]) {
+      const { failureCause, message } = await refused(put(join(dir, "link/a"), content));
+      expect(failureCause).toBe("unsafe-path");
+      expect(message).toMatch(/: it leads through the symbolic link .* can change it$/);
+    }
+  });
+
   it("in a loop, or to a directory, is an error", async () => {
     const dir = directory();
     symlinkSync("loop", join(dir, "loop"));

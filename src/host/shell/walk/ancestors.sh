@@ -57,7 +57,7 @@ c3x_is_own_group() {
 #                     that an untrusted user can modify. SEARCH is "x" if the group may search it.
 #   c3x_squatted_dir  The relative path of an ancestor that an untrusted user owns in a directory such as /tmp, or empty.
 # Returns 1 and sets $c3x_reason if the ancestors cannot be inspected, or if the path leads from a directory of one untrusted
-# user to a directory of another. In the second case it also sets $c3x_unsafe.
+# user to a directory of another. In the second case it also sets $c3x_unsafe and $c3x_cause.
 c3x_check_ancestors() {
   c3x_d=$1 c3x_up=${2:-.} c3x_level=${2:-.} c3x_writer_uid='*' c3x_shared=y c3x_unsafe="" c3x_squatted_dir=
   set -- "$c3x_up"
@@ -65,7 +65,7 @@ c3x_check_ancestors() {
     c3x_d=${c3x_d%/*} c3x_up=$c3x_up/..
     set -- "$@" "$c3x_up"
   done
-  c3x_levels=$# c3x_reason='cannot be reached: the directories above it cannot be looked at'
+  c3x_levels=$# c3x_reason='cannot be reached: the directories above it cannot be looked at' c3x_cause=
   # shellcheck disable=SC2046 # The output is three numbers for each directory.
   set -- $(c3x_exec_stat "$c3x_f_uid_mode %g" "$@")
   [ $# -eq $((3 * c3x_levels)) ] || return 1
@@ -97,5 +97,5 @@ c3x_check_ancestors() {
     shift 3
   done
   c3x_shared=${c3x_writer_uid:+y}
-  [ -z "$c3x_unsafe" ] || { c3x_reason=$c3x_unsafe; return 1; }
+  [ -z "$c3x_unsafe" ] || { c3x_reason=$c3x_unsafe c3x_cause=unsafe-path; return 1; }
 }

@@ -10,7 +10,8 @@
 #
 # The functions change the working directory, so call them in a subshell where that matters. They compare $PWD after cd -P,
 # because $(pwd) drops trailing newlines. Paths are absolute and have no trailing slash, so the root directory is the empty string.
-# After a failure, $c3x_reason is the rest of a sentence that begins with the path.
+# After a failure, $c3x_reason is the rest of a sentence that begins with the path. $c3x_cause is then "unsafe-path",
+# "search-denied" or empty (see diagnostics/failure-cause.ts). It is empty after a success.
 
 # c3x_read_euid
 # Sets $c3x_euid to the effective UID. On Linux it starts no process.
@@ -24,14 +25,14 @@ c3x_read_euid() {
 
 # Several queries may share a shell, and only the first one needs to read the UID.
 [ "$c3x_euid_pid" = "$$" ] || { c3x_read_euid; c3x_euid_pid=$$; }
-c3x_created=0 c3x_links_followed=0
+c3x_created=0 c3x_links_followed=0 c3x_cause=
 
 # c3x_cd_physical DIR
 # Enters DIR, which must not contain symbolic links, and sets the variables of c3x_check_ancestors.
 # Returns 1 and sets $c3x_reason if that fails.
 c3x_cd_physical() {
-  c3x_reason='cannot be reached: a directory above it cannot be entered, or was changed meanwhile'
-  if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_reason='is below a directory that the user may not search'; fi
+  c3x_reason='cannot be reached: a directory above it cannot be entered, or was changed meanwhile' c3x_cause=
+  if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_reason='is below a directory that the user may not search' c3x_cause=search-denied; fi
   cd -P -- "${1:-/}" 2>/dev/null && [ "$PWD" = "${1:-/}" ] && c3x_check_ancestors "$1" || return 1
 }
 
@@ -49,7 +50,7 @@ c3x_cd() {
 # c3x_resolve DIR
 # Resolves DIR one component at a time. Sets $c3x_reached, $c3x_rest and the exit status as c3x_cd describes.
 c3x_resolve() {
-  c3x_rest=${1#/}/ c3x_reached=
+  c3x_rest=${1#/}/ c3x_reached="" c3x_cause=
   while [ -n "$c3x_rest" ]; do
     c3x_part=${c3x_rest%%/*}
     case $c3x_part in
@@ -64,7 +65,7 @@ c3x_resolve() {
         elif [ -d "$c3x_reached/$c3x_part" ]; then
           c3x_reached=$c3x_reached/$c3x_part
         elif ! [ -x "$c3x_reached/" ]; then
-          c3x_reason='is below a directory that the user may not search'
+          c3x_reason='is below a directory that the user may not search' c3x_cause=search-denied
           return 1
         elif [ -e "$c3x_reached/$c3x_part" ]; then
           c3x_reason="cannot be there: $c3x_reached/$c3x_part is not a directory"
@@ -85,11 +86,10 @@ c3x_read_link() {
   c3x_links_followed=$((c3x_links_followed + 1)) c3x_reason='leads through too many levels of symbolic links'
   [ $c3x_links_followed -le 40 ] || return 1
   c3x_cd_physical "$1" || return 1
-  # ../failure-reasons.ts classifies the following three reasons by their wording.
   c3x_reason="leads through the symbolic link $1/$2, which is not followed"
-  if [ -n "$c3x_shared" ]; then c3x_reason="$c3x_reason, because others than root can change it"; return 1; fi
+  if [ -n "$c3x_shared" ]; then c3x_reason="$c3x_reason, because others than root can change it" c3x_cause=unsafe-path; return 1; fi
   c3x_u=$(c3x_stat %u "./$2") || return 1
-  c3x_is_trusted "$c3x_u" || { c3x_reason="$c3x_reason, because it belongs to user $c3x_u"; return 1; }
+  c3x_is_trusted "$c3x_u" || { c3x_reason="$c3x_reason, because it belongs to user $c3x_u" c3x_cause=unsafe-path; return 1; }
   # The x protects newlines at the end of the target.
   c3x_link_target=$(readlink "./$2" && printf x) || return 1
   c3x_link_target=${c3x_link_target%?x}

@@ -7,14 +7,21 @@ import { lines, raw, type Script, script } from "../script.ts";
 import ancestorsLibrary from "./ancestors.sh";
 import goLibrary from "./go.sh";
 import newDirectoryLibrary from "./new-directory.sh";
+import printErrorLibrary from "./print-error.sh";
 import { squattedParentCheck } from "./squatted-test.ts";
 
 /**
- * Defines the functions of `go.sh`, `ancestors.sh` and `new-directory.sh`, and {@link squattedParentCheck}. The main ones are
- * `c3x_cd DIR`, `c3x_cd_create DIR` and `c3x_cd_parent PATH FOLLOW`. They change the working directory.
+ * Defines the functions of `go.sh`, `ancestors.sh`, `new-directory.sh` and `print-error.sh`, and {@link squattedParentCheck}.
+ * The main ones are `c3x_cd DIR`, `c3x_cd_create DIR` and `c3x_cd_parent PATH FOLLOW`. They change the working directory.
  */
 export const walk: Script = sentOnce(
-  lines([raw(goLibrary), raw(ancestorsLibrary), raw(newDirectoryLibrary), squattedParentCheck]),
+  lines([
+    raw(goLibrary),
+    raw(ancestorsLibrary),
+    raw(newDirectoryLibrary),
+    raw(printErrorLibrary),
+    squattedParentCheck,
+  ]),
 );
 
 /**

@@ -96,6 +96,7 @@ export function putError(login: Login, request: FilePut, answer: Answer): HostEr
     `cannot write ${request.path} on ${login.host}: ${busy ? `it is a mount point of its own and cannot be replaced (${reason})` : reason}`,
     busy && !request.inPlace ? "With unsafe_write = true it is written over." : "",
     wasKilled(answer),
+    { failureCause: answer.cause },
   );
 }
 

@@ -1,6 +1,7 @@
 /**
  * @module Puts the marks of a shell's two streams together into answers, in the order of the requests.
  */
+import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
 import type { Answer } from "../session.ts";
 
 export interface AnswerCollector {
@@ -40,7 +41,7 @@ export function createAnswerCollector(events: AnswerEvents): AnswerCollector {
     stdout.delete(id);
     stderr.delete(id);
     held -= out.content.length + err.length;
-    events.answered(id, { status: out.status, stdout: out.content, stderr: err });
+    events.answered(id, extractFailureCause({ status: out.status, stdout: out.content, stderr: err }));
   };
 
   return {

@@ -5,6 +5,7 @@
  * to it. Where the marks never come (the command killed its shell), the exit status stands in.
  */
 
+import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { deferred, milliseconds } from "../concurrency.ts";
 import { HostError, SilentHost, tooMuch } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
@@ -70,7 +71,9 @@ export async function runCommand(
     },
   });
   const withoutMarks = (status: number): void =>
-    outcome.resolve({ status, stdout: shell.rest("stdout"), stderr: shell.rest("stderr") });
+    outcome.resolve(
+      extractFailureCause({ status, stdout: shell.rest("stdout"), stderr: shell.rest("stderr") }),
+    );
 
   const shell: Shell = await openShell(open, login, options, {
     mark: answers.mark,

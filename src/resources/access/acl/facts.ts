@@ -14,7 +14,6 @@ import {
   type Planned,
   parseDatabase,
   parseSections,
-  reasonPhrases,
   type Script,
   script,
 } from "../../framework/index.ts";
@@ -136,7 +135,9 @@ ${numeric.startsWith("default:") ? script`` : compare("f")}`,
   },
   parse({ response: { status, stdout, stderr }, facts }) {
     if (status !== 0)
-      throw new AnswerError(`${reasonPhrases.queryFailed}: ${stderr.toString("utf8").trim()}`);
+      throw new AnswerError(`could not be looked at: ${stderr.toString("utf8").trim()}`, {
+        failureCause: "query-failed",
+      });
     return { ...facts, differsBelow: stdout.length > 0 };
   },
 };

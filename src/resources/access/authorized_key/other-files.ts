@@ -2,7 +2,13 @@
  * @module Revokes keys in the other files that sshd reads for a user, such as `authorized_keys2`. Keys are never added there.
  */
 
-import { type Diagnostic, quoted, type TextLine, warningAt } from "../../framework/index.ts";
+import {
+  type Diagnostic,
+  quoted,
+  type TextLine,
+  warningAt,
+  withFailureCause,
+} from "../../framework/index.ts";
 import { formerKeys, revokeKeys } from "./edit.ts";
 import { type KeyFiles, locate, type OtherKeyFile } from "./facts.ts";
 import type { AuthorizedKey } from "./schema.ts";
@@ -43,8 +49,9 @@ export function revocationProblem(
   for (const file of desired.state === "absent" ? facts.others : userFiles(facts)) {
     const subject = `sshd also reads ${quoted(file.path)} for ${desired.user}`;
     if (revokes && file.found.state === "unreadable")
-      return problem(
-        `${subject}, but that file ${file.found.why}. Remove it, or replace it with a regular file.`,
+      return withFailureCause(
+        problem(`${subject}, but that file ${file.found.why}. Remove it, or replace it with a regular file.`),
+        file.found.cause,
       );
     if (file.isShared && hasRevokedLine(file, desired))
       return problem(

@@ -2,7 +2,7 @@
  * @module The capabilities of files, with one getcap(8) for all.
  */
 
-import { askSections, type FactQuery, parseSections, reasonPhrases, script } from "../../framework/index.ts";
+import { askSections, type FactQuery, parseSections, script, unreadable } from "../../framework/index.ts";
 import { parseCapabilities } from "./text.ts";
 
 export interface CapabilityFacts {
@@ -31,8 +31,7 @@ if c3x_has getcap && [ $# -gt 0 ]; then c3x_section set; getcap -v "$@" 2>/dev/n
     return paths.map((_, i) => {
       const file = files[i] ?? "";
       const line = file === "" || !hasTools ? file : lines.next().value;
-      if (!line?.startsWith(file))
-        return { state: "unreadable", why: `${reasonPhrases.queryFailed} by getcap` };
+      if (!line?.startsWith(file)) return unreadable("could not be looked at by getcap", "query-failed");
       return {
         state: "present",
         facts: { isFile: file !== "", hasTools, sets: parseCapabilities(line.slice(file.length)) },

@@ -21,6 +21,7 @@ import {
   takePaths,
   textFacts,
   textOf,
+  unreadable,
 } from "../../framework/index.ts";
 import type { CertificateSettings } from "./schema.ts";
 
@@ -82,10 +83,10 @@ export const certificateFacts = textFacts<
         ? key.facts
         : undefined;
     if (key.state !== "absent" && keyFile === undefined)
-      return {
-        state: "unreadable",
-        why: `needs the key ${keyPath}, which ${key.state === "unreadable" ? key.why : "is no file that may be read"}`,
-      };
+      return unreadable(
+        `needs the key ${keyPath}, which ${key.state === "unreadable" ? key.why : "is no file that may be read"}`,
+        key.state === "unreadable" ? key.cause : undefined,
+      );
     const facts = {
       ...host,
       pem: file!.content && firstBlock(textOf(file!)),

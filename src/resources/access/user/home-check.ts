@@ -17,7 +17,7 @@ const reason =
 export const requirePrivateHome = (home: string | Script, uid: number | undefined): Script => script`( set +e
 ${walk}
 c3x_home=${typeof home === "string" ? simplePath(home) : home}
-c3x_refuse() { printf '%s %s\n' "$c3x_home" "$1" >&2; exit 1; }
+c3x_refuse() { c3x_print_error "$c3x_home" "$1"; exit 1; }
 c3x_is_private() { [ -z "$c3x_writer_uid" ] || [ "$c3x_writer_uid" = ${String(uid ?? "")} ]; }
 c3x_cd "$c3x_home"
 case $? in

@@ -6,7 +6,10 @@
 c3x_choose_engine() {
   c3x_engine=$1
   if [ "$1" ]; then c3x_need "$1"
-  elif c3x_has podman && c3x_has dockerd; then c3x_fail 'the host has both podman and docker: set engine'
+  elif c3x_has podman && c3x_has dockerd; then
+    # This is a cause line: see diagnostics/failure-cause.ts.
+    printf '\036cause=ambiguous-engine\n' >&2
+    c3x_fail 'the host has both podman and docker: set engine'
   elif c3x_has podman; then c3x_engine=podman
   elif c3x_has docker; then c3x_engine=docker
   else c3x_fail 'the host has neither podman nor docker: install one in an earlier step'

@@ -101,14 +101,13 @@ export interface Inspection {
   readonly further: readonly object[];
 }
 
-/** The message of `c3x_choose_engine` in engine.sh. */
-const bothEngines = "the host has both podman and docker: set engine";
-
 /** Returns a `read.onFailure` hook. A plan cannot tell an unset `engine` from an unknown one, so it only warns about two engines. */
 export const reportEngineFailure =
   (noun: string) => (request: Pick<ReadFailureRequest<unknown>, "failure" | "phase">) =>
     reportReadFailure(noun)(request).map((refusal) =>
-      request.phase === "plan" && refusal.detail.includes(bothEngines)
+      request.phase === "plan" &&
+      request.failure.state === "unreadable" &&
+      request.failure.cause === "ambiguous-engine"
         ? warningDiagnostic(refusal.code, refusal.summary, refusal.detail)
         : refusal,
     );

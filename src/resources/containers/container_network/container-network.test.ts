@@ -79,8 +79,7 @@ test("externally managed settings keep the host's values", () => {
 });
 
 test("a plan only warns about a host with both engines", () => {
-  const { text } = kind.facts.ask([{ name: "backend", engine: "" }]);
-  const found = { state: "unreadable", why: /'([^']*both podman[^']*)'/.exec(text)![1]! } as const;
+  const found = { state: "unreadable", why: "has two engines", cause: "ambiguous-engine" } as const;
   expect(kind.planCheck!(network(), found)).toMatchObject([{ severity: "warning" }]);
   expect(commands(kind.operate(network(), found))).toEqual(["refuse"]);
 });

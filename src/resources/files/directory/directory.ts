@@ -16,6 +16,7 @@ import {
   errorDiagnostic,
   exactPrincipals,
   type FactQuery,
+  type FailureCause,
   findKeyPathLockout,
   goToHolder,
   inTheWay,
@@ -109,8 +110,8 @@ export const directoryKind = defineStep({
     values: readValues,
     exactNames: ({ facts, settings }) => (facts.kind === "dangling" ? {} : exactPrincipals(facts, settings)),
     onFailure: refuseUnreadablePath(
-      (problem) => refuse("make", problem),
-      (problem) => refuse("remove", problem),
+      (problem, cause) => refuse("make", problem, cause),
+      (problem, cause) => refuse("remove", problem, cause),
     ),
   },
   plan: {
@@ -259,9 +260,9 @@ export const onlyWhenEmpty = (path: string): Script =>
     ),
   ]);
 
-const refuse = (what: "make" | "remove", problem: string): Refusal => ({
+const refuse = (what: "make" | "remove", problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
   code: "directory-change-blocked",
   summary: `Cannot ${what} the directory`,
-  detail: refusedFor(problem),
+  detail: refusedFor(problem, cause),
 });

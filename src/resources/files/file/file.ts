@@ -14,6 +14,7 @@ import {
   defineStep,
   deleteWholeFile,
   describeNonFile,
+  type FailureCause,
   type FileFacts,
   isFile,
   leftRunningBy,
@@ -112,11 +113,11 @@ function setMetadataOnly(desired: Desired<FileSettings>, facts: FileFacts | null
   ];
 }
 
-function refuseWrite(problem: string): Refusal {
+function refuseWrite(problem: string, cause?: FailureCause): Refusal {
   return {
     do: "refuse",
     code: "file-change-blocked",
     summary: "Cannot write the file",
-    detail: refusedFor(problem),
+    detail: refusedFor(problem, cause),
   };
 }

@@ -2,10 +2,10 @@
 
 # c3x_list DIRECTORY
 # Prints a slash, and then the name of each entry that is not a directory, followed by a slash. If the directory cannot be read,
-# it prints the reason instead. The output ends with a NUL byte.
+# it prints CAUSE:REASON instead, where CAUSE may be empty. The output ends with a NUL byte.
 c3x_list() (
-  if ! c3x_cd "$1"; then printf %s "$c3x_reason"
-  elif ! [ -r . ]; then printf 'must not be read by the user that acts'
+  if ! c3x_cd "$1"; then printf %s "$c3x_cause:$c3x_reason"
+  elif ! [ -r . ]; then printf ':must not be read by the user that acts'
   else
     printf /
     for f in *; do if [ -e "./$f" ] && ! [ -d "./$f" ]; then printf %s/ "$f"; fi; done

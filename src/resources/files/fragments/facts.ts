@@ -10,12 +10,14 @@ import {
   checkSourcesOfFile,
   compileGlob,
   definite,
+  type FailureCause,
   type FollowUpHooks,
   lines,
   mostOfContents,
   type PathSubject,
   type Planned,
   parseContents,
+  parseFailureCause,
   pathSubject,
   plainPath,
   raw,
@@ -35,6 +37,8 @@ export interface FragmentFacts extends TextFile {
   readonly others?: ReadonlyMap<string, Buffer>;
   /** Why not all of them are known, as a sentence without its stop. */
   readonly problem?: string;
+  /** The machine-readable cause of `problem`, if it has one. */
+  readonly cause?: FailureCause | undefined;
 }
 
 export type FragmentSubject = readonly [file: PathSubject, directory: string | null, pattern: string];
@@ -64,11 +68,11 @@ export const fragmentFacts = textFacts<FragmentFacts, FragmentSubject, string, P
     },
   },
   combine([file], listing, [[path], directory, pattern]) {
-    if (!listing.startsWith("/"))
-      return {
-        state: "present",
-        facts: { ...file!, paths: [], problem: `its parts in ${directory} ${listing}` },
-      };
+    if (!listing.startsWith("/")) {
+      const [cause, ...reason] = listing.split(":");
+      const problem = `its parts in ${directory} ${reason.join(":")}`;
+      return { state: "present", facts: { ...file!, paths: [], problem, cause: parseFailureCause(cause) } };
+    }
     const paths = listing
       .split("/")
       .filter((name) => name !== "" && !leftOver.test(name) && compileGlob(pattern).test(name))
@@ -100,15 +104,18 @@ export const otherParts: FollowUpHooks<FragmentsSettings, FragmentFacts> = {
     ]);
     return { ask: "script", script: read, hidesAnswer: true, most: mostOfContents(4) };
   },
-  parse({ response: { status, stdout }, facts }) {
-    if (status === untrustedStatus) return { ...facts, problem: stdout.toString("utf8").trim() };
+  parse({ response: { status, stdout, cause }, facts }) {
+    if (status === untrustedStatus) return { ...facts, problem: stdout.toString("utf8").trim(), cause };
     if (facts.paths.length === 0) return facts;
     const others = new Map<string, Buffer>();
     for (const [i, found] of parseContents(stdout, subjectsOf(facts)).map(asTextFile).entries()) {
       const path = facts.paths[i]!;
       const content = found.state === "present" ? found.facts.content : undefined;
-      const why = found.state === "unreadable" ? found.why : "is gone, or has a name that is not UTF-8";
-      if (content === undefined) return { ...facts, problem: `its part ${JSON.stringify(path)} ${why}` };
+      if (content === undefined) {
+        const failure = found.state === "unreadable" ? found : undefined;
+        const why = failure?.why ?? "is gone, or has a name that is not UTF-8";
+        return { ...facts, problem: `its part ${JSON.stringify(path)} ${why}`, cause: failure?.cause };
+      }
       others.set(path.slice(path.lastIndexOf("/") + 1), content);
     }
     return { ...facts, others };

@@ -24,6 +24,7 @@ import {
   pathLock,
   planRenderedText,
   type ReadRequest,
+  type Refusal,
   refuseSquattedFile,
   refuseUnreadableFile,
   removeText,
@@ -31,6 +32,7 @@ import {
   type Stored,
   textOf,
   toWriteOptions,
+  withFailureCause,
   withheldText,
   writeText,
 } from "../../framework/index.ts";
@@ -141,7 +143,13 @@ function writeAssembled(
   const { content, others, problem } = facts;
   if (problem !== undefined) {
     const detail = `On the host, ${settings.path} is left as it is: ${problem}.`;
-    return [{ do: "refuse", code: "file-assembly-blocked", summary: "Cannot assemble the file", detail }];
+    const refusal: Refusal = {
+      do: "refuse",
+      code: "file-assembly-blocked",
+      summary: "Cannot assemble the file",
+      detail,
+    };
+    return [withFailureCause(refusal, facts.cause)];
   }
   const squatted = refuseSquattedFile(settings.path, facts.file, settings);
   if (squatted) return [squatted];

@@ -3,7 +3,7 @@
 # c3x_print_links DIRECTORY NAME TARGET...
 # Prints one word for each pair of a name and a target. The target is empty for a symbolic link. The targets of the symbolic links
 # follow, from one readlink if it accepts several names (BusyBox's does not). If the directory cannot be read, the output is
-# "hidden" and the reason instead. A first line "@PATH" gives the directory without symbolic links, if that path differs.
+# "hidden CAUSE" and the reason instead. A first line "@PATH" gives the directory without symbolic links, if that path differs.
 # It works from inside the directory, because other users may replace the directory meanwhile.
 c3x_print_links() (
   d=$1 n=$#
@@ -18,7 +18,7 @@ c3x_print_links() (
   case $r in "$d" | *'
 '*) ;; *) printf '@%s\n' "$r" ;; esac
   case $c3x_r in
-    1) echo hidden; printf '%s\n' "$c3x_reason"; exit ;;
+    1) echo "hidden $c3x_cause"; printf '%s\n' "$c3x_reason"; exit ;;
     2) while [ $# -gt 0 ]; do echo absent; shift 2; done; exit ;;
   esac
   while [ "$n" -gt 1 ]; do
@@ -31,7 +31,7 @@ c3x_print_links() (
     elif [ -f "$p" ]; then if [ -n "$h" ] && [ "$p" -ef "$h" ]; then echo same; else echo file; fi
     elif [ -e "$p" ]; then echo other
     elif [ -x . ]; then echo absent
-    else echo hidden; echo 'is below a directory that the user may not search'; exit; fi
+    else echo 'hidden search-denied'; echo 'is below a directory that the user may not search'; exit; fi
   done
   if [ $# -gt 0 ]; then readlink -- "$@" 2>/dev/null || for p do readlink -- "$p"; done; fi
 )

@@ -12,6 +12,7 @@ import {
   groupBy,
   lines,
   type Planned,
+  parseFailureCause,
   plainPath,
   quoted,
   raw,
@@ -20,6 +21,7 @@ import {
   squattedTest,
   sweepBeside,
   tidy,
+  unreadable,
   walk,
 } from "../../framework/index.ts";
 import linksLibrary from "./facts.sh";
@@ -89,9 +91,10 @@ export const linkFacts: FactQuery<
     const found: Found<LinkFacts>[] = [];
     for (const [directory, at] of groups(links)) {
       const real = answer[0]?.startsWith("@") ? answer.shift()!.slice(1) : directory;
-      if (answer[0] === "hidden") {
+      const [marker, cause] = (answer[0] ?? "").split(" ");
+      if (marker === "hidden") {
         const [, why = ""] = answer.splice(0, 2);
-        for (const i of at) found[i] = { state: "unreadable", why };
+        for (const i of at) found[i] = unreadable(why, parseFailureCause(cause));
         continue;
       }
       const words = answer.splice(0, at.length);

@@ -12,6 +12,7 @@ import {
   type DeleteRequest,
   defineStep,
   definite,
+  type FailureCause,
   hasUnknown,
   inTheWay,
   leftRunningBy,
@@ -60,8 +61,8 @@ export const linkKind = defineStep({
       (kind === "file" && settings.kind === "hard" && wasCreated === true),
     values: readValues,
     onFailure: refuseUnreadablePath(
-      (problem) => refuse("make", problem),
-      (problem) => refuse("remove", problem),
+      (problem, cause) => refuse("make", problem, cause),
+      (problem, cause) => refuse("remove", problem, cause),
     ),
   },
   plan: {
@@ -139,9 +140,9 @@ function removeLink({ prior, facts }: DeleteRequest<LinkSettings, LinkFacts | nu
   return [{ do: "script", script: removeLinkAt(prior.path, isHard), purpose, own: false }];
 }
 
-const refuse = (verb: "make" | "remove", problem: string): Refusal => ({
+const refuse = (verb: "make" | "remove", problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
   code: "link-change-blocked",
   summary: `Cannot ${verb} the link`,
-  detail: refusedFor(problem),
+  detail: refusedFor(problem, cause),
 });

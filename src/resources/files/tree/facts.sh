@@ -1,8 +1,8 @@
 # Reports the entries of a tree. Needs sections.sh, go.sh, held.sh, enter.sh and c3x_report_squatter.
 
 # c3x_refuse REASON
-# Reports the tree as unreadable, and ends its subshell.
-c3x_refuse() { c3x_section unreadable "$1"; exit; }
+# Reports the tree as unreadable with $c3x_cause, and ends its subshell.
+c3x_refuse() { c3x_section unreadable "$1"; c3x_section cause "$c3x_cause"; exit; }
 
 # The stat format for the owner, the group and the name: on Linux, and on BSD.
 if [ -d /proc/1 ]; then c3x_words=%U:%G:%n; else c3x_words=%Su:%Sg:%N; fi
@@ -13,7 +13,7 @@ if [ -d /proc/1 ]; then c3x_words=%U:%G:%n; else c3x_words=%Su:%Sg:%N; fi
 c3x_enter_tree() {
   c3x_cd_parent "$1" "$2" || { [ $? -ne 2 ] || exit; c3x_refuse "$c3x_reason"; }
   [ ! -L "./$c3x_name" ] || c3x_refuse 'is a symbolic link, which is followed only with follow = true'
-  [ -x . ] || c3x_refuse 'is below a directory that the user may not search'
+  [ -x . ] || { c3x_cause=search-denied; c3x_refuse 'is below a directory that the user may not search'; }
   [ -e "./$c3x_name" ] || exit
   [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
   c3x_cd_entry

@@ -19,6 +19,7 @@ import {
   lines,
   type PathFacts,
   type Planned,
+  parseFailureCause,
   parseRecords,
   parseSquatter,
   type ResolvedDirectory,
@@ -32,6 +33,7 @@ import {
   script,
   simplePath,
   slices,
+  unreadable,
   walk,
 } from "../../framework/index.ts";
 import { findExtra } from "../directory/purge.ts";
@@ -80,7 +82,7 @@ ${lines(entries.flatMap(([name, entry]) => (entry.type === "link" ? [script`c3x_
 
 function parseTree(record: Sections): Found<TreeFacts> {
   const why = record.get("unreadable");
-  if (why !== undefined) return { state: "unreadable", why };
+  if (why !== undefined) return unreadable(why, parseFailureCause(record.get("cause")));
   if (!record.has("entries")) return { state: "absent" };
   const printed = new Set(record.lines("entries"));
   const matching = (form: RegExp) =>

@@ -7,6 +7,7 @@ import {
   type DeleteRequest,
   definite,
   enter,
+  type FailureCause,
   follows,
   lines,
   makeLink,
@@ -46,15 +47,16 @@ type Tree = Planned<TreeSettings>;
 
 const rootOf = ({ path }: Tree): string => simplePath(path);
 
-const refuse = (problem: string): Refusal => ({
+const refuse = (problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
   code: "tree-change-blocked",
   summary: "Cannot change the tree",
-  detail: refusedFor(problem),
+  detail: refusedFor(problem, cause),
 });
 
 /** Returns the error for a tree that could not be read. */
-export const refuseUnreadable = (tree: Tree, why: string): Refusal => refuse(`${rootOf(tree)} ${why}`);
+export const refuseUnreadable = (tree: Tree, why: string, cause?: FailureCause): Refusal =>
+  refuse(`${rootOf(tree)} ${why}`, cause);
 
 /** Returns the operations that update a tree. Obsolete entries are deleted last, so that a site keeps working meanwhile. */
 export function updateTree(

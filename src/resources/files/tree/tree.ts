@@ -118,7 +118,7 @@ function reportUnreadable({
   phase,
 }: ReadFailureRequest<TreeSettings>): readonly (Diagnostic | Refusal)[] {
   if (failure.state === "absent") return [];
-  const refusal = refuseUnreadable(settings, failure.why);
+  const refusal = refuseUnreadable(settings, failure.why, failure.cause);
   if (phase !== "plan") return [refusal];
   return canCheck(settings) ? [asPlanError(refusal)] : [];
 }

@@ -15,7 +15,7 @@ export const enter = (path: string, follow: boolean): Script =>
 
 /** Goes to what holds the directory, which is `./$c3x_name` there. */
 export const goToHolder = (path: string, follow: boolean, parents = false): Script => script`${walk}
-c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }
+c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }
 ${goTo(path, follow, parents)}`;
 
 /** Defines `c3x_cd_entry`, which enters `./$c3x_name` without following a link. */

@@ -3,7 +3,6 @@
  */
 
 import { nearest } from "../../../diagnostics/nearest.ts";
-import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { AnswerError, type FactQuery, type Found } from "../reading.ts";
 import needsLibrary from "./facts.sh";
@@ -61,7 +60,7 @@ function parseNeeds(stdout: Buffer, subjects: readonly NeedSubject[]): readonly 
   return subjects.map((subject) => found.get(subject) ?? unknown);
 }
 
-const unknown: Found<NeedFacts> = { state: "unreadable", why: reasonPhrases.queryFailed };
+const unknown: Found<NeedFacts> = { state: "unreadable", why: "could not be looked at" };
 
 /** What is kept for the superuser counts as well: too much is better than an error that is none. */
 function space(line: string): Found<NeedFacts> {

@@ -21,7 +21,7 @@ export const printHeld = (
 ): Script => script`(
 ${walk}
 ${held}
-c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }
+c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }
 ${goTo(path, follow)}
 ${check}
 # shellcheck disable=SC2046 # Each field of the output is an argument.

@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { isInspectionFailure } from "../../../host/shell/failure-reasons.ts";
+import type { FailureCause } from "../../../diagnostics/failure-cause.ts";
 import { at } from "../../../values/path.ts";
 
 /**
@@ -23,10 +23,13 @@ export const inTheWay = (problem: string): Diagnostic =>
 /**
  * Why an operation is refused, with what to do.
  * @param problem what is there, or why that is not known: `/srv/web is a directory`
+ * @param cause the cause of the failed read, if `problem` describes one
  */
-export function refusedFor(problem: string): string {
-  const todo = isInspectionFailure(problem)
-    ? "Nothing was changed there."
-    : "Remove it or choose another path.";
+export function refusedFor(problem: string, cause?: FailureCause): string {
+  // The advice to remove the object would be wrong if the path could not even be inspected.
+  const todo =
+    cause === "query-failed" || cause === "search-denied"
+      ? "Nothing was changed there."
+      : "Remove it or choose another path.";
   return `On the host, ${problem}. ${todo}`;
 }

@@ -13,7 +13,7 @@ c3x_print_up_to="" c3x_nl='
 #   !x          It is a link that was followed and is dangling.
 #   !qUID:NAME  It is a link that this user may have created in advance in a directory such as /tmp (see squatted.ts).
 #   !pUID:NAME  It is a link below such a squatted directory.
-#   !u          It cannot be inspected. The next line has the reason.
+#   !u CAUSE    It cannot be inspected. CAUSE may be empty. The next line has the reason.
 #   !TYPEFLAGS  TYPE is d, f, n or o, as for c3x_print_types. $c3x_f_details follows. For type f, the hash, and an empty line and the
 #               content follow if they are requested. The flags are, in this order:
 #                 l          The object is behind a link.
@@ -47,7 +47,7 @@ c3x_inspect_path() (
   elif [ -f "$p" ]; then c3x_describe n
   elif [ -e "$p" ]; then c3x_describe o
   elif [ -n "$c3x_linked" ]; then echo '!x'
-  elif ! [ -x . ]; then c3x_reason='is below a directory that the user may not search'; c3x_print_unreadable
+  elif ! [ -x . ]; then c3x_reason='is below a directory that the user may not search' c3x_cause=search-denied; c3x_print_unreadable
   else echo a; fi
 )
 
@@ -67,9 +67,9 @@ c3x_print_real_path() {
 }
 
 # c3x_print_unreadable
-# Prints "!u", and $c3x_reason on one line.
+# Prints a line with "!u" and $c3x_cause, and a line with $c3x_reason.
 # shellcheck disable=SC2031 # It runs inside the subshell of c3x_inspect_path.
-c3x_print_unreadable() { echo '!u'; printf %s "$c3x_reason" | tr '\n' ' '; echo; }
+c3x_print_unreadable() { echo "!u $c3x_cause"; printf %s "$c3x_reason" | tr '\n' ' '; echo; }
 
 # c3x_describe TYPE
 # Prints the description of the object $p without opening it.

@@ -8,12 +8,12 @@
  * itself: see `path-survey.ts`.
  */
 
-import { reasonPhrases } from "../../../host/shell/failure-reasons.ts";
+import { parseFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
 import { plainPath } from "../../../values/host-path.ts";
-import { AnswerError, type Found, foundAs, type Query, type RealNames } from "../reading.ts";
+import { AnswerError, type Found, foundAs, type Query, type RealNames, unreadable } from "../reading.ts";
 import pathFactsLibrary from "./path-facts.sh";
 import { lookAtOne, pathsAtOnce, subjectWord, survey } from "./path-survey.ts";
 import { type PathSubject, pathOf } from "./subject.ts";
@@ -163,7 +163,8 @@ function parseKind(
     );
   }
   if (!word.startsWith("!")) return word;
-  if (word === "!u") return { state: "unreadable", why: next() };
+  const [marker, cause] = word.split(" ");
+  if (marker === "!u") return unreadable(next(), parseFailureCause(cause));
   if (word === "!x") return { state: "present", facts: { kind: "dangling", link: true, followed: true } };
   const [, place, uid, owner] = /^!([pq])(\d+):(.*)$/.exec(word) ?? [];
   if (owner !== undefined) {
@@ -199,8 +200,7 @@ function foundOf(
 ): Found<PathFacts | DanglingLink> {
   if (kind === "a") return { state: "absent" };
   if (kind === "x") return { state: "present", facts: { kind: "dangling", link: true } };
-  if (kind === "u")
-    return { state: "unreadable", why: `is below a directory that the user ${reasonPhrases.searchDenied}` };
+  if (kind === "u") return unreadable("is below a directory that the user may not search", "search-denied");
   if (facts === undefined) throw new AnswerError(`the answer about paths has an unknown kind "${kind}"`);
   return { state: "present", facts: sha256 === undefined ? facts : { ...facts, sha256 } };
 }

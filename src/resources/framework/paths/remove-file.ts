@@ -12,7 +12,7 @@ export interface Removal {
 }
 
 export const removeFileAt = (path: string, { follow, size }: Removal): Script => script`${walk}
-c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }
+c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }
 ${goTo(path, follow)}
 ${follow ? onlyFile : raw("")}
 ${size === undefined ? raw("") : script`[ -n "$(find "./$c3x_name" -prune -size ${`${size}c`})" ] || c3x_refuse "was written meanwhile, and was not removed"`}

@@ -92,7 +92,11 @@ c3x_trace() {
       *[[:cntrl:]]*) c3x_fail_unverifiable "$at" 'a name in it contains a control character' ;;
     esac
     if ! [ -L "$at/$part" ] && ! [ -e "$at/$part" ]; then
-      [ ! -d "$at/" ] || [ -x "$at/" ] || c3x_fail_unverifiable "$1" "$(id -un) may not search $at"
+      [ ! -d "$at/" ] || [ -x "$at/" ] || {
+        # This is a cause line: see diagnostics/failure-cause.ts.
+        printf '\036cause=search-denied\n' >&2
+        c3x_fail_unverifiable "$1" "$(id -un) may not search $at"
+      }
       at=${at:-/}
       return 1
     fi

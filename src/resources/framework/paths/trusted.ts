@@ -8,7 +8,7 @@ import { goTo } from "../../../host/shell/walk/go.ts";
 import { simplePath } from "./settings.ts";
 
 const checking = (path: string, check: Script): Script => script`(
-  c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }
+  c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }
   ${check}
 ) || exit`;
 

@@ -4,6 +4,7 @@
 
 import { createHash } from "node:crypto";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { FailureCause } from "../../../diagnostics/failure-cause.ts";
 import { lines } from "../../../host/shell/script.ts";
 import { sweepBeside } from "../../../host/shell/temporary-files.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
@@ -74,12 +75,15 @@ export function describeNonFile(path: string, settings: PathSettings, facts: Fil
   return `${path} is ${facts.kind === "directory" ? "a directory" : "no regular file"}`;
 }
 
+/** Returns the error for a problem with a path. `cause` is that of a failed read. */
+type RefusePath = (problem: string, cause?: FailureCause) => Refusal;
+
 /**
  * Returns the hooks `read` of a kind that manages a whole file, except for `values`. The facts of a missing file are null.
  *
  * @param refuse returns the error of an apply, given a problem such as `/etc/motd is not readable`
  */
-export const wholeFileRead = (refuse: (problem: string) => Refusal) => ({
+export const wholeFileRead = (refuse: RefusePath) => ({
   query: fileFacts,
   absent: null,
   exists: ({ facts, settings }: { readonly facts: FileFacts; readonly settings: PathSettings }) =>
@@ -93,11 +97,11 @@ export const wholeFileRead = (refuse: (problem: string) => Refusal) => ({
  * Returns a `read.onFailure` hook for a kind with a `path` and `absent: null`. A plan reports nothing, because an earlier step may
  * make the path readable.
  *
- * @param refuseApply returns the error of an apply, given the path followed by the cause
+ * @param refuseApply returns the error of an apply, given the path followed by the reason
  * @param refuseDelete returns the error of a deletion in the same way
  */
 export const refuseUnreadablePath =
-  (refuseApply: (problem: string) => Refusal, refuseDelete = refuseApply) =>
+  (refuseApply: RefusePath, refuseDelete = refuseApply) =>
   ({
     settings,
     failure,
@@ -106,7 +110,9 @@ export const refuseUnreadablePath =
     readonly settings: { readonly path: string };
   }): readonly Refusal[] => {
     if (phase === "plan" || failure.state === "absent") return [];
-    return [(phase === "apply" ? refuseApply : refuseDelete)(`${settings.path} ${failure.why}`)];
+    return [
+      (phase === "apply" ? refuseApply : refuseDelete)(`${settings.path} ${failure.why}`, failure.cause),
+    ];
   };
 
 const refuseRemoval = (problem: string): Refusal => ({

@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { withFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { at } from "../../../values/path.ts";
 import type { MaybeUnknown, Plain } from "../../../values/plain.ts";
 import type { Occupies } from "../../../values/schema/schema.ts";
@@ -228,7 +229,10 @@ export function checkWrite(
   [first]: readonly Operation[],
 ): readonly Diagnostic[] {
   if (first?.do === "refuse") {
-    const error = obstacle("path", first.code, first.summary, first.detail);
+    const error = withFailureCause(
+      obstacle("path", first.code, first.summary, first.detail),
+      first.failureCause,
+    );
     // Earlier steps often make a missing file, but seldom repair one.
     return [file === undefined ? error : lasting(error)];
   }

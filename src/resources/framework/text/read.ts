@@ -25,6 +25,7 @@ import {
   type Query,
   type SplitQuery,
   sharing,
+  unreadable,
 } from "../reading.ts";
 import { askSections, takeRecords } from "../sections.ts";
 import { asTextFile, type TextFile } from "./text-file.ts";
@@ -140,7 +141,7 @@ function combined<F, S extends Plain, A>(
   for (const [i, one] of found.entries()) {
     if (one.state === "unreadable") {
       const why = `needs ${pathOf(query.files(subject)[i]!)}, which ${one.why}`;
-      return { state: "unreadable", why: query.advice ? `${why}. ${query.advice(subject)}` : why };
+      return unreadable(query.advice ? `${why}. ${query.advice(subject)}` : why, one.cause);
     }
     files.push(one.state === "present" ? one.facts : { content: undefined });
   }

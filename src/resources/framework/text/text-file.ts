@@ -17,7 +17,7 @@ import { standInFor } from "../../../revision/other-content.ts";
 import type { Plain } from "../../../values/plain.ts";
 import { type ContentFacts, largestContent } from "../paths/file-contents.ts";
 import { notReadOn, type PathFacts } from "../paths/path-facts.ts";
-import { type Found, foundAs } from "../reading.ts";
+import { type Found, foundAs, unreadable } from "../reading.ts";
 import { isPrivate } from "../shown.ts";
 
 /** A missing file is a fact like any other, not an absent object: it has no entries, which may be as wanted. */
@@ -48,7 +48,6 @@ export const asTextFile = (found: Found<ContentFacts>): Found<TextFile> =>
   foundAs(classify(found), found.realNames);
 
 const missing: Found<TextFile> = { state: "present", facts: { content: undefined } };
-const unreadable = (why: string): Found<TextFile> => ({ state: "unreadable", why });
 
 function classify(found: Found<ContentFacts>): Found<TextFile> {
   if (found.state === "unreadable") return found;

@@ -13,6 +13,8 @@ import {
   raw,
   type Script,
   script,
+  takeCauseLines,
+  unreadable,
 } from "../../framework/index.ts";
 import { masker, type Secrets } from "../command/secrets.ts";
 import readFunction from "./read-scripts.sh";
@@ -75,9 +77,10 @@ function parseResults(answer: Buffer, count: number): readonly ScriptResult[] {
 
 /** The result of a read that failed, with the last lines of its errors and without the secrets of `settings`. */
 export function failedRead(what: string, { status, stderr }: ScriptResult, settings: Secrets): Found<never> {
-  const errors = masker(settings)(stderr).trim().split("\n").slice(-3).join("; ").replace(/\.$/, "");
-  return {
-    state: "unreadable",
-    why: `could not be read: ${what} ended with status ${status}${errors && `: ${errors}`}`,
-  };
+  const { text, cause } = takeCauseLines(stderr);
+  const errors = masker(settings)(text).trim().split("\n").slice(-3).join("; ").replace(/\.$/, "");
+  return unreadable(
+    `could not be read: ${what} ended with status ${status}${errors && `: ${errors}`}`,
+    cause,
+  );
 }

@@ -18,6 +18,7 @@ import {
   definite,
   deleteWholeFile,
   describeNonFile,
+  type FailureCause,
   type FileFacts,
   failures,
   lines,
@@ -113,12 +114,12 @@ function applyDownload({
   ];
 }
 
-function refuse(problem: string): Refusal {
+function refuse(problem: string, cause?: FailureCause): Refusal {
   return {
     do: "refuse",
     code: "download-blocked",
     summary: "Cannot download the file",
-    detail: refusedFor(problem),
+    detail: refusedFor(problem, cause),
   };
 }
 

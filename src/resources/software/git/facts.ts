@@ -15,6 +15,7 @@ import {
   isOfPlan,
   lines,
   type Planned,
+  parseFailureCause,
   parseRecords,
   parseSquatter,
   plainPath,
@@ -28,7 +29,9 @@ import {
   type Sections,
   type Squatter,
   script,
+  takeCauseLines,
   trustChecks,
+  unreadable,
 } from "../../framework/index.ts";
 import { asOwner, reportLocation, reportOwner, unsafeLocation } from "../shared/as-owner.ts";
 import { type GitSettings, isCommit } from "./schema.ts";
@@ -105,7 +108,7 @@ const functions = script`${reportLocation}
 ${asOwner}
 ${reportOwner}
 ${reportSlowRead}
-c3x_refuse() { c3x_section unreadable "$1"; exit; }
+c3x_refuse() { c3x_section unreadable "$1"; c3x_section cause "$c3x_cause"; exit; }
 ! c3x_has timeout || c3x_limit='timeout -s KILL 25'
 c3x_status=${status.text}
 c3x_checkout() (
@@ -139,10 +142,11 @@ export const gitFacts: FactQuery<GitFacts, GitSubject, Planned<GitSettings>> = {
 
 function foundOf(record: Sections): Found<GitFacts> {
   const why = record.get("unreadable");
-  if (why !== undefined) return { state: "unreadable", why };
-  const printed = rowsOf(record.get("status"));
+  if (why !== undefined) return unreadable(why, parseFailureCause(record.get("cause")));
+  const { text, cause } = takeCauseLines(record.get("status") ?? "");
+  const printed = rowsOf(text);
   if (record.has("status") && printed.at(-1) !== "# end")
-    return { state: "unreadable", why: `cannot be read by git: ${printed[0] ?? "it did not answer"}` };
+    return unreadable(`cannot be read by git: ${printed[0] ?? "it did not answer"}`, cause);
   const checkout = parseCheckout(printed);
   return (
     unsafeLocation(record) ?? {

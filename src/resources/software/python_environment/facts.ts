@@ -13,9 +13,9 @@ import {
   parseRecords,
   type ResolvedDirectory,
   raw,
-  reasonPhrases,
   type Sections,
   script,
+  unreadable,
 } from "../../framework/index.ts";
 import { reportLocation, reportOwner, unsafeLocation } from "../shared/as-owner.ts";
 import factsLibrary from "./facts.sh";
@@ -63,7 +63,7 @@ export const environmentFacts: FactQuery<
 
 function foundOf(record: Sections): Found<EnvironmentFacts> {
   if (record.has("hidden"))
-    return { state: "unreadable", why: `is in a directory that the user ${reasonPhrases.searchDenied}` };
+    return unreadable("is in a directory that the user may not search", "search-denied");
   const projects = record.all("project").flatMap((file) => {
     const [, name, version] =
       /^([A-Za-z0-9][\w.-]*?)-(\d[\w.!+]*)(?:-py[\d.]+)?\.(?:dist|egg)-info$/.exec(file) ?? [];

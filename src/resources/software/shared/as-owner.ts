@@ -11,7 +11,6 @@ import {
   failures,
   goToHolder,
   into,
-  isUnsafePath,
   lines,
   type MaybeUnknown,
   matching,
@@ -21,6 +20,7 @@ import {
   type Sections,
   script,
   string,
+  unreadable,
   walk,
   warningAt,
 } from "../../framework/index.ts";
@@ -141,5 +141,7 @@ export const reportLocation: Script = lines([walk, raw(reportLocationLibrary)]);
 /** Returns a failed read if the path is unsafe, and undefined if it is safe or was not checked. */
 export function unsafeLocation(record: Sections): Found<never> | undefined {
   const why = record.get("refused");
-  return why !== undefined && isUnsafePath(why) ? { state: "unreadable", why } : undefined;
+  return why !== undefined && record.get("cause") === "unsafe-path"
+    ? unreadable(why, "unsafe-path")
+    : undefined;
 }

@@ -17,8 +17,7 @@ import {
 } from "../../framework/index.ts";
 import { effectiveOptions, flagIn, isBind } from "./options.ts";
 
-const refusing = (path: string): Script =>
-  script`c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }`;
+const refusing = (path: string): Script => script`c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }`;
 
 /** Sets the variable to a name of the path that nobody else can redirect, and `$exact` where mount(8) must take it as it is. */
 const pin = (path: string, variable: "source" | "target", descriptor: number): Script =>

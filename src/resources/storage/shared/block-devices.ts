@@ -67,7 +67,7 @@ function findBusyBoxUuid(sections: Sections, path: string): string | undefined {
  * @param parents whether missing directories are created
  */
 export const requireTrustedPath = (path: string, parents = false): Script => script`${walk}
-c3x_refuse() { printf '%s %s\n' ${path} "$1" >&2; exit 1; }
+c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }
 ${goTo(path, true, parents)}
 [ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that other users can change: keep it in one that only root can write to'`;
 

@@ -1,0 +1,278 @@
+/**
+ * Runs the real host scripts under `sh`, and follows each failure cause from the script to the severity or advice that depends on
+ * it. Every case runs a second time with reworded messages, which must not change the result.
+ */
+import { spawnSync } from "node:child_process";
+import {
+  chmodSync,
+  chownSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { perform } from "../../../src/core/apply/perform.ts";
+import { configuredWith, diagnosticOf } from "../../../src/core/context.ts";
+import { withBecomeAdvice } from "../../../src/core/hosts/host-diagnostics.ts";
+import type { ApplyRequest, ApplyResponse } from "../../../src/core/provider.ts";
+import { createFactReader } from "../../../src/core/read/fact-reader.ts";
+import type { AnyStep } from "../../../src/core/read/ours.ts";
+import { scriptedSession } from "../../../src/core/testing/session.ts";
+import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
+import { extractFailureCause } from "../../../src/diagnostics/failure-cause.ts";
+import { lines, type Script } from "../../../src/host/shell/script.ts";
+import { walk } from "../../../src/host/shell/walk/go.ts";
+import { putError, putJob } from "../../../src/host/ssh/files/put-file.ts";
+import type { Session } from "../../../src/host/ssh/index.ts";
+import { enter } from "../../../src/resources/framework/directories/enter.ts";
+import { reportedInPlan, showingUnsafePath } from "../../../src/resources/framework/obstacles.ts";
+import type { Operation } from "../../../src/resources/framework/operation.ts";
+import { makeLink, removeLinkAt } from "../../../src/resources/framework/paths/make-link.ts";
+import { removeFileAt } from "../../../src/resources/framework/paths/remove-file.ts";
+import { requireTrustedLocation } from "../../../src/resources/framework/paths/trusted.ts";
+import { requireTrustedTrees } from "../../../src/resources/framework/paths/trusted-tree.ts";
+import { testObject } from "../../../src/resources/framework/testing/test-object.ts";
+import { kinds } from "../../../src/resources/index.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { objectOf, stringType } from "../../../src/values/type.ts";
+
+/** Root may search every directory, so its scripts run as nobody. */
+const isRoot = process.getuid?.() === 0;
+const scriptUser = isRoot ? { uid: 65534, gid: 65534 } : {};
+
+const root = realpathSync(mkdtempSync(join(tmpdir(), "causes-")));
+const locked = join(root, "locked");
+/** A path through a symbolic link in a directory that every user can write to. */
+const unsafe = join(root, "open/link/a");
+/** A path from a directory of one untrusted user to that of another. Only root can create it. */
+const transition = join(root, "first/second/a");
+
+beforeAll(() => {
+  for (const name of ["open", "real", "locked", "bin", "first/second"])
+    mkdirSync(join(root, name), { recursive: true });
+  symlinkSync(join(root, "real"), join(root, "open/link"));
+  for (const program of ["podman", "dockerd"]) writeFileSync(join(root, "bin", program), "", { mode: 0o755 });
+  for (const [name, mode] of [
+    [".", 0o755],
+    ["open", 0o777],
+    ["locked", 0],
+  ] as const)
+    chmodSync(join(root, name), mode);
+  if (isRoot)
+    for (const [name, uid] of [
+      ["first", 60001],
+      ["first/second", 60002],
+    ] as const)
+      chownSync(join(root, name), uid, uid);
+});
+afterAll(() => {
+  chmodSync(locked, 0o755);
+  rmSync(root, { recursive: true });
+});
+
+const reworded = (script: string): string =>
+  script.replace(
+    /may not search|which is not followed|cannot be reached safely|both podman and docker/g,
+    "is reworded",
+  );
+
+/** Returns a session that runs each script on this machine, after `edit` has been applied to it. */
+function localSession(edit: (script: string) => string): Session {
+  const run = async (script: string) => {
+    const env = { PATH: `${root}/bin:${process.env.PATH}`, LC_ALL: "C" };
+    const { status, stdout, stderr } = spawnSync("/bin/sh", ["-c", edit(script)], {
+      cwd: "/",
+      env,
+      ...scriptUser,
+    });
+    return extractFailureCause({ status: status ?? 128, stdout, stderr });
+  };
+  const session = scriptedSession();
+  return {
+    ...session,
+    ask: ({ text }) => run(text),
+    act: ({ text }) => run(text),
+    run: ({ script }) => run(script),
+    async put(request) {
+      const answer = await run(putJob(session.login, request).script);
+      if (answer.status !== 0) throw putError(session.login, request, answer);
+    },
+  };
+}
+
+/** Adds the advice that a user gets who logs in without `become`. */
+function withAdvice(diagnostic: Diagnostic): Diagnostic {
+  const login = fromPlain(
+    { address: "192.0.2.1", user: "deploy" },
+    objectOf({ address: stringType, user: stringType }),
+  );
+  // Only these fields of the request and the response are read.
+  const request = { planned: login, login } as ApplyRequest;
+  const response = { diagnostics: [diagnostic] } as Partial<ApplyResponse> as ApplyResponse;
+  return withBecomeAdvice(configuredWith(undefined, undefined), request, response).diagnostics[0]!;
+}
+
+const advice = "set become = true";
+
+describe.each([
+  ["original", (script: string) => script],
+  ["reworded", reworded],
+])("with the %s messages", (_, edit) => {
+  const session = localSession(edit);
+
+  async function read(name: string, settings: PlainObject) {
+    const kind = kinds.get(`conn3x_${name}`) as AnyStep;
+    const object = testObject(kind, settings);
+    return { kind, object, found: await createFactReader().read(session, kind, object, "plan_create") };
+  }
+
+  /** Returns the diagnostics of a plan in which other steps change the host too. */
+  async function plan(name: string, settings: PlainObject) {
+    const { kind, object, found } = await read(name, settings);
+    return reportedInPlan(showingUnsafePath(kind.planCheck?.(object, found) ?? [], "It", found), true);
+  }
+
+  async function detailOfFailure(operations: readonly Operation[], isQuiet = false): Promise<string> {
+    const failure = await perform(session, operations, { done: 0, isQuiet }).then(
+      () => expect.unreachable("The operations succeeded."),
+      diagnosticOf,
+    );
+    expect(failure.code).not.toBe("internal-error");
+    expect(failure.detail).not.toContain("cause=");
+    return withAdvice(failure).detail;
+  }
+
+  async function apply(name: string, settings: PlainObject): Promise<string> {
+    const { kind, object, found } = await read(name, settings);
+    return detailOfFailure(kind.operate(object, found));
+  }
+
+  /** For each query: the kind, its settings for a path, and the code of the plan's warning about an unsafe path. */
+  const routes: readonly (readonly [string, string, (path: string) => PlainObject, string])[] = [
+    ["file", "path", (path) => ({ path, content: "" }), "unsafe-path"],
+    ["directory", "path", (path) => ({ path }), "unsafe-path"],
+    ["link", "path", (path) => ({ path, target: "/etc" }), "unsafe-path"],
+    ["line", "path", (path) => ({ path, line: "a" }), "unsafe-path"],
+    ["download", "path", (path) => ({ path, url: "https://example.com/a" }), "unsafe-path"],
+    ["permissions", "path", (path) => ({ path, mode: "0600" }), "host-read-failed"],
+    ["absent", "path", (path) => ({ path }), "host-read-failed"],
+    ["tree", "path", (path) => ({ path, source: root }), "tree-change-blocked"],
+    ["git", "path", (path) => ({ path, url: "https://example.com/a.git" }), "host-read-failed"],
+    ["python_environment", "path", (path) => ({ path }), "host-read-failed"],
+    ["certificate", "path", (path) => ({ path, key_path: `${root}/key` }), "host-read-failed"],
+    [
+      "certificate",
+      "key_path",
+      (key_path) => ({ path: `${root}/certificate`, key_path }),
+      "host-read-failed",
+    ],
+    [
+      "fragments",
+      "directory",
+      (part) => ({ path: `${root}/whole`, directory: dirname(part) }),
+      "file-assembly-blocked",
+    ],
+  ];
+  const archive = [
+    "archive",
+    "path",
+    (path: string) => ({ path, url: "https://example.com/a.tar" }),
+    "host-read-failed",
+  ] as const;
+
+  test.each([...routes, archive])(
+    "a plan of %s warns about an unsafe %s",
+    async (name, _, settings, code) => {
+      for (const path of isRoot ? [unsafe, transition] : [unsafe]) {
+        const diagnostics = await plan(name, settings(path));
+        expect(diagnostics).toMatchObject([{ severity: "warning", code }]);
+        expect(diagnostics[0]).not.toHaveProperty("failureCause");
+      }
+    },
+  );
+
+  test.each(routes)(
+    "an apply of %s advises become only if its %s cannot be searched",
+    async (name, _, settings) => {
+      expect(await apply(name, settings(`${locked}/a`))).toContain(advice);
+      expect(await apply(name, settings(`${locked}/a/b`))).toContain(advice);
+      expect(await apply(name, settings(unsafe))).not.toContain(advice);
+    },
+  );
+
+  test.each(["file", "permissions", "git"])(
+    "a plan of %s does not warn about missing search permission",
+    async (name) => {
+      const [, , settings] = routes.find(([kind]) => kind === name)!;
+      expect(await plan(name, settings(`${locked}/a/b`))).toEqual([]);
+    },
+  );
+
+  test.each(routes.filter(([name]) => ["file", "directory", "link", "download", "tree"].includes(name)))(
+    "an apply of %s does not advise removing a %s that it could not inspect",
+    async (name, _, settings) => {
+      expect(await apply(name, settings(`${locked}/a/b`))).toContain("Nothing was changed there.");
+      expect(await apply(name, settings(unsafe))).toContain("Remove it or choose another path.");
+    },
+  );
+
+  test("an apply does not advise removing a file after its query has failed", async () => {
+    const kind = kinds.get("conn3x_file") as AnyStep;
+    const object = testObject(kind, { path: `${root}/a`, content: "" });
+    const found = await createFactReader().read(
+      localSession(() => "echo broken >&2"),
+      kind,
+      object,
+      "act",
+    );
+    expect(await detailOfFailure(kind.operate(object, found))).toContain("Nothing was changed there.");
+  });
+
+  test("a follow-up query passes on the cause of its script", async () => {
+    const kind = kinds.get("conn3x_git") as AnyStep;
+    const object = testObject(kind, { path: `${root}/real/a`, url: "https://example.com/a.git" });
+    const closer = { ...kind.closer!, ask: () => ({ ask: "slow", script: enter(unsafe, true) }) as const };
+    const found = await createFactReader().read(session, { ...kind, closer }, object, "plan_create");
+    expect(found).toMatchObject({ state: "unreadable", cause: "unsafe-path" });
+  });
+
+  test("a failed request passes on the cause from the check of its socket", async () => {
+    const settings = { url: "http://localhost/a", body: "{}", unix_socket: `${locked}/socket` };
+    expect(await apply("http_request", settings)).toContain(advice);
+  });
+
+  test("a plan only warns about a host with both container engines", async () => {
+    const { kind, object, found } = await read("container_network", { name: "backend" });
+    expect(kind.planCheck!(object, found)).toMatchObject([{ severity: "warning" }]);
+  });
+
+  const run = (script: Script): Operation => ({ do: "script", script, purpose: "test", own: false });
+
+  test.each<[string, (path: string) => Operation]>([
+    [
+      "writing a file",
+      (path) => ({ do: "put", path, content: Buffer.from("a"), follow: false, parents: false }),
+    ],
+    ["entering a directory", (path) => run(enter(path, false))],
+    ["removing a file", (path) => run(removeFileAt(path, { follow: false }))],
+    ["removing a link", (path) => run(removeLinkAt(path, false))],
+    [
+      "creating a hard link",
+      (path) => makeLink({ path: `${root}/open/hard`, target: path, kind: "hard" }, "new"),
+    ],
+    ["checking a location", (path) => run(lines([walk, requireTrustedLocation(path, "is shared")]))],
+    ["checking a tree", (path) => run(requireTrustedTrees([path]))],
+  ])("%s advises become only if a directory cannot be searched", async (_, operation) => {
+    expect(await detailOfFailure([operation(`${locked}/a/b`)])).toContain(advice);
+    expect(await detailOfFailure([operation(unsafe)])).not.toContain(advice);
+  });
+
+  test("hidden output leads to no advice", async () => {
+    expect(await detailOfFailure([run(enter(`${locked}/a/b`, false))], true)).not.toContain(advice);
+  });
+});
