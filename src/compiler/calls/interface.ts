@@ -27,7 +27,10 @@ export const callVariable = "conn3x_call";
  */
 export const whenVariable = "conn3x_when";
 
-/** Stands in {@link whenVariable} for a condition that has no value. Other engines quote it in their error. */
+/**
+ * Stands in {@link whenVariable} for a condition that has no value. Other engines quote it in their error, where it identifies
+ * the module. It is part of the compiled HCL, so rewording it makes all compiled files out of date.
+ */
 export const failedWhenText = ({
   circuit,
   name,

@@ -141,6 +141,10 @@ function checkSettings({ config }: ValidateRequest<CertificateSettings>): Proble
   );
 }
 
+/**
+ * The one entry of `differing` that needs no new certificate. It is a stored value as well as a message: a plan compares it with
+ * the prior state. If it is reworded, a plan without a refresh of an older state issues the certificate again.
+ */
 const wrongKeyFile = "the key's file has another owner or mode";
 
 const needsIssuing = (differing: Displayed<CertificateSettings>["differing"]): boolean =>
