@@ -14,12 +14,12 @@ import {
   type Diagnostic as WireDiagnostic,
 } from "./tfplugin6.generated.ts";
 
-type SentListener = (sent: Pick<Diagnostic, "code" | "summary" | "detail">) => void;
+type SentListener = (sent: Pick<Diagnostic, "code" | "summary" | "detail" | "shortReason">) => void;
 
 const sentListeners = new Set<SentListener>();
 
 /**
- * Calls the listener with the code and the exact text of each diagnostic that this process sends to an engine.
+ * Calls the listener with the code, the short reason and the exact text of each diagnostic that this process sends to an engine.
  *
  * @returns a function that removes the listener
  */
@@ -33,7 +33,7 @@ export function onDiagnosticSent(listener: SentListener): () => void {
  * not either: core knows which of them are sensitive, and shows the others beside the location.
  */
 export function toWireDiagnostics(diagnostics: readonly Diagnostic[]): WireDiagnostic[] {
-  return diagnostics.map(({ severity, code, summary, detail, withoutValues, attribute }) => {
+  return diagnostics.map(({ severity, code, summary, detail, withoutValues, shortReason, attribute }) => {
     const sent = create(DiagnosticSchema, {
       severity: severity === "error" ? Severity.ERROR : Severity.WARNING,
       summary: escapeCiCommands(summary),
@@ -41,7 +41,8 @@ export function toWireDiagnostics(diagnostics: readonly Diagnostic[]): WireDiagn
       detail: escapeCiCommands(withoutValues ?? detail),
       attribute: attribute === undefined || attribute.length === 0 ? undefined : toWirePath(attribute),
     });
-    for (const listener of sentListeners) listener({ code, summary: sent.summary, detail: sent.detail });
+    const unsent = { code, ...(shortReason && { shortReason: escapeCiCommands(shortReason) }) };
+    for (const listener of sentListeners) listener({ ...unsent, summary: sent.summary, detail: sent.detail });
     return sent;
   });
 }

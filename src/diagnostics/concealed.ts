@@ -4,7 +4,7 @@
  * syntax errors.
  */
 import { isIdentifier } from "../values/strings.ts";
-import type { Diagnostic } from "./diagnostic.ts";
+import { type Diagnostic, maskShortReason } from "./diagnostic.ts";
 import { createHiddenTexts } from "./hidden-texts.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
 import { type Token, tokensOf } from "./tokens.ts";
@@ -228,5 +228,9 @@ export function withoutConcealed(diagnostic: Diagnostic): Diagnostic {
     hidden.add(text);
     hidden.add(`"${text}"`);
   }
-  return { ...diagnostic, summary: hidden.hide(summary), detail: hidden.hide(detail) };
+  return {
+    ...maskShortReason(diagnostic, hidden.hide),
+    summary: hidden.hide(summary),
+    detail: hidden.hide(detail),
+  };
 }

@@ -23,6 +23,11 @@ export interface Diagnostic {
    * The detail without values of the configuration, if it has any: for callers that do not know which are sensitive.
    */
   readonly withoutValues?: string;
+  /**
+   * The failure as one phrase, for a table of failed steps: `could not restart the service web: status 1`. It repeats a part of
+   * the detail, so code that masks the detail must also call {@link maskShortReason}.
+   */
+  readonly shortReason?: string;
   /** Where in the configuration. */
   readonly range?: SourceRange;
   /** The attribute of the resource, for a diagnostic from a resource kind. */
@@ -78,6 +83,12 @@ export const withoutFailureCause = <T extends Diagnostic>({
   failureCause: _,
   ...rest
 }: T): Omit<T, "failureCause"> => rest;
+
+/** Applies a function that masks or escapes text to the `shortReason` of a diagnostic, if it has one. */
+export const maskShortReason = (diagnostic: Diagnostic, mask: (text: string) => string): Diagnostic =>
+  diagnostic.shortReason === undefined
+    ? diagnostic
+    : { ...diagnostic, shortReason: mask(diagnostic.shortReason) };
 
 export const hasErrors = (diagnostics: readonly Diagnostic[]): boolean =>
   diagnostics.some((diagnostic) => diagnostic.severity === "error");

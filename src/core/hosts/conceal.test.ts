@@ -2,6 +2,7 @@
  * No diagnostic of a provider has a secret that it was handed, whichever program printed it: plain engines show them as they
  * are, and have no other way to know.
  */
+
 import { describe, expect, test } from "vitest";
 import { contracts } from "../../../test/contract/kinds.ts";
 import { providerBlock } from "../../host/login/index.ts";
@@ -12,6 +13,8 @@ import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
 import { createProvider } from "../create-provider.ts";
 import { scriptedSession } from "../testing/session.ts";
+import { createSecrets } from "./conceal.ts";
+import { operationError } from "./host-diagnostics.ts";
 
 /** In each place that a provider knows to be secret. */
 const secrets = {
@@ -165,4 +168,17 @@ describe.each(["status", "connection"] as const)("where programs fail by their %
     // An assertion does not connect.
     if (fails === "connection" && type !== "conn3x_assert") expect(text).toContain("(sensitive value)");
   });
+});
+
+test("masks a secret in the short reason of a failed operation", () => {
+  const error = operationError({
+    host: "web1",
+    purpose: `add ${secrets.become}`,
+    status: 1,
+    output: [],
+    advice: [],
+  });
+  const [masked] = createSecrets({}).hide([error], [secrets.become]);
+  expect(masked!.shortReason).toMatch(/^could not add .*: status 1$/);
+  expect(JSON.stringify(masked)).not.toContain(secrets.become);
 });

@@ -3,7 +3,7 @@
  * quote a program's output, and engines print them unchanged.
  */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
 import { createConcealer, type SessionPool } from "../../host/ssh/index.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at, type Path, within } from "../../values/path.ts";
@@ -72,7 +72,8 @@ export function createSecrets(
       return diagnostics.map((diagnostic) => {
         const [summary, detail] = [without(diagnostic.summary), maskLogins(without(diagnostic.detail))];
         const isClean = summary === diagnostic.summary && detail === diagnostic.detail;
-        return isClean ? diagnostic : { ...diagnostic, summary, detail };
+        const masked = isClean ? diagnostic : { ...diagnostic, summary, detail };
+        return maskShortReason(masked, (text) => maskLogins(without(text)));
       });
     },
   };

@@ -44,24 +44,20 @@ test("a file that cannot be written even by root may be immutable", () => {
   expect(refused("web1: No space left on device")).not.toContain("chattr");
 });
 
-const operationFailed = "Operation failed on the host";
-
 test.each([
-  [
-    operationFailed,
-    "10.0.0.1: could not restart the service web: status 1, and it said:\n  no",
-    "Could not restart the service web: status 1",
-  ],
-  [
-    operationFailed,
-    "[::1]:2201: could not install it: status 1.\nLook there.",
-    "Could not install it: status 1",
-  ],
-  [operationFailed, "something else\nweb1: could not be.", operationFailed],
-  ["Host does not answer", "web1: no answer.", "Host does not answer"],
-])("%s: %j", (summary, detail, reason) => {
-  const code = summary === operationFailed ? "operation-failed" : "host-unreachable";
-  expect(failureReason({ code, summary, detail })).toBe(reason);
+  ["10.0.0.1", "restart the service web", ["  no"], "Could not restart the service web: status 1"],
+  ["[::1]:2201", "install it", [], "Could not install it: status 1"],
+  ["web1", "remove /a\nb", [], "Operation failed on the host"],
+])("gives the reason for a failure on %s to %j, whatever the detail is", (host, purpose, output, reason) => {
+  const error = operationError({ host, purpose, status: 1, output, advice: ["Look there."] });
+  const reworded = { ...error, detail: "Reworded." };
+  expect(failureReason(reworded)).toBe(reason);
+});
+
+test("uses the summary as the reason for any other failure", () => {
+  expect(failureReason(hostError(new HostError("unreachable", "web1", "no answer")))).toBe(
+    "Host does not answer",
+  );
 });
 
 test.each([{ output: [] }, { output: ["  no"] }])(

@@ -85,9 +85,6 @@ export const isNotPermitted = (words: string): boolean => words.includes("Operat
 export const notPermitted =
   "If the acting user is root, the file or its directory may be immutable or append-only: lsattr shows it, chattr -i (or -a) takes it off.";
 
-/** The endings of the detail's first line. */
-const headlineEndings = { withOutput: ", and it said:", withoutOutput: "." } as const;
-
 export interface OperationFailure {
   readonly host: string;
   /** What the operation does, as a verb phrase: `restart the service web`. */
@@ -101,20 +98,23 @@ export interface OperationFailure {
 
 /** Creates the error for an operation that ended with a non-zero status. */
 export function operationError({ host, purpose, status, output, advice }: OperationFailure): Diagnostic {
-  const ending = output.length === 0 ? headlineEndings.withoutOutput : headlineEndings.withOutput;
-  const detail = [`${host}: could not ${purpose}: status ${status}${ending}`, ...output, ...advice];
-  return errorDiagnostic("operation-failed", "Operation failed on the host", detail.join("\n"));
+  const shortReason = `could not ${purpose}: status ${status}`;
+  const detail = [
+    `${host}: ${shortReason}${output.length === 0 ? "." : ", and it said:"}`,
+    ...output,
+    ...advice,
+  ];
+  const error = errorDiagnostic("operation-failed", "Operation failed on the host", detail.join("\n"));
+  // A path in the purpose may contain a line break, which does not fit into a table.
+  return purpose.includes("\n") ? error : { ...error, shortReason };
 }
 
-/** Returns the reason for a failure as one line for a table, without the words that all failed operations share. */
-export function failureReason(diagnostic: Pick<Diagnostic, "code" | "summary" | "detail">): string {
-  const { code, summary, detail } = diagnostic;
-  if (code !== "operation-failed") return summary;
-  const headline = /^\S+: (.+)$/.exec(detail.split("\n", 1)[0]!)?.[1] ?? "";
-  const ending = Object.values(headlineEndings).find((one) => headline.endsWith(one));
-  const reason = ending === undefined ? "" : headline.slice(0, -ending.length);
-  return reason === "" ? summary : `${reason[0]!.toUpperCase()}${reason.slice(1)}`;
-}
+/** Returns the reason for a failure as one line for a table: its `shortReason` if it has one, otherwise its summary. */
+export const failureReason = ({
+  summary,
+  shortReason,
+}: Pick<Diagnostic, "summary" | "shortReason">): string =>
+  shortReason ? `${shortReason[0]!.toUpperCase()}${shortReason.slice(1)}` : summary;
 
 /** The words of the C library, of systemd and of polkit; not OpenSSH's for a login. */
 const denied =

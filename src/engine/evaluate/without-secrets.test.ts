@@ -14,3 +14,12 @@ test.each([
     { detail: shown },
   ]);
 });
+
+test("masks a secret in the short reason", () => {
+  const object = objectValue({ owner: stringValue("wwww-data") });
+  const marks = [{ path: at("owner"), marks: new Set(["sensitive"] as const) }];
+  const error = { ...errorDiagnostic("test-problem", "Failed", ""), shortReason: "could not add wwww-data" };
+  expect(withoutSecrets([error], object, marks)).toMatchObject([
+    { shortReason: "could not add (sensitive value)" },
+  ]);
+});

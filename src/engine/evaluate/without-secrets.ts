@@ -2,7 +2,7 @@
  * @module Removes sensitive values from diagnostics of the provider, which does not know which values are sensitive.
  */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
 import { createHiddenTexts, shortestHidden } from "../../diagnostics/hidden-texts.ts";
 import { withoutNearest } from "../../diagnostics/nearest.ts";
 import { secretForms } from "../../diagnostics/secret-forms.ts";
@@ -44,7 +44,7 @@ export function withoutSecrets(
           : detail;
     const reported = hide(text);
     return {
-      ...diagnostic,
+      ...maskShortReason(diagnostic, hide),
       summary: hide(summary),
       detail: reported === text ? text : withoutNearest(reported),
     };

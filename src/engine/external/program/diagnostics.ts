@@ -14,7 +14,7 @@ import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
 import { settingRange } from "../../evaluate/resources/setting-range.ts";
 import { concerned } from "../../plan/instance-reporter.ts";
 import { addressParts, resourceOf, type Subjects } from "../plan/subjects.ts";
-import type { FindCode } from "../provider/diagnostic-codes.ts";
+import type { FindUnsentFields } from "../provider/diagnostic-codes.ts";
 import { complaintWords } from "./complaint.ts";
 
 export type ReadDiagnostic = (json: Json) => Diagnostic;
@@ -23,7 +23,7 @@ export type ReadDiagnostic = (json: Json) => Diagnostic;
 export interface ProviderDiagnostics {
   /** Whether a diagnostic is about a whole host: it then names no instance of it. */
   readonly isOfHost?: (diagnostic: Diagnostic) => boolean;
-  readonly findCode?: FindCode;
+  readonly findUnsentFields?: FindUnsentFields;
 }
 
 /**
@@ -33,7 +33,7 @@ export interface ProviderDiagnostics {
 export function diagnosticReader(
   configuration: Configuration,
   subjects: Subjects,
-  { isOfHost, findCode }: ProviderDiagnostics = {},
+  { isOfHost, findUnsentFields }: ProviderDiagnostics = {},
 ): ReadDiagnostic {
   const all = [...configurationsOf(configuration)];
   const declared = new Map(
@@ -54,7 +54,7 @@ export function diagnosticReader(
     const detail = textAt(json, "detail") ?? "";
     const diagnostic: Diagnostic = {
       severity: textAt(json, "severity") === "warning" ? "warning" : "error",
-      code: findCode?.(summary, detail) ?? "engine-diagnostic",
+      ...(findUnsentFields?.(summary, detail) ?? { code: "engine-diagnostic" }),
       ...complaintWords(summary, detail),
     };
     if (host !== undefined && isOfHost?.(diagnostic)) return { ...diagnostic, host };

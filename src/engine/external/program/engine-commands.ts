@@ -46,7 +46,7 @@ export async function validateWithEngine(options: SessionOptions): Promise<reado
     const json = parsedPart(stdout);
     if (!isJsonObject(json)) return ownWords(session, "validate", { status, stderr });
     const read = diagnosticReader(configuration, subjectsOf(configuration), {
-      findCode: session.attached.findCode,
+      findUnsentFields: session.attached.findUnsentFields,
     });
     return arrayAt(json, "diagnostics").map(read).filter(isNews);
   } finally {

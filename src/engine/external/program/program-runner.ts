@@ -5,7 +5,7 @@ import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { EventSink } from "../../event.ts";
 import { subjectsOf } from "../plan/subjects.ts";
-import type { FindCode } from "../provider/diagnostic-codes.ts";
+import type { FindUnsentFields } from "../provider/diagnostic-codes.ts";
 import { rescueState } from "../run/rescued-state.ts";
 import { readUiLines, type UiLines } from "../run/ui-lines.ts";
 import { plainComplaint } from "./complaint.ts";
@@ -40,7 +40,7 @@ export interface ProgramRunnerOptions {
   readonly environment: NodeJS.ProcessEnv;
   /** Whether a diagnostic is about a whole host. */
   readonly isOfHost: (diagnostic: Diagnostic) => boolean;
-  readonly findCode: FindCode;
+  readonly findUnsentFields: FindUnsentFields;
   readonly signal: AbortSignal | undefined;
   readonly hurry: AbortSignal | undefined;
 }
@@ -50,12 +50,12 @@ export function createProgramRunner({
   configuration,
   environment,
   isOfHost,
-  findCode,
+  findUnsentFields,
   signal,
   hurry,
 }: ProgramRunnerOptions): ProgramRunner {
   const subjects = subjectsOf(configuration);
-  const read = diagnosticReader(configuration, subjects, { isOfHost, findCode });
+  const read = diagnosticReader(configuration, subjects, { isOfHost, findUnsentFields });
   const env = engineEnvironment(environment);
   return {
     program,

@@ -109,7 +109,7 @@ export async function openSession(options: SessionOptions, use: SessionUse): Pro
       configuration,
       environment: attached.environment,
       isOfHost: attached.log.isOfRead,
-      findCode: attached.findCode,
+      findUnsentFields: attached.findUnsentFields,
       signal,
       hurry,
     });

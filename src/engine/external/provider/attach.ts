@@ -17,7 +17,7 @@ import { createSocketDirectory } from "../../../platform/grpc/socket.ts";
 import { type ImportSource, withImportLogins } from "../state/import-logins.ts";
 import type { StoredForRead } from "../state/stored-for-reads.ts";
 import type { ReadLogins } from "../state/stored-logins.ts";
-import { type FindCode, recordDiagnosticCodes } from "./diagnostic-codes.ts";
+import { type FindUnsentFields, recordDiagnosticCodes } from "./diagnostic-codes.ts";
 import { withPrefetch } from "./prefetch.ts";
 import { createProviderLog, type ProviderLog } from "./provider-log.ts";
 
@@ -25,7 +25,7 @@ export interface Attached {
   /** Variables for the engine's environment. */
   readonly environment: NodeJS.ProcessEnv;
   readonly log: ProviderLog;
-  readonly findCode: FindCode;
+  readonly findUnsentFields: FindUnsentFields;
   /**
    * Does the work with a provider that asks no host anything, to which no host answers, and whose decisions are not
    * remembered: for finding out what there is.
@@ -91,7 +91,7 @@ export async function attachProvider(
     return {
       environment: { TF_REATTACH_PROVIDERS: withOthers(reattachVariable(socket.path)) },
       log,
-      findCode: codes.find,
+      findUnsentFields: codes.find,
       async withoutHosts(work) {
         hosts = false;
         try {

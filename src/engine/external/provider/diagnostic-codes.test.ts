@@ -12,7 +12,7 @@ function startReader() {
   onTestFinished(codes.stop);
   return {
     codes,
-    read: diagnosticReader(configuration, subjectsOf(configuration), { findCode: codes.find }),
+    read: diagnosticReader(configuration, subjectsOf(configuration), { findUnsentFields: codes.find }),
   };
 }
 
@@ -37,4 +37,11 @@ test("records nothing after it is stopped", () => {
   codes.stop();
   toWireDiagnostics([errorDiagnostic("invalid-value", "Invalid value", "Late.")]);
   expect(codes.find("Invalid value", "Late.")).toBeUndefined();
+});
+
+test("restores the short reason of a failed operation", () => {
+  const { read } = startReader();
+  const shortReason = "could not install it: status 1";
+  toWireDiagnostics([{ ...errorDiagnostic("operation-failed", "Failed", "Any text."), shortReason }]);
+  expect(read({ severity: "error", summary: "Failed", detail: "Any text." })).toMatchObject({ shortReason });
 });

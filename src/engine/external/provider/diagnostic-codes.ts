@@ -4,13 +4,18 @@
  * The plug-in protocol has no field for a code, and a code in the text would be visible to users of plain OpenTofu. The attached
  * provider runs in this process, so each diagnostic is recorded when it is sent and looked up when the engine repeats it.
  */
-import { onDiagnosticSent } from "../../../../provider/wire/diagnostics.ts";
 
-/** Returns the code of the diagnostic that the provider sent with this text, or undefined for the engine's own diagnostics. */
-export type FindCode = (summary: string, detail: string) => string | undefined;
+import { onDiagnosticSent } from "../../../../provider/wire/diagnostics.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+
+/** The fields of a diagnostic that the plug-in protocol cannot carry. */
+type UnsentFields = Pick<Diagnostic, "code" | "shortReason">;
+
+/** Returns the code and the short reason of the diagnostic that the provider sent with this text. The engine's own have none. */
+export type FindUnsentFields = (summary: string, detail: string) => UnsentFields | undefined;
 
 export interface DiagnosticCodes {
-  readonly find: FindCode;
+  readonly find: FindUnsentFields;
   /** Stops recording. Recorded codes can still be found. */
   stop(): void;
 }
@@ -19,9 +24,9 @@ const textKey = (summary: string, detail: string): string => JSON.stringify([sum
 
 /** Starts to record the code of every diagnostic that a provider in this process sends. */
 export function recordDiagnosticCodes(): DiagnosticCodes {
-  const codes = new Map<string, string>();
-  const stop = onDiagnosticSent(({ code, summary, detail }) => {
-    codes.set(textKey(summary, detail), code);
+  const codes = new Map<string, UnsentFields>();
+  const stop = onDiagnosticSent(({ summary, detail, ...unsent }) => {
+    codes.set(textKey(summary, detail), unsent);
   });
   return { find: (summary, detail) => codes.get(textKey(summary, detail)), stop };
 }

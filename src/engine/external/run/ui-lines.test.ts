@@ -15,18 +15,18 @@ resource "conn3x_file" "web__a" {
 `);
 
 const sentCodes = new Map([
-  ["Host does not answer", "host-unreachable"],
-  ["Host refused the login", "login-refused"],
+  ["Host does not answer", { code: "host-unreachable" }],
+  ["Host refused the login", { code: "login-refused" }],
 ]);
 
 function read(...lines: readonly unknown[]) {
   const events: Event[] = [];
   const subjects = subjectsOf(configuration);
   const isOfHost = ({ summary }: { readonly summary: string }) => summary === "Host does not answer";
-  const findCode = (summary: string) => sentCodes.get(summary);
+  const findUnsentFields = (summary: string) => sentCodes.get(summary);
   const ui = readUiLines({
     subjects,
-    read: diagnosticReader(configuration, subjects, { isOfHost, findCode }),
+    read: diagnosticReader(configuration, subjects, { isOfHost, findUnsentFields }),
     events: (event) => events.push(event),
   });
   for (const line of lines) ui.add(typeof line === "string" ? line : JSON.stringify(line));
