@@ -82,7 +82,7 @@ export {
 export { differingFrom, driftedValues, observedValues, unmetBy } from "./compare-settings.ts";
 export { entriesOf, hasUnknown, knownSettings, stringsOf } from "./plain-settings.ts";
 export { runsWhenChanged } from "./run-condition.ts";
-export { onRemove, onRemoveUnused, presence } from "./settings.ts";
+export { nameImport, onRemove, onRemoveUnused, presence } from "./settings.ts";
 export { actionTriggers, runAgainOnTriggers, stepTriggers } from "./triggers.ts";
 export {
   type Config,

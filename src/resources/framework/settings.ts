@@ -96,3 +96,6 @@ export const presence = (absent?: string) =>
         ? "`present` (default) or `absent`."
         : `\`present\` (default), or \`absent\`: ${absent}`,
   });
+
+/** The hooks `import` of kinds whose import id is the setting `name`, after the slash that follows the host. */
+export const nameImport = { parse: ({ id }: { readonly id: string }) => ({ name: id.slice(1) }) };

@@ -24,6 +24,7 @@ import {
   groupWithId,
   lasting,
   lockoutWarning,
+  nameImport,
   needsNamed,
   type Operation,
   obstacle,
@@ -89,7 +90,7 @@ export const groupKind = defineStep({
   apply: ({ desired, facts }) => applyGroup(desired, facts),
   delete: ({ prior, facts }) => (wantsAbsent(prior) ? [] : applyGroup(asAbsent(prior), facts)),
   removal: { keepsByDefault: true, asSettings: () => ({ state: "absent" as const }) },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 function readValues({

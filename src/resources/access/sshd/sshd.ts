@@ -9,6 +9,7 @@ import {
   fileUnlessAbsent,
   lasting,
   lockoutWarning,
+  nameImport,
   type Operation,
   obstacle,
   type Problems,
@@ -78,7 +79,7 @@ export const sshdKind = defineStep({
   apply: ({ desired, facts }) => applyDropIn(desired, facts),
   delete: ({ prior, facts }) => applyDropIn({ ...prior, settings: {} }, facts),
   removal: { asSettings: () => ({ settings: {} }) },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 /** Returns the operation that writes the step's file, or that deletes it if there are no settings. */

@@ -26,6 +26,7 @@ import {
   lastingObstacle,
   lockoutWarning,
   missingProgram,
+  nameImport,
   type Operation,
   obstacle,
   type PathSubject,
@@ -152,7 +153,7 @@ export const sudoersKind = defineStep({
   },
   delete: (request) => (wantsAbsent(request.prior) ? [] : withLoginRenewal(file.delete(request))),
   removal: { asSettings: () => ({ state: "absent" as const }) },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
   execution: { batch: file.batch },
 });
 

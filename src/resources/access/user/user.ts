@@ -20,6 +20,7 @@ import {
   type Found,
   groupWithId,
   mayWantAbsent,
+  nameImport,
   needsNamed,
   type ReadRequest,
   type SomeValues,
@@ -84,7 +85,7 @@ export const userKind = defineStep({
         (facts === undefined || facts.user !== undefined),
     },
   },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
   execution: {
     batch: { group: ({ config }) => (wantsAbsent(config) ? undefined : "users"), predict: predictFacts },
   },

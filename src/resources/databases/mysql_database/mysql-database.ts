@@ -12,6 +12,7 @@ import {
   type Diagnostic,
   defineStep,
   knownSettings,
+  nameImport,
   type Operation,
   observedValues,
   onRemoveUnused,
@@ -138,7 +139,7 @@ export const mysqlDatabaseKind = defineStep({
   delete: ({ prior, facts }) =>
     isDropped(prior) ? [] : unlessRefused(checkDrop(prior, facts), dropDatabase(prior, facts)),
   removal: { keepsByDefault: true, dataLoss: databaseDataLoss },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 const checkDrop = (

@@ -14,6 +14,7 @@ import {
   defineStep,
   knownSettings,
   lastingObstacle,
+  nameImport,
   type Operation,
   observedValues,
   type Planned,
@@ -97,7 +98,7 @@ export const postgresqlDatabaseKind = defineStep({
   delete: ({ prior, facts }) =>
     isDropped(prior) ? [] : unlessRefused(checkDrop(prior, facts), dropDatabase(prior, facts)),
   removal: { keepsByDefault: true, dataLoss: databaseDataLoss },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 const checkDrop = (

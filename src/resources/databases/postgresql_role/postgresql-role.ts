@@ -13,6 +13,7 @@ import {
   entriesOf,
   knownSettings,
   lastingObstacle,
+  nameImport,
   type Operation,
   observedValues,
   type Planned,
@@ -91,7 +92,7 @@ export const postgresqlRoleKind = defineStep({
   delete: ({ prior, facts }) =>
     isDropped(prior) ? [] : unlessRefused(checkDrop(prior, facts), dropRole(prior, facts)),
   removal: { keepsByDefault: true },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 const checkDrop = ({ name }: { readonly name: string }, { role, self }: RoleFacts): readonly Diagnostic[] =>

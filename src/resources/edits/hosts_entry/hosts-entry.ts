@@ -14,6 +14,7 @@ import {
   defineStep,
   fileOfPart,
   filePartHooks,
+  nameImport,
   obstacle,
   stringsOf,
 } from "../../framework/index.ts";
@@ -40,7 +41,7 @@ export const hostsEntryKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name.toLowerCase() },
     paths: [{ pattern: hostsFile, occupies: fileOfPart(hostsPart) }],
   },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 const localhost = /^(?:localhost[46]?(?:\.localdomain[46]?)?|ip6-localhost|ip6-loopback)\.?$/i;

@@ -20,6 +20,7 @@ import {
   type FactQuery,
   isOfPlan,
   type NamedNeed,
+  nameImport,
   type PathSubject,
   type Plain,
   type Planned,
@@ -117,7 +118,7 @@ export const limitsKind = defineStep({
   },
   apply: (request) => [...checkOpenFiles(request.desired, request.facts), ...file.apply(request)],
   delete: file.delete,
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
   execution: { batch: file.batch },
 });
 

@@ -14,6 +14,7 @@ import {
   entriesOf,
   type Found,
   knownSettings,
+  nameImport,
   needsNamed,
   type Operation,
   obstacle,
@@ -79,7 +80,7 @@ export const customKind = defineStep({
   apply: createOrUpdate,
   delete: ({ prior, facts }) =>
     facts === null || prior.delete === null ? [] : [run(prior, "delete", "", facts.printed)],
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
   display: {
     json: ["want"],
     removal: ({ settings }) =>

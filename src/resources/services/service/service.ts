@@ -11,6 +11,7 @@ import {
   errorDiagnostic,
   type FollowUpHooks,
   isOfPlan,
+  nameImport,
   type Problems,
   runningService,
   type ValidateRequest,
@@ -87,7 +88,7 @@ export const serviceKind = defineStep({
   delete: ({ prior, facts }) =>
     facts.exists ? changeService({ name: prior.name, ...stoppedState }, facts) : [],
   removal: { keepsByDefault: true, asSettings: () => stoppedState },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
   execution: {
     started: ({ settings, before, after, prior }) => startsService(settings, before, after, prior),
   },

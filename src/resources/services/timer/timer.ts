@@ -15,6 +15,7 @@ import {
   type Desired,
   defineStep,
   driftedValues,
+  nameImport,
   needsNamed,
   type Operation,
   obstacle,
@@ -100,7 +101,7 @@ export const timerKind = defineStep({
   apply: installTimer,
   delete: ({ prior, facts }) =>
     facts.files.some(({ content }) => content) ? [removeUnits(unitNames(prior))] : [],
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 function installTimer({

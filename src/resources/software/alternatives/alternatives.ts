@@ -20,6 +20,7 @@ import {
   entriesOf,
   lines,
   missingProgram,
+  nameImport,
   type Operation,
   obstacle,
   type PreconditionRequest,
@@ -62,7 +63,7 @@ export const alternativesKind = defineStep({
   preconditions: checkCandidate,
   apply: selectAlternative,
   delete: restoreAutomaticMode,
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
   display: { removal: () => "returns to automatic mode" },
 });
 

@@ -13,6 +13,7 @@ import {
   didYouMean,
   lines,
   missingProgram,
+  nameImport,
   type Operation,
   obstacle,
   type PreconditionRequest,
@@ -57,7 +58,7 @@ export const flatpakKind = defineStep({
   delete: ({ prior, facts }) =>
     prior.state === "absent" ? [] : buildOperations({ ...prior, state: "absent" }, facts),
   removal: { keepsByDefault: true },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 function readValues({

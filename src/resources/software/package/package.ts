@@ -15,6 +15,7 @@ import {
   didYouMean,
   errorDiagnostic,
   type ModifyRequest,
+  nameImport,
   type PlanContext,
   type Planned,
   type Problems,
@@ -69,7 +70,7 @@ export const packageKind = defineStep({
   apply: ({ desired, facts, prior, removals }) => changePackages(desired, facts, prior, removals),
   delete: deletePackages,
   removal: { keepsByDefault: true, asSettings: ({ prior }) => (isRemoval(prior) ? {} : deletedSettings) },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
   execution: { batch: packageBatch },
 });
 

@@ -15,6 +15,7 @@ import {
   definite,
   hashOf,
   type ModifyRequest,
+  nameImport,
   type Operation,
   obstacle,
   type Problems,
@@ -73,7 +74,7 @@ export const repositoryKind = defineStep({
     const script = deleteRepository(prior, facts, createdContainer || prior.on_remove === "delete");
     return [{ do: "script", script, purpose: `remove the repository ${prior.name}`, own: false }];
   },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 function validateRepository({ config }: ValidateRequest<RepositorySettings>): Problems {

@@ -12,6 +12,7 @@ import {
   defineStep,
   entriesOf,
   missingProgram,
+  nameImport,
   type Operation,
   type ReadRequest,
   raw,
@@ -49,7 +50,7 @@ export const snapKind = defineStep({
   delete: ({ prior, facts }) =>
     prior.state === "absent" ? [] : buildOperations({ ...prior, state: "absent" }, facts),
   removal: { keepsByDefault: true },
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 const tracks = ({ tracking }: InstalledSnap, channel: string): boolean =>

@@ -16,6 +16,7 @@ import {
   entriesOf,
   lastingIfMisspelled,
   missingProgram,
+  nameImport,
   type Operation,
   obstacle,
   type Planned,
@@ -73,7 +74,7 @@ export const lvmKind = defineStorageStep(
         onDelete: ({ prior }) => entriesOf(prior.volumes).length > 0,
       },
     },
-    import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+    import: nameImport,
   },
   {
     setting: "devices",

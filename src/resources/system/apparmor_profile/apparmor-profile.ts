@@ -19,6 +19,7 @@ import {
   lastingIfMisspelled,
   lines,
   missingProgram,
+  nameImport,
   type Operation,
   obstacle,
   type Problems,
@@ -75,7 +76,7 @@ export const apparmorProfileKind = defineStep({
   preconditions: ({ known, facts, isIgnored }) => known && checkProfile(known, facts, isIgnored("mode")),
   apply: configureProfile,
   delete: ({ prior, facts }) => removeProfile(prior, facts),
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 function readValues({

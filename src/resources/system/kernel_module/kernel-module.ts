@@ -23,6 +23,7 @@ import {
   lastingObstacle,
   lines,
   missingProgram,
+  nameImport,
   type Operation,
   obstacle,
   type Problems,
@@ -78,7 +79,7 @@ export const kernelModuleKind = defineStep({
     ...removeText(facts.load, systemFile(loadFile(name))),
     ...removeText(facts.options, systemFile(optionsFile(name))),
   ],
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 function liveChange(

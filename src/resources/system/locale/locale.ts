@@ -17,6 +17,7 @@ import {
   didYouMean,
   lastingIfMisspelled,
   matching,
+  nameImport,
   type Operation,
   obstacle,
   onRemove,
@@ -77,7 +78,7 @@ export const localeKind = defineStep({
   preconditions: ({ known, facts }) => known && checkCanGenerate(known.name, facts),
   apply: generateLocale,
   delete: removeLocale,
-  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
+  import: nameImport,
 });
 
 /** The name and the character map that generate it; undefined if neither the host's list nor the name has a character map. */
