@@ -164,7 +164,7 @@ describe("reading", () => {
     expect(decoded.data).toEqual(new Unknown({ notNull: true }));
   });
 
-  it.each(["d40500", "d505 0000", "c70042", "c70a2a 00000000000000000000"])(
+  it.each(["d40500", "d505 0000", "c70042", "c70a2a 00000000000000000000", "d6ff 00000000"])(
     "takes any extension for unknown: %s",
     (bytes) => {
       expect(decodeMsgpack(fromHex(bytes), mapOf(stringType)).data).toBeInstanceOf(Unknown);
@@ -193,16 +193,73 @@ describe("reading", () => {
     ["82a161c0a162c0", objectOf({ a: stringType }), "object with 1 attributes is required, not 2"],
     ["81a162c0", objectOf({ a: stringType }), "b: there is no such attribute"],
     ["9101", tupleOf([]), "tuple with 0 elements is required, not 1"],
-    ["91 81 a16b a278", listOf(mapOf(stringType)), '[0]["k"]: the value ends too early'],
-    ["c0c0", stringType, "there are bytes after the value"],
-    ["c1", stringType, "no item begins with the byte 0xc1"],
+    ["91 81 a16b 01", listOf(mapOf(stringType)), '[0]["k"]: string is required, not int'],
+    ["81 01 c0", mapOf(stringType), "the keys of a map must be strings"],
+    [
+      "82 a161c0 a161c0",
+      objectOf({ a: stringType, b: stringType }),
+      "object with 2 attributes is required, not 1",
+    ],
     ["92c40322782201", dynamicType, '"x" is not a type'],
     ["a178", numberType, "number is required, not other text"],
-    ["", stringType, "the value ends too early"],
   ] as const)("says where %s is wrong", (bytes, type, problem) => {
     expect(() => decodeMsgpack(fromHex(bytes), type)).toThrow(
       expect.objectContaining({ name: "MsgpackValueError", message: problem }),
     );
+  });
+
+  it.each([
+    ["no bytes", ""],
+    ["a truncated string", "91 81 a16b a278"],
+    ["an array that claims four billion elements", "dd ffffffff c0"],
+    ["bytes after the value", "c0c0"],
+    ["the reserved first byte", "c1"],
+  ])("rejects %s, and can still decode the next value", (_, bytes) => {
+    expect(() => decodeMsgpack(fromHex(bytes), listOf(mapOf(stringType)))).toThrow(
+      expect.objectContaining({
+        name: "MsgpackValueError",
+        message: expect.stringContaining("the bytes are not valid MessagePack"),
+      }),
+    );
+    expect(decodeMsgpack(fromHex("a161"), stringType).data).toBe("a");
+  });
+});
+
+// The library's defaults would change or refuse each of these values. The bytes follow the MessagePack specification.
+describe("values that JavaScript treats specially", () => {
+  const stringMap = (entries: readonly [string, string][]): Value =>
+    mapValue(stringType, new Map(entries.map(([key, text]) => [key, stringValue(text)])));
+
+  it.each<[string, Value, string]>([
+    ["the key __proto__", stringMap([["__proto__", "a"]]), "81a95f5f70726f746f5f5fa161"],
+    [
+      "a byte order mark before a long string",
+      stringValue(`\ufeff${"x".repeat(300)}`),
+      `da012fefbbbf${"78".repeat(300)}`,
+    ],
+    [
+      "a byte order mark before a long key",
+      stringMap([[`\ufeff${"x".repeat(300)}`, "a"]]),
+      `81da012fefbbbf${"78".repeat(300)}a161`,
+    ],
+  ])("preserves %s", (_, value, bytes) => {
+    expect(hex(encodeMsgpack(value, value.type))).toBe(bytes);
+    expect(decodeMsgpack(fromHex(bytes), value.type).data).toEqual(value.data);
+  });
+
+  it("reads numeric keys in their encoded order", () => {
+    const { data } = decodeMsgpack(fromHex("82 a23130 c0 a139 c0"), mapOf(stringType));
+    expect([...(data as Map<string, Value>).keys()]).toEqual(["10", "9"]);
+  });
+
+  it("writes a lone surrogate as U+FFFD, and a pair as one character", () => {
+    expect(hex(encodeMsgpack(stringValue("\ud800😀"), stringType))).toBe("a7efbfbdf09f9880");
+  });
+
+  it("writes a value that is nested 200 levels deep", () => {
+    let value = stringValue("a");
+    for (let level = 0; level < 200; level++) value = tupleValue([value]);
+    expect(hex(encodeMsgpack(value, value.type))).toBe(`${"91".repeat(200)}a161`);
   });
 });
 

@@ -1,12 +1,11 @@
 /**
  * @module Values as OpenTofu sends them to a provider: cty's form in MessagePack.
  *
- * The type decides how an item is read and written, never its shape, so this is a reader and a writer of our own
- * instead of a general MessagePack library, which would decide by shape, lose integers beyond 2^53, and hide where in
- * the value something is wrong. The rules are those of cty's `msgpack` package:
+ * The declared type decides how an item is read and written. The rules are those of cty's `msgpack` package:
  *
  * - a number is an integer item when 64 bits hold it, else a double when that is exact, else its decimal digits;
- * - sets are arrays in cty's order, maps and objects are maps sorted by key;
+ * - sets are arrays in cty's order; maps and objects are maps sorted by key, except that we write keys such as "9" first, which
+ *   makes no difference to a reader;
  * - at a path whose declared type is dynamic stands an array of two: the type's JSON as bytes, and the value;
  * - an unknown value is extension 0, one about which something is known extension 12 with a map of what.
  */
@@ -16,21 +15,28 @@ import type { PathStep } from "../path.ts";
 import { compareText, sortedEntries, sortedSet } from "../set-order.ts";
 import { listOf, mapOf, objectOf, setOf, type Type, tupleOf, typeEquals } from "../type.ts";
 import { boolValue, nullValue, numberValue, stringValue, Unknown, type Value } from "../value.ts";
-import { MsgpackError, MsgpackReader } from "./msgpack-reader.ts";
+import {
+  asArray,
+  asBool,
+  asEntries,
+  asInteger,
+  asString,
+  decodeItem,
+  encodeItem,
+  type Item,
+  integerItem,
+  itemKind,
+  stringItem,
+} from "./msgpack-items.ts";
 import { readUnknown, writeUnknown } from "./msgpack-unknown.ts";
-import { MsgpackWriter } from "./msgpack-writer.ts";
-import { located, mismatch } from "./value-error.ts";
+import { located, MsgpackError, mismatch } from "./value-error.ts";
 
 /**
  * @param value conforms to `type`, and carries no marks
  * @throws MsgpackValueError when it does not
  */
 export function encodeMsgpack(value: Value, type: Type): Uint8Array {
-  return located((path) => {
-    const writer = new MsgpackWriter();
-    writeValue(writer, value, type, path);
-    return writer.bytes();
-  });
+  return located((path) => encodeItem(writeValue(value, type, path)));
 }
 
 /**
@@ -38,100 +44,67 @@ export function encodeMsgpack(value: Value, type: Type): Uint8Array {
  * @throws MsgpackValueError when the bytes are not a value of `type`
  */
 export function decodeMsgpack(bytes: Uint8Array, type: Type): Value {
-  return located((path) => {
-    const reader = new MsgpackReader(bytes);
-    const value = readValue(reader, type, path);
-    if (!reader.done) throw new MsgpackError("there are bytes after the value");
-    return value;
-  });
+  return located((path) => readValue(decodeItem(bytes), type, path));
 }
 
-function writeValue(writer: MsgpackWriter, value: Value, type: Type, path: PathStep[]): void {
+function writeValue(value: Value, type: Type, path: PathStep[]): Item {
   if (value.marks !== undefined && value.marks.size > 0)
     throw new MsgpackError("a marked value cannot be sent");
   const { data } = value;
-  if (type.kind === "dynamic" && value.type.kind !== "dynamic") {
-    writer.array(2);
-    writer.binary(Buffer.from(jsonText(typeToJson(value.type))));
-    writeValue(writer, value, value.type, path);
-  } else if (data instanceof Unknown) {
-    writeUnknown(writer, data, type);
-  } else if (data === null) {
-    writer.nil();
-  } else if (typeof data === "string" && type.kind === "string") {
-    writer.string(data);
-  } else if (typeof data === "boolean" && type.kind === "bool") {
-    writer.bool(data);
-  } else if (data instanceof BigFloat && type.kind === "number") {
-    writeNumber(writer, data);
-  } else if (Array.isArray(data)) {
-    writeElements(writer, data, type, path);
-  } else if (data instanceof Map) {
-    writeEntries(writer, data, type, path);
-  } else {
-    throw mismatch(type, value);
-  }
+  if (type.kind === "dynamic" && value.type.kind !== "dynamic")
+    return [Buffer.from(jsonText(typeToJson(value.type))), writeValue(value, value.type, path)];
+  if (data instanceof Unknown) return writeUnknown(data, type);
+  if (data === null) return null;
+  if (typeof data === "string" && type.kind === "string") return stringItem(data);
+  if (typeof data === "boolean" && type.kind === "bool") return data;
+  if (data instanceof BigFloat && type.kind === "number") return writeNumber(data);
+  if (Array.isArray(data)) return writeElements(data, type, path);
+  if (data instanceof Map) return writeEntries(data, type, path);
+  throw mismatch(type, value);
 }
 
-function writeNumber(writer: MsgpackWriter, number: BigFloat): void {
+function writeNumber(number: BigFloat): Item {
   const double = number.toNumber();
-  if (!number.isInteger) {
-    if (BigFloat.of(double).equals(number)) writer.double(double);
-    else writer.string(number.toString());
-  } else if (Number.isSafeInteger(double)) {
-    writer.int(double);
-  } else {
-    const integer = Math.abs(double) < 2 ** 65 ? number.toBigInt() : undefined;
-    if (integer !== undefined && BigInt.asIntN(64, integer) === integer) writer.int(integer);
-    else writer.string(number.toString());
-  }
+  if (!number.isInteger) return BigFloat.of(double).equals(number) ? double : number.toString();
+  if (Number.isSafeInteger(double)) return integerItem(double);
+  const integer = Math.abs(double) < 2 ** 65 ? number.toBigInt() : undefined;
+  return integer !== undefined && BigInt.asIntN(64, integer) === integer ? integer : number.toString();
 }
 
-function writeElements(
-  writer: MsgpackWriter,
-  elements: readonly Value[],
-  type: Type,
-  path: PathStep[],
-): void {
+function writeElements(elements: readonly Value[], type: Type, path: PathStep[]): Item {
   if (type.kind === "tuple" && type.elements.length !== elements.length)
     throw mismatchedSize(type, elements.length);
   if (type.kind !== "list" && type.kind !== "set" && type.kind !== "tuple") throw mismatch(type);
-  writer.array(elements.length);
-  elements.forEach((element, index) => {
+  return elements.map((element, index) => {
     path.push({ index });
-    writeValue(writer, element, type.kind === "tuple" ? type.elements[index]! : type.element, path);
+    const item = writeValue(element, type.kind === "tuple" ? type.elements[index]! : type.element, path);
     path.pop();
+    return item;
   });
 }
 
-function writeEntries(
-  writer: MsgpackWriter,
-  entries: ReadonlyMap<string, Value>,
-  type: Type,
-  path: PathStep[],
-): void {
+function writeEntries(entries: ReadonlyMap<string, Value>, type: Type, path: PathStep[]): Item {
+  // Without a prototype, `__proto__` is a key like any other.
+  const map: Record<string, Item> = Object.create(null);
   if (type.kind === "map") {
-    writer.map(entries.size);
     for (const [key, element] of sortedEntries(entries)) {
       path.push({ key });
-      writer.string(key);
-      writeValue(writer, element, type.element, path);
+      map[stringItem(key)] = writeValue(element, type.element, path);
       path.pop();
     }
-    return;
+    return map;
   }
   if (type.kind !== "object") throw mismatch(type);
   const names = attributeNames(type);
   if (names.length !== entries.size) throw mismatchedSize(type, entries.size);
-  writer.map(names.length);
   for (const attribute of names) {
     path.push({ attribute });
     const value = entries.get(attribute);
     if (value === undefined) throw new MsgpackError("the attribute is missing");
-    writer.string(attribute);
-    writeValue(writer, value, type.attributes[attribute]!, path);
+    map[stringItem(attribute)] = writeValue(value, type.attributes[attribute]!, path);
     path.pop();
   }
+  return map;
 }
 
 type ObjectType = Extract<Type, { kind: "object" }>;
@@ -148,36 +121,32 @@ function attributeNames(type: ObjectType): readonly string[] {
   return names;
 }
 
-function readValue(reader: MsgpackReader, type: Type, path: PathStep[]): Value {
-  const kind = reader.peek();
-  if (kind === "extension") return readUnknown(reader, type);
-  if (kind === "nil") {
-    reader.nil();
-    return nullValue(type);
-  }
+function readValue(item: unknown, type: Type, path: PathStep[]): Value {
+  if (item === null) return nullValue(type);
+  if (itemKind(item) === "extension") return readUnknown(item, type);
   switch (type.kind) {
     case "dynamic":
-      return readDynamic(reader, path);
+      return readDynamic(asArray(item), path);
     case "string":
-      return stringValue(reader.string());
+      return stringValue(asString(item));
     case "bool":
-      return boolValue(reader.bool());
+      return boolValue(asBool(item));
     case "number":
-      return numberValue(readNumber(reader));
+      return numberValue(readNumber(item));
     case "map":
-      return readMap(reader, type.element, path);
+      return readMap(item, type.element, path);
     case "object":
-      return readObject(reader, type, path);
+      return readObject(item, type, path);
     case "tuple":
-      return readTuple(reader, type.elements, path);
+      return readTuple(asArray(item), type.elements, path);
     default:
-      return readList(reader, type, path);
+      return readList(asArray(item), type, path);
   }
 }
 
-function readDynamic(reader: MsgpackReader, path: PathStep[]): Value {
-  if (reader.array() !== 2) throw new MsgpackError("a value of any type must be a pair of type and value");
-  const json = reader.binary().toString("utf8");
+function readDynamic(pair: readonly unknown[], path: PathStep[]): Value {
+  if (pair.length !== 2) throw new MsgpackError("a value of any type must be a pair of type and value");
+  const json = asString(pair[0]);
   let type: Type | undefined;
   try {
     type = typeFromJson(parseJson(json));
@@ -185,78 +154,69 @@ function readDynamic(reader: MsgpackReader, path: PathStep[]): Value {
     type = undefined;
   }
   if (type === undefined) throw new MsgpackError(`${json} is not a type`);
-  return readValue(reader, type, path);
+  return readValue(pair[1], type, path);
 }
 
-function readNumber(reader: MsgpackReader): BigFloat {
-  const kind = reader.peek();
-  if (kind === "float") {
-    const double = reader.float();
-    if (Number.isNaN(double)) throw new MsgpackError("NaN is not a number that HCL has");
-    return BigFloat.of(double);
-  }
-  if (kind !== "string") return BigFloat.of(reader.int());
-  const number = BigFloat.parse(reader.string());
+function readNumber(item: unknown): BigFloat {
+  if (Number.isNaN(item)) throw new MsgpackError("NaN is not a number that HCL has");
+  if (typeof item === "number") return BigFloat.of(item);
+  if (itemKind(item) !== "string") return BigFloat.of(asInteger(item));
+  const number = BigFloat.parse(asString(item));
   if (number === undefined) throw new MsgpackError("number is required, not other text");
   return number;
 }
 
-function readItems(
-  reader: MsgpackReader,
-  length: number,
+function readElements(
+  items: readonly unknown[],
   typeAt: (index: number) => Type,
   path: PathStep[],
 ): readonly Value[] {
-  const items: Value[] = [];
-  for (let index = 0; index < length; index++) {
+  return items.map((item, index) => {
     path.push({ index });
-    items.push(readValue(reader, typeAt(index), path));
+    const value = readValue(item, typeAt(index), path);
     path.pop();
-  }
-  return items;
+    return value;
+  });
 }
 
 function readList(
-  reader: MsgpackReader,
+  items: readonly unknown[],
   type: Extract<Type, { kind: "list" | "set" }>,
   path: PathStep[],
 ): Value {
-  const items = readItems(reader, reader.array(), () => type.element, path);
-  const element = commonType(type.element, items);
-  if (type.kind === "set") return { type: setOf(element), data: sortedSet(items) };
-  return { type: element === type.element ? type : listOf(element), data: items };
+  const values = readElements(items, () => type.element, path);
+  const element = commonType(type.element, values);
+  if (type.kind === "set") return { type: setOf(element), data: sortedSet(values) };
+  return { type: element === type.element ? type : listOf(element), data: values };
 }
 
-function readTuple(reader: MsgpackReader, types: readonly Type[], path: PathStep[]): Value {
-  const length = reader.array();
-  if (length !== types.length) throw mismatchedSize({ kind: "tuple", elements: types }, length);
-  const data = readItems(reader, length, (index) => types[index]!, path);
+function readTuple(items: readonly unknown[], types: readonly Type[], path: PathStep[]): Value {
+  if (items.length !== types.length) throw mismatchedSize({ kind: "tuple", elements: types }, items.length);
+  const data = readElements(items, (index) => types[index]!, path);
   return { type: tupleOf(data.map((value) => value.type)), data };
 }
 
-function readMap(reader: MsgpackReader, declared: Type, path: PathStep[]): Value {
+function readMap(map: unknown, declared: Type, path: PathStep[]): Value {
   const data = new Map<string, Value>();
-  for (let left = reader.map(); left > 0; left--) {
-    const key = reader.string().normalize("NFC");
+  for (const [encodedKey, item] of asEntries(map)) {
+    const key = encodedKey.normalize("NFC");
     path.push({ key });
-    data.set(key, readValue(reader, declared, path));
+    data.set(key, readValue(item, declared, path));
     path.pop();
   }
   return { type: mapOf(commonType(declared, [...data.values()])), data };
 }
 
-function readObject(reader: MsgpackReader, type: ObjectType, path: PathStep[]): Value {
-  const length = reader.map();
-  if (length !== attributeNames(type).length) throw mismatchedSize(type, length);
+function readObject(map: unknown, type: ObjectType, path: PathStep[]): Value {
+  const entries = asEntries(map);
+  if (entries.length !== attributeNames(type).length) throw mismatchedSize(type, entries.length);
   const data = new Map<string, Value>();
   let asDeclared = true;
-  for (let left = length; left > 0; left--) {
-    const attribute = reader.string();
+  for (const [attribute, item] of entries) {
     path.push({ attribute });
     if (!Object.hasOwn(type.attributes, attribute)) throw new MsgpackError("there is no such attribute");
-    if (data.has(attribute)) throw new MsgpackError("the attribute is there twice");
     const declared = type.attributes[attribute]!;
-    const value = readValue(reader, declared, path);
+    const value = readValue(item, declared, path);
     asDeclared &&= value.type === declared || typeEquals(value.type, declared);
     data.set(attribute, value);
     path.pop();

@@ -4,7 +4,11 @@
 import { formatPath, type Path, type PathStep } from "../path.ts";
 import type { Type } from "../type.ts";
 import type { Value } from "../value.ts";
-import { MsgpackError } from "./msgpack-reader.ts";
+
+/** Bytes that are not MessagePack, or an item of the wrong kind. {@link located} adds the path. */
+export class MsgpackError extends Error {
+  override readonly name = "MsgpackError";
+}
 
 /** A value that is not of the type, or bytes that are no value of it. The message names the path, never a value. */
 export class MsgpackValueError extends Error {

@@ -1,0 +1,137 @@
+/**
+ * @module Converts between MessagePack bytes and untyped items, with `@msgpack/msgpack`. The library is loaded when first used.
+ */
+import type { Decoder, Encoder, ExtData } from "@msgpack/msgpack";
+import { MsgpackError } from "./value-error.ts";
+
+/** An item that can be encoded. An integer needs to be a bigint unless it fits into 32 bits: see {@link integerItem}. */
+export type Item =
+  | null
+  | boolean
+  | number
+  | bigint
+  | string
+  | Uint8Array
+  | ExtData
+  | readonly Item[]
+  | { readonly [key: string]: Item };
+
+/**
+ * The library decodes a map into an object. This prefix on every string key keeps the order of keys such as "10" and "9", and lets
+ * the key `__proto__` pass, which the library refuses.
+ */
+const keyPrefix = ".";
+
+const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+
+interface Library {
+  readonly encoder: Encoder;
+  readonly decoder: Decoder;
+  readonly ExtData: typeof ExtData;
+}
+
+let loaded: Library | undefined;
+
+function library(): Library {
+  if (loaded !== undefined) return loaded;
+  const { Decoder, Encoder, ExtData }: typeof import("@msgpack/msgpack") = require("@msgpack/msgpack");
+  // The default codec would turn extension -1 into a date, but cty reads every extension as an unknown value.
+  const extensionCodec = {
+    tryToEncode: (item: unknown) => (item instanceof ExtData ? item : null),
+    decode: (data: Uint8Array, type: number) => new ExtData(type, data),
+  };
+  const common = { extensionCodec, useBigInt64: true };
+  loaded = {
+    ExtData,
+    encoder: new Encoder({ ...common, maxDepth: Number.POSITIVE_INFINITY }),
+    decoder: new Decoder({
+      ...common,
+      // The library's own UTF-8 decoder drops a leading byte order mark from long strings, which would change a file's content.
+      rawStrings: true,
+      keyDecoder: {
+        canBeCached: () => true,
+        decode: (bytes, start, length) => keyPrefix + asBuffer(bytes).toString("utf8", start, start + length),
+      },
+    }),
+  };
+  return loaded;
+}
+
+/** Returns the bytes of an item. */
+export const encodeItem = (item: Item): Uint8Array => library().encoder.encode(item);
+
+/** Returns the bytes of a map with at most 15 integer keys. The library can only write the keys of a map as strings. */
+export const encodeIntegerMap = (entries: readonly (readonly [number, Item])[]): Uint8Array =>
+  Buffer.concat([Uint8Array.of(0x80 + entries.length), ...entries.flat().map(encodeItem)]);
+
+/** Returns the item for an integer of up to 64 bits. The library writes a larger number as a float, and any bigint in nine bytes. */
+export const integerItem = (integer: number | bigint): Item =>
+  integer >= -(2 ** 31) && integer < 2 ** 32 ? Number(integer) : BigInt(integer);
+
+/** Returns the item for a string. Each lone surrogate becomes U+FFFD, because the library would write it as invalid UTF-8. */
+export const stringItem = (text: string): string => text.replace(/\p{Surrogate}/gu, "\ufffd");
+
+/** Returns an extension item. */
+export const extensionItem = (type: number, body: Uint8Array): Item => new (library().ExtData)(type, body);
+
+/**
+ * Decodes exactly one item. Inspect the result with the other functions of this module.
+ *
+ * @throws MsgpackError if the bytes are not MessagePack
+ */
+export function decodeItem(bytes: Uint8Array): unknown {
+  const { decoder } = library();
+  try {
+    return decoder.decode(bytes);
+  } catch (error) {
+    throw new MsgpackError(`the bytes are not valid MessagePack (${(error as Error).message})`, {
+      cause: error,
+    });
+  }
+}
+
+type ItemKind = "nil" | "bool" | "int" | "float" | "string" | "array" | "map" | "extension";
+
+/** Returns the kind of a decoded item. Binary items count as strings, as they do in cty. */
+export function itemKind(item: unknown): ItemKind {
+  if (item === null) return "nil";
+  if (item instanceof Uint8Array) return "string";
+  if (typeof item === "boolean") return "bool";
+  if (typeof item === "bigint" || Number.isInteger(item)) return "int";
+  if (typeof item === "number") return "float";
+  if (Array.isArray(item)) return "array";
+  return item instanceof library().ExtData ? "extension" : "map";
+}
+
+function expectKind<T>(item: unknown, kind: ItemKind): T {
+  const found = itemKind(item);
+  if (found !== kind) throw new MsgpackError(`${kind} is required, not ${found}`);
+  return item as T;
+}
+
+// Each of the following functions throws a MsgpackError if the decoded item is of another kind.
+
+export const asBool = (item: unknown): boolean => expectKind(item, "bool");
+
+export const asString = (item: unknown): string => asBuffer(expectKind(item, "string")).toString("utf8");
+
+export const asArray = (item: unknown): readonly unknown[] => expectKind(item, "array");
+
+export const asExtension = (item: unknown): { readonly type: number; readonly data: Uint8Array } =>
+  expectKind(item, "extension");
+
+/** Returns a bigint only if a number cannot hold the integer exactly. */
+export function asInteger(item: unknown): number | bigint {
+  const integer = expectKind<number | bigint>(item, "int");
+  return Number.isSafeInteger(Number(integer)) ? Number(integer) : integer;
+}
+
+/** Returns a map whose keys are integers. */
+export const asIntegerMap = (item: unknown): Readonly<Record<number, unknown>> => expectKind(item, "map");
+
+/** Returns the entries of a map whose keys are strings, in their encoded order. Of equal keys, the last value counts. */
+export const asEntries = (item: unknown): readonly (readonly [string, unknown])[] =>
+  Object.entries(expectKind<object>(item, "map")).map(([key, value]) => {
+    if (!key.startsWith(keyPrefix)) throw new MsgpackError("the keys of a map must be strings");
+    return [key.slice(keyPrefix.length), value];
+  });
