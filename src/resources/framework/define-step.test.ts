@@ -1,10 +1,11 @@
 import { describe, expect, expectTypeOf, test } from "vitest";
 import { raw } from "../../host/shell/script.ts";
-import { bool, number, oneOf, string, stringList } from "../../values/schema/schema.ts";
+import { bool, number, oneOf, type SettingReader, string, stringList } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import { defineStep } from "./define-step.ts";
 import { notKnownYet, obstacle, warningAt } from "./obstacles.ts";
 import type { Operation } from "./operation.ts";
+import { absolutePath } from "./paths/settings.ts";
 import type { FactQuery } from "./reading.ts";
 import type { StepDefinition } from "./step-definition.ts";
 import { present, testObject } from "./testing/test-object.ts";
@@ -116,6 +117,59 @@ describe("the inferred types", () => {
       read: { query, values: () => ({ value: "1", onwer: "root" }) },
       apply: () => [],
     });
+  });
+
+  test("reject a declaration that refers to a misspelt setting", () => {
+    const common = { name: "test_switch", description: "", apply: () => [] };
+    const rest = {
+      ...common,
+      occupies: { id: { from: ["name"], format: () => "" } },
+      read: { query, values: () => ({}) },
+    } as const;
+    const computed = { computed: true, description: "" } as const;
+    const file = { what: "file", followsLinks: false } as const;
+    defineStep({
+      ...rest,
+      settings: {
+        ...settings,
+        correct: string({
+          ...computed,
+          follows: ["value"],
+          reveals: ["owner"],
+          twin: "size",
+          writeOnly: "live",
+        }),
+        path: {
+          ...absolutePath<"live" | "drift">((setting) => (setting("live") ? file : undefined)),
+          identity: false,
+        },
+      },
+    });
+    // @ts-expect-error The setting is called `value`.
+    defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, follows: ["vlaue"] }) } });
+    // @ts-expect-error The setting is called `owner`.
+    defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, reveals: ["onwer"] }) } });
+    // @ts-expect-error The attribute is called `size`.
+    defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, twin: "sise" }) } });
+    // @ts-expect-error The setting is called `live`.
+    defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, writeOnly: "lvie" }) } });
+    const misspeltPath = string({ ...computed, occupies: (_: SettingReader<"lvie">) => file });
+    // @ts-expect-error The setting is called `live`.
+    defineStep({ ...rest, settings: { ...settings, a: misspeltPath } });
+    // @ts-expect-error The function has to list each setting that it reads.
+    absolutePath<"live">((setting) => (setting("lvie") ? file : undefined));
+  });
+
+  test("reject a path that refers to a misspelt setting", () => {
+    const withPath = (path: NonNullable<typeof base.occupies.paths>[number]) =>
+      defineStep({ ...base, occupies: { ...base.occupies, paths: [path] } });
+    withPath({ pattern: "/etc/{name}", unless: "owner", occupies: (setting) => void setting("live") });
+    // @ts-expect-error The setting is called `owner`.
+    withPath({ pattern: "/etc/{name}", unless: "onwer", occupies: () => undefined });
+    // @ts-expect-error The setting is called `live`.
+    withPath({ pattern: "/etc/{name}", occupies: (setting) => void setting("lvie") });
+    // A pattern is usually built from constants, so it is checked when the kind is defined.
+    expect(() => withPath({ pattern: "/etc/{nmae}", occupies: () => undefined })).toThrow("{nmae}");
   });
 
   test("reject misspelt options and mistyped defaults", () => {

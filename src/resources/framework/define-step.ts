@@ -5,6 +5,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
+import { settingsOfPath } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import {
   commonMembers,
@@ -27,7 +28,7 @@ import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } 
  * Defines a step kind. The types of the settings and of the facts are inferred, and every hook is checked against them.
  *
  * @returns the kind, for the list in `src/resources/index.ts` or for a plug-in's export `kinds`
- * @throws TypeError if the id does not include every required identity setting
+ * @throws TypeError if the id does not include every required identity setting, or a path pattern names an undeclared setting
  * @example
  * export const motd = defineStep({
  *   name: "motd",
@@ -79,11 +80,17 @@ export const reportReadFailure =
 type Members<F, Q extends Plain> = { readonly [K in keyof StepKind<F, Q>]?: StepKind<F, Q>[K] | undefined };
 
 function buildSchema<S extends SettingDeclarations, F, Q extends Plain, A>({
+  name,
   description,
   settings,
   occupies: { paths },
   read: { upgrade },
 }: StepDefinition<S, F, Q, A>): ResourceSchema {
+  const undeclared = paths?.flatMap(settingsOfPath).find((setting) => !Object.hasOwn(settings, setting));
+  if (undeclared !== undefined)
+    throw new TypeError(
+      `A path of the kind "${name}" contains {${undeclared}}, which is not one of its settings.`,
+    );
   return {
     ...hostResource(description, settings),
     ...(paths && { paths }),

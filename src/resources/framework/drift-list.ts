@@ -10,7 +10,7 @@ import type { Detail } from "./shown.ts";
  * A computed list of what has drifted inside an object; a plan wants it empty. The settings that it follows belong in the
  * kind's `asFound`.
  */
-export const driftList = (follows: readonly string[], description: string) =>
+export const driftList = <N extends string>(follows: readonly N[], description: string) =>
   stringList({ computed: true, observed: true, follows, description });
 
 /** Returns the lines of a plan for a {@link driftList} that the apply empties. A string is the placeholder of a hidden list. */

@@ -97,6 +97,7 @@ export {
   type Settings,
   type SomeValues,
   type Stored,
+  type WithValidReferences,
 } from "./typed-settings.ts";
 export { at, type Path, pathEquals } from "../../values/path.ts";
 export {
@@ -121,7 +122,9 @@ export {
   type Occupies,
   ofType,
   oneOf,
+  type References,
   type ResourceSchema,
+  type SettingReader,
   type Show,
   string,
   stringList,

@@ -26,10 +26,12 @@ import type {
   Desired,
   Displayed,
   Planned,
+  ReferableName,
   SettingName,
   Settings,
   SomeValues,
   Stored,
+  WithValidReferences,
 } from "./typed-settings.ts";
 
 /** The members that the definitions of steps, actions and data sources share. */
@@ -41,7 +43,7 @@ export interface CommonDefinition<S> {
   /** Formatted HCL for the reference and `conn3x kinds`: the blocks of a circuit, without its hosts and login. */
   readonly example?: string;
   /** The settings and computed attributes. Conn3x adds those that every kind has, such as `when`, `revision` and `ssh`. */
-  readonly settings: S;
+  readonly settings: S & NoInfer<WithValidReferences<S>>;
   /** Checks rules that involve several settings. It runs without a host. A single setting has its own `check`. */
   readonly validate?: (request: ValidateRequest<NoInfer<S>>) => Problems;
 }
@@ -135,7 +137,7 @@ export interface IdRequest<S> extends Explicitness<S> {
 export interface Occupancy<S, F> {
   readonly id: IdHooks<S, F>;
   /** Paths that no setting contains literally. A purge spares them, and a plan reports steps that contradict them. */
-  readonly paths?: readonly DerivedPath[];
+  readonly paths?: readonly DerivedPath<ReferableName<S>>[];
   /** Returns a key, such as the path of the edited file. Applies with equal keys on one host run one after another. */
   readonly lock?: (request: ObjectRequest<S>) => string;
   /** Set if the object is a list whose members can exist before the first apply, or move to another step, one by one. */

@@ -105,6 +105,7 @@ export {
   checkPresence,
   checkWrite,
   fileOfPart,
+  systemFileOfPart,
   type FilePart,
   filePartHooks,
   importByRegexp,

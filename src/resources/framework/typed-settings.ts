@@ -14,7 +14,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { isPlainObject, type MaybeUnknown, type Plain, type PlainObject } from "../../values/plain.ts";
-import type { Attribute, AttributeSchema } from "../../values/schema/schema.ts";
+import type { Attribute, AttributeSchema, References } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import { hasUnknown, type Known, stringsOf } from "./plain-settings.ts";
 
@@ -85,6 +85,12 @@ export type SomeValues<S> = { readonly [K in keyof S]?: ValueType<S[K]> | null |
 
 /** The name of a setting. */
 export type SettingName<S> = keyof S & string;
+
+/** A name that the declaration of a setting or a path can refer to: another setting, or the `drift` block. */
+export type ReferableName<S> = SettingName<S> | "drift";
+
+/** Accepts the declarations `S` only if options such as `follows` and `occupies` name settings that exist. */
+export type WithValidReferences<S> = { readonly [K in keyof S]: References<ReferableName<S>> };
 
 type WhollyKnown<T> = Known<Exclude<T, Ignored | null | undefined>>;
 

@@ -102,7 +102,7 @@ export interface AttributeOptions<P extends Plain = Plain> {
 }
 
 /** What an object is at its path. */
-export interface Occupant {
+export interface Occupant<N extends string = string> {
   /** `nothing`: it need not be there, and may be whatever it is. `absent`: it must not be there. */
   readonly what: "file" | "directory" | "link" | "anything" | "nothing" | "absent";
   /** Whether a symbolic link at the path may lead to it. */
@@ -114,27 +114,31 @@ export interface Occupant {
   /** Of what edits a part of a file: whether it would change that content. */
   readonly edits?: (content: Uint8Array) => boolean;
   /** Of what only changes metadata: its settings that must agree with those of the same name of whatever makes the path. */
-  readonly adjusts?: readonly string[];
+  readonly adjusts?: readonly N[];
   /** Of a symbolic link, where that is known: its target, as it is written into it. */
   readonly leadsTo?: string;
 }
 
+/** Returns the value of one of the settings `N`, without its default. The result is undefined while the value is unknown. */
+export type SettingReader<N extends string = string> = (name: N) => Plain | undefined;
+
 /**
- * @param setting a setting of the object; undefined where it is not known
- * @returns undefined if that is not known, or if nothing need be there
+ * Describes the object at a path. The result is undefined if that is unknown, or if nothing has to exist there.
+ *
+ * @template N the settings that the function uses. `defineStep` checks that the kind declares them.
  */
-export type Occupies = (setting: (name: string) => Plain | undefined) => Occupant | undefined;
+export type Occupies<N extends string = string> = (setting: SettingReader<N>) => Occupant<N> | undefined;
 
 /** A path on the host that no setting spells out. */
-export interface DerivedPath {
+export interface DerivedPath<N extends string = string> {
   /**
    * Absolute, with settings in braces: `/etc/sudoers.d/{name}`. An unset one stands for its `default`; without that, the
    * object has no such path.
    */
   readonly pattern: string;
   /** A setting that, when set, puts the object elsewhere. */
-  readonly unless?: string;
-  readonly occupies: Occupies;
+  readonly unless?: N;
+  readonly occupies: Occupies<N>;
 }
 
 export interface AttributeSchema<P extends Plain = Plain> extends AttributeOptions<P> {
@@ -180,11 +184,31 @@ export interface Attribute<T> extends AttributeSchema {
   readonly "~value": T;
 }
 
+/** An attribute whose options name only the settings `N`. */
+export interface References<N> {
+  /** Carries `N` for type checks. It does not exist at run time. */
+  readonly "~references": N;
+}
+
+/** The names of other settings that occur in the options `O`. */
+type ReferencedNames<O> =
+  | (O extends { readonly follows: readonly (infer N)[] } ? N : never)
+  | (O extends { readonly reveals: readonly (infer N)[] } ? N : never)
+  | (O extends { readonly writeOnly: infer N } ? N : never)
+  | (O extends { readonly twin: infer N } ? N : never)
+  | (O extends { readonly occupies: () => unknown }
+      ? never
+      : O extends { readonly occupies: Occupies<infer N> }
+        ? N
+        : never);
+
 /** The options that change the type in which a kind sees the attribute. */
 type TypeFlag = "required" | "computed" | "identity" | "observed" | "default" | "inheritsHostValue";
 
-/** An {@link Attribute} that remembers the literal values of the flags in its options `O`. */
-export type DeclaredAttribute<T, O> = Attribute<T> & Pick<O, TypeFlag & keyof O>;
+/** An {@link Attribute} that remembers the literal values of the flags in its options `O`, and the settings that they name. */
+export type DeclaredAttribute<T, O> = Attribute<T> &
+  Pick<O, TypeFlag & keyof O> &
+  References<ReferencedNames<O>>;
 
 /** Rejects unknown options, which TypeScript would accept in an argument whose type it infers. */
 type KnownOptions<O> = { readonly [K in Exclude<keyof O, keyof AttributeOptions>]: never };

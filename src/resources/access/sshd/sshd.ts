@@ -6,7 +6,6 @@ import {
   cannotRead,
   type Diagnostic,
   defineStep,
-  fileUnlessAbsent,
   lasting,
   lockoutWarning,
   nameImport,
@@ -15,6 +14,7 @@ import {
   type Problems,
   type RunLogin,
   trialLock,
+  wholeFile,
   without,
 } from "../../framework/index.ts";
 import {
@@ -52,7 +52,7 @@ export const sshdKind = defineStep({
   settings: sshdSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: fileUnlessAbsent({ whole: {} }) }],
+    paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: wholeFile }],
     lock: trialLock,
     // A later firewall rule has to leave the new ports open, instead of the current one.
     provides: ({ settings }) =>

@@ -7,7 +7,7 @@
  * are left behind with the data; secrets in the engine's arguments; a daemon that is down counts as "no container".
  */
 
-import { defineStep, type Planned, textOf } from "../../framework/index.ts";
+import { defineStep, type Planned, type SettingReader, textOf } from "../../framework/index.ts";
 import { assignments, engineObjectId, engineObjectImport, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisites, quadletPaths } from "./facts.ts";
 import { imagesNamed, readContainer, secretsOf } from "./observe.ts";
@@ -36,7 +36,7 @@ export const containerKind = defineStep({
     id: engineObjectId,
     paths: Object.values(quadletPaths("{name}")).map((pattern) => ({
       pattern,
-      occupies: (known) =>
+      occupies: (known: SettingReader<"quadlet">) =>
         known("quadlet") === true ? { what: "file", followsLinks: true, whole: {} } : undefined,
     })),
     lock: ({ settings }) => `container ${settings.name}`,

@@ -12,11 +12,11 @@ import {
   checkPresence,
   type Diagnostic,
   defineStep,
-  fileOfPart,
   filePartHooks,
   nameImport,
   obstacle,
   stringsOf,
+  systemFileOfPart,
 } from "../../framework/index.ts";
 import { hostsFile, hostsPart, sameWords } from "./edit.ts";
 import { type HostsEntrySettings, hostsEntrySettings } from "./schema.ts";
@@ -39,7 +39,7 @@ export const hostsEntryKind = defineStep({
   occupies: {
     ...file.occupies,
     id: { from: ["name"], format: ({ settings }) => settings.name.toLowerCase() },
-    paths: [{ pattern: hostsFile, occupies: fileOfPart(hostsPart) }],
+    paths: [{ pattern: hostsFile, occupies: systemFileOfPart(hostsPart) }],
   },
   import: nameImport,
 });

@@ -11,23 +11,27 @@ import {
   type Occupant,
   type Occupies,
   onRemove,
-  type Plain,
   partPresence,
+  type SettingReader,
   string,
   writeSettings,
 } from "../../framework/index.ts";
 import { changes, type Line } from "./edit.ts";
 
+const editSettings = ["line", "regexp", "state", "backrefs"] as const;
+
+type EditSetting = (typeof editSettings)[number];
+
 /** A line that must not be there needs no file. */
-const fileOfLine: Occupies = (known) => {
+const fileOfLine: Occupies<EditSetting | "follow"> = (known) => {
   const edits = editOf(known);
   const what = known("state") === "absent" ? "nothing" : "file";
   return { what, followsLinks: known("follow") === true, ...(edits && { edits }) };
 };
 
 /** Undefined where it is not known what the edit is. */
-function editOf(known: (name: string) => Plain | undefined): Occupant["edits"] {
-  const [line, regexp, state, backrefs] = ["line", "regexp", "state", "backrefs"].map(known);
+function editOf(known: SettingReader<EditSetting>): Occupant["edits"] {
+  const [line, regexp, state, backrefs] = editSettings.map(known);
   const isKnown = line !== undefined && regexp !== undefined && state !== undefined && backrefs !== undefined;
   if (!isKnown || (typeof regexp === "string" && badRegexp(regexp, hideValues) !== undefined))
     return undefined;

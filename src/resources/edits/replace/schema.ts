@@ -15,7 +15,7 @@ import { knownReplacement, replaceAll } from "./edit.ts";
 
 export const editSettings = ["regexp", "replacement", "after", "before"] as const;
 
-const editedFile: Occupies = (known) => {
+const editedFile: Occupies<(typeof editSettings)[number] | "follow"> = (known) => {
   const file = { what: "file", followsLinks: known("follow") === true } as const;
   const [regexp, replacement, after, before] = editSettings.map(known);
   const edit = knownReplacement({ regexp, replacement, after, before });

@@ -45,7 +45,7 @@ const displayKey = (key: readonly MaybeUnknown<string>[] | string | null | undef
 const parseKey = (text: string): readonly string[] =>
   (text.match(/(?:\\.|[^.])+/g) ?? []).map((name) => name.replace(/\\(.)/g, "$1"));
 
-const valueSettings = (occupies: Occupies) => ({
+const valueSettings = (occupies: Occupies<"key" | "value" | "state" | "follow">) => ({
   path: absolutePath(occupies),
   key: stringList({
     required: true,

@@ -11,9 +11,9 @@ import {
   group,
   isPlainObject,
   type Occupant,
-  type Occupies,
   onRemove,
   owner,
+  type SettingReader,
   string,
   unsafeWrite,
   validate,
@@ -22,8 +22,10 @@ import {
 /** The settings of which a file needs exactly one. */
 export const contentSettings = ["content", "content_base64", "source", "secret_content"] as const;
 
+type ContentSetting = (typeof contentSettings)[number];
+
 /** Returns the content that the step enforces, or undefined if the content is externally managed or its setting is unknown. */
-function enforcedContent(known: Parameters<Occupies>[0]): Occupant["whole"] {
+function enforcedContent(known: SettingReader<ContentSetting | "drift">): Occupant["whole"] {
   const [drift, content, base64] = [known("drift"), known("content"), known("content_base64")];
   const { mode, ignore } = isPlainObject(drift) ? drift : { mode: null, ignore: null };
   const mayBeIgnored =
@@ -40,7 +42,7 @@ function enforcedContent(known: Parameters<Occupies>[0]): Occupant["whole"] {
 export type FileSettings = typeof fileSettings;
 
 export const fileSettings = {
-  path: absolutePath((known) => {
+  path: absolutePath<ContentSetting | "drift" | "follow">((known) => {
     const whole = enforcedContent(known);
     return { what: "file", followsLinks: known("follow") === true, ...(whole && { whole }) };
   }),

@@ -20,7 +20,11 @@ export const renderedFrom = ["parts", "header", "separator"] as const;
 export type FragmentsSettings = typeof fragmentsSettings;
 
 export const fragmentsSettings = {
-  path: absolutePath((known) => ({ what: "file", followsLinks: known("follow") === true, whole: {} })),
+  path: absolutePath<"follow">((known) => ({
+    what: "file",
+    followsLinks: known("follow") === true,
+    whole: {},
+  })),
   parts: stringMap({
     optional: true,
     description:

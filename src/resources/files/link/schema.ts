@@ -6,7 +6,7 @@ import { absolutePath, bool, oneOf, onRemove, string, unexpandedHome } from "../
 export type LinkSettings = typeof linkSettings;
 
 export const linkSettings = {
-  path: absolutePath((known) => {
+  path: absolutePath<"kind" | "target">((known) => {
     const kind = known("kind");
     if (kind === undefined) return undefined;
     if (kind === "hard") return { what: "file", followsLinks: false };

@@ -23,7 +23,7 @@ const inFiles = { optional: true, hostEffect: false } as const;
 export type TreeSettings = typeof treeSettings;
 
 export const treeSettings = {
-  path: absolutePath((known) => ({
+  path: absolutePath<"follow">((known) => ({
     what: "directory",
     followsLinks: known("follow") === true,
     fills: true,

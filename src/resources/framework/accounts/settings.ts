@@ -26,7 +26,7 @@ export const asAbsent = <T extends Presence>(
 
 /** For the path of a file that the object needs, unless it is to be absent. */
 export const fileUnlessAbsent =
-  (content: Pick<Occupant, "whole"> = {}): Occupies =>
+  (content: Pick<Occupant, "whole"> = {}): Occupies<"state"> =>
   (setting) =>
     setting("state") === "absent"
       ? { what: "nothing", followsLinks: true }

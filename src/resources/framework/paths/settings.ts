@@ -13,7 +13,12 @@ import { canonicalPath } from "./checks.ts";
 import type { PathFacts } from "./path-facts.ts";
 import type { OptionalSetting } from "./subject.ts";
 
-export const absolutePath = (occupies: Occupies) =>
+/**
+ * Declares the path that identifies an object.
+ *
+ * @template N the settings that `occupies` reads: `absolutePath<"follow">((setting) => …)`
+ */
+export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
   string({
     required: true,
     identity: true,

@@ -9,8 +9,8 @@ import type { WriteOptions } from "../text/write.ts";
 export const systemFile = (path: string): WriteOptions => ({ path, follow: true, parents: true });
 
 /** How a kind occupies a file, for a schema's `paths`: it owns all of it, or shares it with others. */
-export const wholeFile: Occupies = () => ({ what: "file", followsLinks: true, whole: {} });
-export const sharedFile: Occupies = () => ({ what: "file", followsLinks: true });
+export const wholeFile: Occupies<never> = () => ({ what: "file", followsLinks: true, whole: {} });
+export const sharedFile: Occupies<never> = () => ({ what: "file", followsLinks: true });
 
 type LineTest = (line: string) => boolean;
 

@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { withFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { at } from "../../../values/path.ts";
 import type { MaybeUnknown, Plain } from "../../../values/plain.ts";
-import type { Occupies } from "../../../values/schema/schema.ts";
+import type { Occupant, Occupies, SettingReader } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import { asOptional } from "../needs/need.ts";
 import { lasting, obstacle } from "../obstacles.ts";
@@ -257,20 +257,27 @@ function deletePart<L, V>(
   return writeRemainder(facts, createdFile && part.isEmpty?.(rest) ? empty : rest, target, createdFile);
 }
 
-/** Returns the `occupies` of the file's path. A step that writes the whole file with other content contradicts the part. */
-export const fileOfPart =
-  <L, V>(part: FilePart<L, V>): Occupies =>
-  (known) => {
-    const what = known("state") === "absent" ? "nothing" : "file";
-    const followsLinks = part.file !== undefined || known("follow") === true;
-    const settings = [...part.locatedBy, ...part.holds, "state"].map((name) => [name, known(name)] as const);
-    if (settings.some(([, value]) => value === undefined)) return { what, followsLinks };
+type PartSettingName<L, V> = (keyof L & string) | (keyof V & string) | "state";
+
+/** Returns the `occupies` of {@link FilePart.file}. A step that writes the whole file with other content contradicts the part. */
+export const systemFileOfPart =
+  <L, V>(part: FilePart<L, V>) =>
+  (known: SettingReader<PartSettingName<L, V>>): Occupant<never> => {
+    const file = { what: known("state") === "absent" ? "nothing" : "file", followsLinks: true } as const;
+    const names = [...part.locatedBy, ...part.holds, "state" as const];
+    const settings = names.map((name) => [name, known(name)] as const);
+    if (settings.some(([, value]) => value === undefined)) return file;
     // The core reads these settings from the same step, but without their types and defaults.
     const desired = Object.fromEntries(settings) as KnownPart<L, V>;
     const edits = (content: Uint8Array) =>
       attempt(() => isUpToDate(part, Buffer.from(content), desired)) !== true;
-    return { what, followsLinks, edits };
+    return { ...file, edits };
   };
+
+/** Like {@link systemFileOfPart}, for a kind with the settings `path` and `follow`. */
+export const fileOfPart =
+  <L, V>(part: FilePart<L, V>): Occupies<PartSettingName<L, V> | "follow"> =>
+  (known) => ({ ...systemFileOfPart(part)(known), followsLinks: known("follow") === true });
 
 /** Returns an error if `state` is `present` and none of the named settings is set. */
 export function checkPresence<C extends Pick<FileSettings, "state">>(

@@ -28,7 +28,7 @@ import { type TextFile, textOf, withheldText } from "./text-file.ts";
 import { refuseUnreadableFile, removeText, type WriteOptions, writeText } from "./write.ts";
 
 /** The attribute `rendered`. @param from the settings that it is rendered from: it is as sensitive as they are */
-export const renderedText = (from: readonly string[]) =>
+export const renderedText = <N extends string>(from: readonly N[]) =>
   string({ computed: true, observed: true, follows: from, description: "The text of the file on the host." });
 
 /** Describes how the text follows from the settings `K` of the declarations `S`. */

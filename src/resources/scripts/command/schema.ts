@@ -8,7 +8,7 @@ import { commandSettings } from "./settings.ts";
 const guard = (description: string) => string({ optional: true, hostEffect: false, description });
 
 /** A command may print any of these, without the settings that are masked in what it prints. */
-const whatIsRun = ["run", "script", "interpreter", "environment", "cwd", "user"];
+const whatIsRun = ["run", "script", "interpreter", "environment", "cwd", "user"] as const;
 
 export type CommandStepSettings = typeof commandStepSettings;
 

@@ -29,7 +29,7 @@ import {
 } from "../../framework/index.ts";
 
 /** Declares the attribute `identity_error`. @param setting the setting that names the device */
-export const identityError = (setting: string) =>
+export const identityError = <N extends string>(setting: N) =>
   string({
     computed: true,
     observed: true,
