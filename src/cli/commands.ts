@@ -246,7 +246,7 @@ const otherCommands: readonly Command[] = [
 const groups: readonly CommandGroup[] = [
   { name: "state", summary: "Show or change the state without the hosts" },
   { name: "circuits", summary: "List, show or copy the ready-made circuits" },
-  { name: "plugin", summary: "Write and test a step kind that is a program" },
+  { name: "plugin", summary: "Write and test your own step kind" },
 ];
 
 /** Everything that `conn3x` can be asked to do. */

@@ -12,20 +12,26 @@ import { resourcePrefix } from "../../plugins/settings-file.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { ValueSpec } from "../command-line/option.ts";
 
+const packagePrefix = "conn3x-kind-";
+
 export async function runPluginNew({
   terminal,
   options,
   args,
 }: Context<ValueSpec<"language">>): Promise<ExitCode> {
-  const program = resourcePrefix + args[0];
+  const language = options.value("language") ?? "typescript";
+  // A kind in TypeScript is a package that Conn3x loads. In other languages it is a program that serves `resource.proto`.
+  const isProgram = language !== "typescript";
+  const prefix = isProgram ? resourcePrefix : packagePrefix;
+  const directory = prefix + args[0];
   try {
-    const name = kindNameOf(program);
-    const files = templateFiles(options.value("language") ?? "typescript");
+    const name = kindNameOf(directory, prefix);
+    const files = templateFiles(language, isProgram);
     // Fails if it exists, so nothing is overwritten.
-    mkdirSync(program);
+    mkdirSync(directory);
     for (const [path, source] of files) {
-      mkdirSync(dirname(join(program, path)), { recursive: true });
-      writeFileSync(join(program, path), readFileSync(source, "utf8").replaceAll("KIND_NAME", name));
+      mkdirSync(dirname(join(directory, path)), { recursive: true });
+      writeFileSync(join(directory, path), readFileSync(source, "utf8").replaceAll("KIND_NAME", name));
     }
   } catch (error) {
     terminal.report([
@@ -34,25 +40,24 @@ export async function runPluginNew({
         : errorDiagnostic(
             "plugin-write-failed",
             "Plug-in cannot be written",
-            `${program}: ${systemErrorSentence(error)}`,
+            `${directory}: ${systemErrorSentence(error)}`,
           ),
     ]);
     return 1;
   }
-  terminal.out(
-    `Wrote ${program}; its README.md says how to use it. Next: make -C ${program} test conformance\n`,
-  );
+  terminal.out(`Created ${directory}. Follow its README.md to build, test and use the kind.\n`);
   return 0;
 }
 
 /** Where the files are in the package, by their path in the new directory. */
-function templateFiles(language: string): ReadonlyMap<string, string> {
+function templateFiles(language: string, isProgram: boolean): ReadonlyMap<string, string> {
   const root = join(__dirname, "..");
   const template = join(root, "templates", language);
   const own = readdirSync(template, { recursive: true, encoding: "utf8" })
     .filter((path) => statSync(join(template, path)).isFile())
     // npm packs no .gitignore.
     .map((path) => [path === "gitignore" ? ".gitignore" : path, join(template, path)] as const);
+  if (!isProgram) return new Map(own);
   return new Map([
     ...own,
     ["README.md", join(root, "templates/README.md")],

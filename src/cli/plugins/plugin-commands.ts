@@ -8,7 +8,8 @@ export const pluginCommands: readonly Command[] = [
   command({
     name: "plugin new",
     summary: "Write a working step kind with its tests, to start from",
-    description: "It goes into a new directory conn3x-resource-NAME, where make builds it.",
+    description:
+      "A kind in TypeScript is an npm package in the new directory conn3x-kind-NAME. A kind in Python or Go is a program in conn3x-resource-NAME.",
     args: [{ name: "NAME", description: "Name of the kind: its block in a step", required: true }],
     options: [
       {

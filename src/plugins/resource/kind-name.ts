@@ -10,14 +10,19 @@ import { resourcePrefix } from "../settings-file.ts";
 /** Blocks of a step that are not its kind. */
 const stepBlocks = ["allow", "drift", "dynamic", "lifecycle", "retries", "ssh"];
 
-/** @throws PluginError when no new kind can have that name */
-export function kindNameOf(program: string): string {
-  const name = program.slice(resourcePrefix.length);
-  if (!program.startsWith(resourcePrefix) || !isKindName(name))
+/**
+ * Returns the name of the kind that a plug-in provides.
+ *
+ * @param program the name of the plug-in, which must begin with `prefix`
+ * @throws PluginError when no new kind can have that name
+ */
+export function kindNameOf(program: string, prefix = resourcePrefix): string {
+  const name = program.slice(prefix.length);
+  if (!program.startsWith(prefix) || !isKindName(name))
     throw pluginError(
       program,
       "has an invalid name",
-      `It has to be ${resourcePrefix}NAME, with lower-case letters, digits and single underscores in NAME.`,
+      `It has to be ${prefix}NAME, with lower-case letters, digits and single underscores in NAME.`,
     );
   if (
     stepBlocks.includes(name) ||

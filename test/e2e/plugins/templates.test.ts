@@ -22,9 +22,10 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
 const lab = labHosts(1);
 const root = join(import.meta.dirname, "../../..");
-const kinds = { motd: "typescript", pipe: "python", image: "go" };
+const kinds = { pipe: "python", image: "go" };
 const programs = Object.keys(kinds).map((name) => `conn3x-resource-${name}`);
-const environment = { CONN3X_PLUGINS: "allow", PYTHON: "/usr/bin/python3", GOPROXY: "off" };
+const typescriptPackage = "conn3x-kind-motd";
+const environment = { CONN3X_PLUGINS: "allow", PYTHON: "/usr/bin/python3", GOPROXY: "off", NO_COLOR: "1" };
 const timeout = 600_000;
 const exhaustive = { tags: ["exhaustive"], timeout };
 let directory: string;
@@ -94,6 +95,17 @@ async function startAnew(): Promise<void> {
   configure(4096);
 }
 
+/** Links the dependencies instead of installing them, because tests download nothing. */
+async function buildTypescriptPackage(): Promise<void> {
+  await conn3x("plugin new motd");
+  const modules = join(directory, typescriptPackage, "node_modules");
+  mkdirSync(modules);
+  symlinkSync(root, join(modules, "conn3x"));
+  for (const name of [".bin", "@types", "typescript", "vitest"])
+    symlinkSync(join(root, "node_modules", name), join(modules, name));
+  await run("npm", ["--prefix", typescriptPackage, "run", "build"]);
+}
+
 describeLab("kinds from the templates", () => {
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "conn3x-templates-"));
@@ -101,16 +113,16 @@ describeLab("kinds from the templates", () => {
     for (const [name, language] of Object.entries(kinds)) {
       const program = `conn3x-resource-${name}`;
       await conn3x(`plugin new ${name} -language=${language}`);
-      if (language === "typescript")
-        symlinkSync(join(root, "node_modules"), join(directory, program, "node_modules"));
       await run("make", ["-C", program]);
       cpSync(join(directory, program, program), join(directory, ".conn3x/plugins", program));
     }
-    // Node then takes the installed program for a module.
-    writeFileSync(join(directory, ".conn3x/package.json"), '{ "type": "module" }');
+    await buildTypescriptPackage();
     writeFileSync(
       join(directory, "conn3x.json"),
-      JSON.stringify({ programs: Object.fromEntries(programs.map((name) => [name, {}])) }),
+      JSON.stringify({
+        plugins: [`./${typescriptPackage}`],
+        programs: Object.fromEntries(programs.map((name) => [name, {}])),
+      }),
     );
     configure(4096);
     expect(await conn3x("init")).toContain("conn3x-resource-image 0.1.0 is pinned in conn3x.lock.json");
@@ -153,8 +165,8 @@ describeLab("kinds from the templates", () => {
     await conn3x("plan -out=saved");
     const engine = `-engine=${findEngines()[0]!.program}`;
     await conn3x(`plan ${engine} -out=theirs`);
-    appendFileSync(join(directory, ".conn3x/plugins/conn3x-resource-motd"), "// Another build.\n");
-    expect(await conn3x("apply saved", 1)).toContain("conn3x-resource-motd does not match conn3x.lock.json");
+    appendFileSync(join(directory, ".conn3x/plugins/conn3x-resource-image"), "Another build.\n");
+    expect(await conn3x("apply saved", 1)).toContain("conn3x-resource-image does not match conn3x.lock.json");
     await conn3x("init -upgrade");
     expect(await conn3x("apply saved", 1)).toContain("Saved plan is stale");
     expect(await conn3x(`apply ${engine} theirs`, 1)).toContain("Saved plan is stale");
@@ -176,6 +188,10 @@ describeLab("kinds from the templates", () => {
       "plugin test .conn3x/plugins/conn3x-resource-image -cases=cases.json -silence=1s",
     );
     expect(output).toContain(" 0 failed, 0 skipped");
+  });
+
+  test("the TypeScript package passes its own tests", { timeout }, async () => {
+    expect(await run("npm", ["--prefix", typescriptPackage, "test"])).toMatch(/Tests +\d+ passed/);
   });
 
   test.each(programs)("%s passes its own tests and the conformance suite", exhaustive, async (program) => {
