@@ -23,11 +23,29 @@ test.each([
   expect(dialects.map((translate) => translate(pattern)?.test(name))).toEqual(expected);
 });
 
+// The expected names are the output of GNU find's -name in the C locale.
+test.each([
+  ["[z-a]", ""],
+  ["[!z-a]", "!-1]abz"],
+  ["[z-ab]", "b"],
+  ["[]a]", "]a"],
+  ["[!]a]", "!-1bz"],
+  ["[!]", ""],
+  ["[a-]", "-a"],
+  ["[[:digit:]]", "1"],
+  ["[[:alpha:]1]", "1abz"],
+  ["[![:punct:]]", "1abz"],
+  ["[[:nope:]]", ""],
+])("matches the bracket expression %s like fnmatch(3)", (pattern, expected) => {
+  expect([..."!-1]abz"].filter((name) => fnmatchRegExp(pattern).test(name)).join("")).toBe(expected);
+});
+
 test("rejects a host pattern with a reversed range", () => {
   expect(hostGlobRegExp("web[3-1]")).toBeUndefined();
 });
 
 test("does not backtrack catastrophically on a pattern with many stars", () => {
+  expect(fnmatchRegExp(`[${"[:alpha:]".repeat(50)}`).test("a")).toBe(false);
   for (const translate of dialects)
     expect(translate(`${"*a".repeat(50)}b`)?.test("a".repeat(5000))).toBe(false);
 });

@@ -6,7 +6,7 @@
  * | Function | Follows | Syntax |
  * |---|---|---|
  * | {@link wildcardRegExp} | PATTERNS in ssh_config(5) | `*`, `?` |
- * | {@link fnmatchRegExp} | fnmatch(3) | also `[a-c]`, negated by `!` or `^` |
+ * | {@link fnmatchRegExp} | fnmatch(3) | also `[a-c]` and `[[:digit:]]`, negated by `!` or `^` |
  * | {@link hostGlobRegExp} | Ansible's host patterns | also `[a-c]`, negated only by `!` |
  * | {@link globRegExp} | OpenTofu's `fileset` | also `[a-c]`, negated only by `^`, `{a,b}`, `**` and `\` |
  */
@@ -15,18 +15,42 @@ import { type GoRegExp, goRegExp, type PatternProblem } from "./go-regexp.ts";
 /** Translates a pattern in which `*` matches any string and `?` any character. Every other character is literal. */
 export const wildcardRegExp = (pattern: string): RegExp => joinAtStars(pattern.split("").map(translate), "s");
 
-/**
- * Translates a pattern of fnmatch(3) with `FNM_NOESCAPE`. As in find(1)'s `-path`, wildcards also match slashes.
- *
- * @throws SyntaxError if a range is reversed, such as `[3-1]`.
- */
+/** Translates a pattern of fnmatch(3) with `FNM_NOESCAPE`. As in find(1)'s `-path`, wildcards also match slashes. */
 export function fnmatchRegExp(pattern: string): RegExp {
-  const tokens = pattern.match(/\[[^\]]+\]|./gs) ?? [];
-  const translateSet = (set: string) => set.replace(/^\[!/, "[^").replaceAll("\\", "\\\\");
-  return joinAtStars(
-    tokens.map((token) => (token.length > 1 ? translateSet(token) : translate(token))),
-    "s",
+  const parts = [...pattern.matchAll(fnmatchToken)].map(([token, negation, members]) =>
+    members === undefined ? translate(token) : `[${negation ? "^" : ""}${translateMembers(members)}]`,
   );
+  return joinAtStars(parts, "s");
+}
+
+/** A bracket expression (POSIX, section 9.3.5) or one character. A `]` directly after the bracket or its negation is a member. */
+const fnmatchToken =
+  /\[([!^]|(?![!^]))(\](?:\[:\w+:\]|(?!\[:\w+:\])[^\]])*|(?:\[:\w+:\]|(?!\[:\w+:\])[^\]])+)\]|./gs;
+
+/** The character classes of the POSIX locale. */
+const characterClasses = new Map([
+  ["alnum", "0-9A-Za-z"],
+  ["alpha", "A-Za-z"],
+  ["blank", " \\t"],
+  ["cntrl", "\\0-\\x1f\\x7f"],
+  ["digit", "0-9"],
+  ["graph", "!-~"],
+  ["lower", "a-z"],
+  ["print", " -~"],
+  ["punct", "!-/:-@[-`{-~"],
+  ["space", " \\t-\\r"],
+  ["upper", "A-Z"],
+  ["xdigit", "0-9A-Fa-f"],
+]);
+
+/** Translates the inside of a bracket expression. A reversed range and an unknown class match nothing. */
+function translateMembers(members: string): string {
+  const escaped = (character: string) => character.replace(/[\\\]^-]/, "\\$&");
+  return members.replace(/\[:(\w+):\]|(.)-(.)|./gs, (member, name?: string, from?: string, to = "") => {
+    if (name !== undefined) return characterClasses.get(name) ?? "";
+    if (from === undefined) return escaped(member);
+    return from <= to ? `${escaped(from)}-${escaped(to)}` : "";
+  });
 }
 
 /**
