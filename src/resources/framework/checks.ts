@@ -39,11 +39,11 @@ export const wholeNumber =
       ? undefined
       : `must be a whole number, ${least} or more`;
 
-/** The first problem that one of the checks finds. */
+/** Runs the checks in order and returns the first problem. A later check can rely on the earlier ones. */
 export const allOf =
   <T>(...checks: readonly Check<T>[]): Check<T> =>
   (value, show) =>
-    checks.map((check) => check(value, show)).find(Boolean);
+    checks.reduce<string | undefined>((problem, check) => problem ?? check(value, show), undefined);
 
 /** The first problem among the elements of a list, worded as "has an element that …". None may be null. */
 export const each =
@@ -61,6 +61,12 @@ export const entries =
   (map, show) =>
     each(key)(Object.keys(map), show)?.replace("an element", "a key") ??
     each(value)(Object.values(map), show);
+
+/** Rejects a map with a null value. Put it first in {@link allOf}, so that the later checks receive only strings. */
+export const withoutNullValues: Check<Readonly<Record<string, string>>> = entries(
+  () => undefined,
+  () => undefined,
+);
 
 /**
  * Rejects a URL that contains credentials, because URLs appear in plans, states and error messages. An HTTP user name is

@@ -77,6 +77,7 @@ export {
   oneLine,
   singleLine,
   wholeNumber,
+  withoutNullValues,
   withoutPassword,
 } from "./checks.ts";
 export { differingFrom, driftedValues, observedValues, unmetBy } from "./compare-settings.ts";

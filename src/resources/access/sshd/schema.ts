@@ -2,7 +2,16 @@
  * @module Settings of `conn3x_sshd`.
  */
 
-import { hasLineBreak, onRemove, type Show, sameSet, string, stringMap } from "../../framework/index.ts";
+import {
+  allOf,
+  hasLineBreak,
+  onRemove,
+  type Show,
+  sameSet,
+  string,
+  stringMap,
+  withoutNullValues,
+} from "../../framework/index.ts";
 import { badKeyword, badValue, valuesOf } from "../shared/openssh/config-line.ts";
 
 function badSettings(settings: Readonly<Record<string, string>>, show: Show): string | undefined {
@@ -38,7 +47,7 @@ export const sshdSettings = {
     inheritsHostValue: true,
     description:
       'Keywords of sshd_config(5) with their arguments; a line for each where a keyword is repeated: `Port = "22\\n2222"`. `true` and `false` are `yes` and `no`. A value that an earlier line of another file overrides counts as drift.',
-    check: badSettings,
+    check: allOf(withoutNullValues, badSettings),
     equivalent: (a, b) => sameSet(meaningOf(a), meaningOf(b)),
   }),
   match: string({

@@ -12,6 +12,7 @@ import {
   renderedText,
   string,
   stringMap,
+  withoutNullValues,
   writeSettings,
 } from "../../framework/index.ts";
 
@@ -29,6 +30,7 @@ export const fragmentsSettings = {
     optional: true,
     description:
       'Texts by name: `{ "10-global" = "…" }`. One takes the place of a file of the same name in `directory`.',
+    check: withoutNullValues,
   }),
   directory: string({
     optional: true,

@@ -3,6 +3,7 @@
  */
 
 import {
+  allOf,
   anyPath,
   bool,
   checkHttpUrl,
@@ -12,6 +13,7 @@ import {
   type Show,
   string,
   stringMap,
+  withoutNullValues,
 } from "../../framework/index.ts";
 import { comparisonSettings } from "../custom/comparison.ts";
 import { badPath } from "../custom/json-path.ts";
@@ -61,14 +63,14 @@ export const httpRequestSettings = {
     ...transport,
     description:
       "Headers of every request. `Content-Type` and `Accept` default to `application/json`, unless text is compared.",
-    check: badHeaders,
+    check: allOf(withoutNullValues, badHeaders),
   }),
   secret_headers: stringMap({
     ...transport,
     sensitive: true,
     description:
       "As `headers`, for tokens: masked wherever output is shown. They are in the state, since a refresh needs them; those of `headers_file` are not.",
-    check: badHeaders,
+    check: allOf(withoutNullValues, badHeaders),
   }),
   headers_file: string({
     ...transport,
