@@ -1,7 +1,7 @@
 /**
  * @module Converts between MessagePack bytes and untyped items, with `@msgpack/msgpack`. The library is loaded when first used.
  */
-import type { Decoder, Encoder, ExtData } from "@msgpack/msgpack";
+import type { Decoder, DecoderOptions, ExtData } from "@msgpack/msgpack";
 import { MsgpackError } from "./value-error.ts";
 
 /** An item that can be encoded. An integer needs to be a bigint unless it fits into 32 bits: see {@link integerItem}. */
@@ -17,48 +17,62 @@ export type Item =
   | { readonly [key: string]: Item };
 
 /**
- * The library decodes a map into an object. This prefix on every string key keeps the order of keys such as "10" and "9", and lets
- * the key `__proto__` pass, which the library refuses.
+ * The library decodes a map into an object. This prefix on every string key keeps the order of keys such as "10" and "9", and hides
+ * the key `__proto__` from the library, which would refuse it.
  */
 const keyPrefix = ".";
 
 const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
-interface Library {
-  readonly encoder: Encoder;
-  readonly decoder: Decoder;
-  readonly ExtData: typeof ExtData;
+let library: typeof import("@msgpack/msgpack") | undefined;
+
+function loadLibrary(): NonNullable<typeof library> {
+  library ??= require("@msgpack/msgpack");
+  return library!;
 }
 
-let loaded: Library | undefined;
-
-function library(): Library {
-  if (loaded !== undefined) return loaded;
-  const { Decoder, Encoder, ExtData }: typeof import("@msgpack/msgpack") = require("@msgpack/msgpack");
+const commonOptions = {
+  useBigInt64: true,
   // The default codec would turn extension -1 into a date, but cty reads every extension as an unknown value.
-  const extensionCodec = {
-    tryToEncode: (item: unknown) => (item instanceof ExtData ? item : null),
-    decode: (data: Uint8Array, type: number) => new ExtData(type, data),
+  extensionCodec: {
+    tryToEncode: (item: unknown) => (item instanceof loadLibrary().ExtData ? item : null),
+    decode: (data: Uint8Array, type: number) => new (loadLibrary().ExtData)(type, data),
+  },
+};
+
+const decoderOptions: DecoderOptions = {
+  ...commonOptions,
+  // The library's own UTF-8 decoder drops a leading byte order mark from long strings, which would change a file's content.
+  rawStrings: true,
+  keyDecoder: {
+    canBeCached: () => true,
+    decode: (bytes, start, length) => keyPrefix + asBuffer(bytes).toString("utf8", start, start + length),
+  },
+};
+
+/**
+ * Creates a decoder for an input of the given length in bytes.
+ *
+ * The library allocates each array at its declared length, so a hundred bytes of nested headers would exhaust the heap. Its option
+ * `maxArrayLength` limits only single arrays. Every element takes at least one byte, so this decoder limits their sum. That needs a
+ * private method of the library, and a test fails if an upgrade renames it.
+ */
+function createDecoder(inputLength: number): Decoder {
+  const decoder = new (loadLibrary().Decoder)(decoderOptions);
+  const internals = decoder as unknown as { pushArrayState(length: number): void };
+  const allocate = internals.pushArrayState.bind(decoder);
+  let elements = 0;
+  internals.pushArrayState = (length) => {
+    elements += length;
+    if (elements > inputLength) throw new RangeError("The arrays have more elements than there are bytes");
+    allocate(length);
   };
-  const common = { extensionCodec, useBigInt64: true };
-  loaded = {
-    ExtData,
-    encoder: new Encoder({ ...common, maxDepth: Number.POSITIVE_INFINITY }),
-    decoder: new Decoder({
-      ...common,
-      // The library's own UTF-8 decoder drops a leading byte order mark from long strings, which would change a file's content.
-      rawStrings: true,
-      keyDecoder: {
-        canBeCached: () => true,
-        decode: (bytes, start, length) => keyPrefix + asBuffer(bytes).toString("utf8", start, start + length),
-      },
-    }),
-  };
-  return loaded;
+  return decoder;
 }
 
 /** Returns the bytes of an item. */
-export const encodeItem = (item: Item): Uint8Array => library().encoder.encode(item);
+export const encodeItem = (item: Item): Uint8Array =>
+  loadLibrary().encode(item, { ...commonOptions, maxDepth: Number.POSITIVE_INFINITY });
 
 /** Returns the bytes of a map with at most 15 integer keys. The library can only write the keys of a map as strings. */
 export const encodeIntegerMap = (entries: readonly (readonly [number, Item])[]): Uint8Array =>
@@ -72,7 +86,8 @@ export const integerItem = (integer: number | bigint): Item =>
 export const stringItem = (text: string): string => text.replace(/\p{Surrogate}/gu, "\ufffd");
 
 /** Returns an extension item. */
-export const extensionItem = (type: number, body: Uint8Array): Item => new (library().ExtData)(type, body);
+export const extensionItem = (type: number, body: Uint8Array): Item =>
+  new (loadLibrary().ExtData)(type, body);
 
 /**
  * Decodes exactly one item. Inspect the result with the other functions of this module.
@@ -80,7 +95,7 @@ export const extensionItem = (type: number, body: Uint8Array): Item => new (libr
  * @throws MsgpackError if the bytes are not MessagePack
  */
 export function decodeItem(bytes: Uint8Array): unknown {
-  const { decoder } = library();
+  const decoder = createDecoder(bytes.length);
   try {
     return decoder.decode(bytes);
   } catch (error) {
@@ -100,7 +115,7 @@ export function itemKind(item: unknown): ItemKind {
   if (typeof item === "bigint" || Number.isInteger(item)) return "int";
   if (typeof item === "number") return "float";
   if (Array.isArray(item)) return "array";
-  return item instanceof library().ExtData ? "extension" : "map";
+  return item instanceof loadLibrary().ExtData ? "extension" : "map";
 }
 
 function expectKind<T>(item: unknown, kind: ItemKind): T {

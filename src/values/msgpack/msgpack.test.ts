@@ -211,17 +211,25 @@ describe("reading", () => {
   it.each([
     ["no bytes", ""],
     ["a truncated string", "91 81 a16b a278"],
-    ["an array that claims four billion elements", "dd ffffffff c0"],
     ["bytes after the value", "c0c0"],
     ["the reserved first byte", "c1"],
-  ])("rejects %s, and can still decode the next value", (_, bytes) => {
+  ])("rejects %s", (_, bytes) => {
     expect(() => decodeMsgpack(fromHex(bytes), listOf(mapOf(stringType)))).toThrow(
       expect.objectContaining({
         name: "MsgpackValueError",
         message: expect.stringContaining("the bytes are not valid MessagePack"),
       }),
     );
-    expect(decodeMsgpack(fromHex("a161"), stringType).data).toBe("a");
+  });
+
+  it.each([
+    ["one array", "dd 01f00000 c0"],
+    ["nested arrays that would each fit", "dc 0064".repeat(50)],
+    ["the body of an unknown value", "c7070c 8103 dd01f00000"],
+  ])("does not allocate more elements than the input has bytes, for %s", (_, bytes) => {
+    expect(() => decodeMsgpack(fromHex(bytes), listOf(stringType))).toThrow(
+      "more elements than there are bytes",
+    );
   });
 });
 
