@@ -6,7 +6,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { endpointText } from "../../host/login/index.ts";
-import { fnmatchRegExp } from "../../lang/regexp/glob.ts";
+import { compileFnmatch } from "../../lang/regexp/glob.ts";
 import { excludedBy } from "../../resources/framework/local-tree.ts";
 import { badGlob } from "../../resources/framework/regexp.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -90,10 +90,10 @@ const texts = (list: unknown): readonly string[] => (Array.isArray(list) ? list.
 function sparing(directory: string, managed: readonly string[], keep: readonly string[]) {
   const managedPaths = managed.map(plainPath);
   const kept = keep.map((path) => plainPath(path.startsWith("/") ? path : `${directory}/${path}`));
-  const patterns = kept.map(fnmatchRegExp);
+  const patterns = kept.map((pattern) => compileFnmatch(pattern));
   return (path: string): boolean =>
     managedPaths.some((managedPath) => managedPath === path || isBelow(managedPath, path)) ||
-    patterns.some((pattern) => upwards(path, directory).some((one) => pattern.test(one))) ||
+    patterns.some((matches) => upwards(path, directory).some(matches)) ||
     kept.some((one) => isBelow(one, path));
 }
 

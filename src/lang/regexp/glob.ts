@@ -6,26 +6,48 @@
  * | Function | Follows | Syntax |
  * |---|---|---|
  * | {@link wildcardRegExp} | PATTERNS in ssh_config(5) | `*`, `?` |
- * | {@link fnmatchRegExp} | fnmatch(3) | also `[a-c]` and `[[:digit:]]`, negated by `!` or `^` |
+ * | {@link compileFnmatch} | fnmatch(3) and glob(3) | also `[a-c]`, `[[:digit:]]` and `\` |
  * | {@link hostGlobRegExp} | Ansible's host patterns | also `[a-c]`, negated only by `!` |
  * | {@link globRegExp} | OpenTofu's `fileset` | also `[a-c]`, negated only by `^`, `{a,b}`, `**` and `\` |
+ *
+ * Two places cannot import this module: the host filter of the HTML report runs in a browser, and `compiler/lower/host-order.ts`
+ * emits HCL.
  */
 import { type GoRegExp, goRegExp, type PatternProblem } from "./go-regexp.ts";
 
 /** Translates a pattern in which `*` matches any string and `?` any character. Every other character is literal. */
 export const wildcardRegExp = (pattern: string): RegExp => joinAtStars(pattern.split("").map(translate), "s");
 
-/** Translates a pattern of fnmatch(3) with `FNM_NOESCAPE`. As in find(1)'s `-path`, wildcards also match slashes. */
-export function fnmatchRegExp(pattern: string): RegExp {
-  const parts = [...pattern.matchAll(fnmatchToken)].map(([token, negation, members]) =>
-    members === undefined ? translate(token) : `[${negation ? "^" : ""}${translateMembers(members)}]`,
-  );
-  return joinAtStars(parts, "s");
+/** The characters that negate a bracket expression. OpenSSH's glob(3) accepts only `!`, and fnmatch(3) also `^`. */
+export type Negations = "!" | "!^";
+
+/**
+ * Compiles a pattern as fnmatch(3) does without flags in the C locale: wildcards also match slashes, a backslash escapes the next
+ * character, and `?` and a bracket expression match one byte of UTF-8.
+ *
+ * @returns a function that tests a whole string
+ */
+export function compileFnmatch(pattern: string, negations: Negations = "!^"): (text: string) => boolean {
+  const bracket = String.raw`\[([${negations}]|(?![${negations}]))(\]${member}*|${member}+)\]`;
+  const tokens = toBytes(pattern).matchAll(new RegExp(String.raw`${bracket}|\\(.?)|.`, "gs"));
+  const parts = [...tokens].map(([token, negation, members, escaped]) => {
+    if (members !== undefined) return translateBracket(members, negation !== "");
+    if (escaped === undefined) return translate(token);
+    return escaped === "" ? matchesNothing : literal(escaped);
+  });
+  const expression = joinAtStars(parts, "s");
+  return (text) => expression.test(toBytes(text));
 }
 
-/** A bracket expression (POSIX, section 9.3.5) or one character. A `]` directly after the bracket or its negation is a member. */
-const fnmatchToken =
-  /\[([!^]|(?![!^]))(\](?:\[:\w+:\]|(?!\[:\w+:\])[^\]])*|(?:\[:\w+:\]|(?!\[:\w+:\])[^\]])+)\]|./gs;
+/** Returns a string with one character for each byte of the UTF-8 form. */
+const toBytes = (text: string): string => Buffer.from(text).toString("latin1");
+
+const matchesNothing = "[]";
+
+/** A character class, an equivalence class or a collating symbol (POSIX, section 9.3.5). */
+const namedMember = String.raw`\[(?::\w+:|=.=|\..\.)\]`;
+/** A member of a bracket expression, except `]`, which is a member only in the first position. */
+const member = String.raw`(?:${namedMember}|\\.|(?!${namedMember})[^\]\\])`;
 
 /** The character classes of the POSIX locale. */
 const characterClasses = new Map([
@@ -43,14 +65,19 @@ const characterClasses = new Map([
   ["xdigit", "0-9A-Fa-f"],
 ]);
 
-/** Translates the inside of a bracket expression. A reversed range and an unknown class match nothing. */
-function translateMembers(members: string): string {
-  const escaped = (character: string) => character.replace(/[\\\]^-]/, "\\$&");
-  return members.replace(/\[:(\w+):\]|(.)-(.)|./gs, (member, name?: string, from?: string, to = "") => {
-    if (name !== undefined) return characterClasses.get(name) ?? "";
-    if (from === undefined) return escaped(member);
+/** A character class, or one character with the optional end of its range. */
+const classOrRange = /\[:(\w+):\]|(\[=.=\]|\[\..\.\]|\\?.)(?:-(\[\..\.\]|\\?.))?/gs;
+
+/** Translates the inside of a bracket expression. A reversed range is empty. With an unknown class, nothing matches at all. */
+function translateBracket(members: string, isNegated: boolean): string {
+  const character = (written: string) => (written.length > 2 ? written[2]! : written.at(-1)!);
+  const escaped = (single: string) => single.replace(/[\\\]^-]/, "\\$&");
+  const ranges = [...members.matchAll(classOrRange)].map(([, name, first, last = first]) => {
+    if (name !== undefined) return characterClasses.get(name);
+    const [from, to] = [character(first!), character(last!)];
     return from <= to ? `${escaped(from)}-${escaped(to)}` : "";
   });
+  return ranges.includes(undefined) ? matchesNothing : `[${isNegated ? "^" : ""}${ranges.join("")}]`;
 }
 
 /**

@@ -4,7 +4,7 @@
 
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { fnmatchRegExp } from "../../../lang/regexp/glob.ts";
+import { compileFnmatch } from "../../../lang/regexp/glob.ts";
 
 /** @param pattern an absolute path in which `*`, `?` and `[…]` stand for characters of one name */
 export function includedFiles(pattern: string): readonly string[] {
@@ -24,12 +24,12 @@ function ifReadable<T>(read: () => T): T | undefined {
 }
 
 function matchesIn(directory: string, part: string): string[] {
-  if (!/[*?[]/.test(part)) return [join(directory, part)];
+  if (!/[*?[\\]/.test(part)) return [join(directory, part)];
   const names = ifReadable(() => readdirSync(directory)) ?? [];
-  const pattern = fnmatchRegExp(part);
+  const matches = compileFnmatch(part, "!");
   // Names that start with a dot are only meant where the dot is written.
   return names
-    .filter((name) => pattern.test(name) && (part.startsWith(".") || !name.startsWith(".")))
+    .filter((name) => matches(name) && (part.startsWith(".") || !name.startsWith(".")))
     .sort()
     .map((name) => join(directory, name));
 }
