@@ -6,6 +6,7 @@ import {
   parseSources,
   type SyntaxNode,
 } from "../../scripts/diagnostic-codes.mjs";
+import { codeByEngineSummary } from "../../src/engine/external/plan/engine-error-codes.ts";
 
 describe("diagnostic codes", () => {
   const uses = findDiagnosticCodes();
@@ -19,6 +20,10 @@ describe("diagnostic codes", () => {
   test("match the published list, which npm run docs regenerates", () => {
     const published = readFileSync(new URL("../../docs/reference/diagnostics.md", import.meta.url), "utf8");
     expect(diagnosticsPage(uses)).toBe(published);
+  });
+
+  test("exist for every error of the external engines that is translated", () => {
+    expect([...codeByEngineSummary.values()].filter((code) => !codes.has(code))).toEqual([]);
   });
 
   test("exist wherever the source compares a code with a literal", () => {
@@ -35,11 +40,12 @@ describe("diagnostic codes", () => {
 const allowedMatches: Readonly<Record<string, string>> = {
   "src/core/hosts/host-diagnostics.ts": "It searches for messages of the C library, systemd and polkit.",
   "src/engine/external/plan/located-errors.ts":
-    "It searches the engine's error for a string that identifies a module in compiled HCL.",
+    "It searches the engine's error for a string that identifies a module in compiled HCL, and recognises relayed provider errors.",
   "src/engine/external/program/complaint.ts": "It splits the engine's summaries into lines.",
   "src/engine/external/program/engine-commands.ts": "It drops a warning of the engine, which has no code.",
   "src/engine/external/run/ui-lines.ts": "It drops messages of the engine, which have no codes.",
   "src/engine/plan/left-out.ts": "It uses the summary as a key to remove duplicates.",
+  "src/host/ssh/auth/offer.ts": "It removes duplicates from a list of notes.",
   "src/resources/access/firewall_rule/check.ts":
     "It adds a full stop unless the reason ends with a question mark.",
 };
@@ -55,9 +61,10 @@ const searchMethods = new Set([
 ]);
 const lookupMethods = new Set(["test", "exec", "has"]);
 
-/** Returns whether a node is the summary or detail of a diagnostic, or the field `why` of a failed read. */
+/** Returns whether a node is the summary or detail of a diagnostic, a title or note of a plan, or the `why` of a failed read. */
 const isMessage = (node: SyntaxNode | undefined): boolean =>
-  ["summary", "detail"].includes((node?.property ?? node)?.name ?? "") || node?.property?.name === "why";
+  ["summary", "detail", "title", "note"].includes((node?.property ?? node)?.name ?? "") ||
+  node?.property?.name === "why";
 
 const isWording = (node: SyntaxNode | undefined): boolean =>
   node?.type === "TemplateLiteral" || (typeof node?.value === "string" && node.value !== "");
@@ -73,7 +80,7 @@ function matchesOnMessage(node: SyntaxNode): boolean {
 }
 
 test("no source file matches on the text of our own diagnostics", () => {
-  const matches = parseSources(/\b(summary|detail|why)\b/)
+  const matches = parseSources(/\b(summary|detail|title|note|why)\b/)
     .filter(({ path }) => !(path in allowedMatches))
     .flatMap(({ path, text, nodes }) =>
       nodes.filter(matchesOnMessage).map(({ start, end }) => `${path}: ${text.slice(start, end)}`),

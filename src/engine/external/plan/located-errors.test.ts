@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
-import { withHostsFolded } from "./located-errors.ts";
+import { isSameError, withHostsFolded } from "./located-errors.ts";
 
 const range = { file: new SourceFile("web.circuit.hcl", 'mode = "99"'), start: 7, end: 11 };
 const invalid = (host: string, detail = "Not octal.") =>
@@ -25,4 +25,10 @@ test("what differs, and what is about no setting, stays", () => {
     invalid("h3", "Too long."),
   ];
   expect(withHostsFolded(all)).toEqual(all);
+});
+
+test("recognises an error of the engine by our code, whatever our summary is", () => {
+  const theirs = errorDiagnostic("test-problem", "Attempt to index null value", "");
+  expect(isSameError(errorDiagnostic("null-index-access", "Any wording", "", { range }), theirs)).toBe(true);
+  expect(isSameError(errorDiagnostic("invalid-index", "Any wording", "", { range }), theirs)).toBe(false);
 });

@@ -10,6 +10,7 @@ import { touching } from "../../../diagnostics/touching.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import { validateConfiguration } from "../../validate.ts";
 import type { ExternalRunOptions } from "../run/plan-run.ts";
+import { codeByEngineSummary } from "./engine-error-codes.ts";
 
 /** @returns the diagnostics with ours in place of those that we find too; no host is asked */
 export function withLocatedErrors(
@@ -25,7 +26,7 @@ export function withLocatedErrors(
   const located = diagnostics.flatMap((theirs) => {
     const failed = conditions.find(({ text }) => theirs.detail.includes(text));
     if (failed !== undefined) return whenErrors(failed.ranges, own);
-    const same = isOfNoInstance(theirs) ? own.filter((ours) => isSame(ours, theirs)) : [];
+    const same = isOfNoInstance(theirs) ? own.filter((ours) => isSameError(ours, theirs)) : [];
     return same.length === 0 ? [theirs] : same;
   });
   return [...new Set(located)];
@@ -79,5 +80,10 @@ const isOfNoInstance = ({ severity, address, host }: Diagnostic): boolean =>
 const lineOf = ({ range }: Diagnostic): string | undefined =>
   range && `${range.file.name}:${range.file.lineOf(range.start)}`;
 
-const isSame = (ours: Diagnostic, theirs: Diagnostic): boolean =>
-  ours.summary === theirs.summary && (theirs.range === undefined || lineOf(ours) === lineOf(theirs));
+/** Returns whether an error from the engine reports the same problem as one from our own validation. */
+export function isSameError(ours: Diagnostic, theirs: Diagnostic): boolean {
+  // The engine relays the errors of our provider. Both summaries then come from the same code, whatever its wording.
+  const isRelayed = ours.summary === theirs.summary;
+  const isSameKind = isRelayed || ours.code === codeByEngineSummary.get(theirs.summary);
+  return isSameKind && (theirs.range === undefined || lineOf(ours) === lineOf(theirs));
+}

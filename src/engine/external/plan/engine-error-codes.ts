@@ -1,0 +1,39 @@
+/**
+ * @module The diagnostic codes that correspond to the expression errors of OpenTofu and Terraform, which have only summaries.
+ */
+
+/** The keys are the engines' wording, from HCL and OpenTofu 1.12. They must not change when our own messages do. */
+export const codeByEngineSummary: ReadonlyMap<string, string> = new Map([
+  ["Ambiguous attribute key", "ambiguous-attribute-key"],
+  ["Attempt to get attribute from null value", "null-attribute-access"],
+  ["Attempt to index null value", "null-index-access"],
+  ["Call to unknown function", "unknown-function"],
+  ["Condition is null", "null-condition"],
+  ["Duplicate object key", "duplicate-object-key"],
+  ["Ephemeral value not allowed", "ephemeral-value-not-allowed"],
+  ["Error in function call", "function-call-failed"],
+  ["Inconsistent conditional result types", "inconsistent-conditional-types"],
+  ["Incorrect condition type", "invalid-condition-type"],
+  ["Incorrect key type", "invalid-object-key"],
+  ["Invalid 'for' condition", "invalid-condition-type"],
+  ["Invalid default value for optional attribute", "invalid-optional-default"],
+  ["Invalid expanding argument value", "invalid-expanding-argument"],
+  ["Invalid function argument", "invalid-function-argument"],
+  ["Invalid index", "invalid-index"],
+  ["Invalid number", "invalid-number"],
+  ["Invalid object key", "invalid-object-key"],
+  ["Invalid operand", "invalid-operand"],
+  ["Invalid template interpolation value", "invalid-template-interpolation"],
+  ["Invalid type specification", "invalid-type-constraint"],
+  ["Iteration over non-iterable value", "non-iterable-value"],
+  ["Iteration over null value", "null-iteration"],
+  ["Missing map element", "missing-map-element"],
+  ["Not enough function arguments", "too-few-function-arguments"],
+  ["Null condition", "null-condition"],
+  ["Null value as key", "invalid-object-key"],
+  ["Operation failed", "operator-failed"],
+  ["Splat of null value", "null-splat"],
+  ["Too many function arguments", "too-many-function-arguments"],
+  ["Unknown variable", "undeclared-reference"],
+  ["Unsupported attribute", "unsupported-attribute"],
+]);
