@@ -11,28 +11,37 @@ export interface Line {
   readonly mark: LineMark;
   readonly depth: number;
   readonly text: string;
-  /** Shown in another colour than the mark's: the note that a replacement is forced, what is hidden. */
-  readonly note?: string;
+  readonly note?: Note;
+}
+
+/** A remark after the text of a line, in its own colour. */
+export interface Note {
+  readonly text: string;
+  /** `replacement` if the change forces a replacement, and `unchanged` if the note counts hidden unchanged values. */
+  readonly topic?: "replacement" | "unchanged";
 }
 
 /** In what changes, characters that cannot be seen are named. */
-export function line(depth: number, mark: LineMark, written: string, note?: string): Line {
+export function line(depth: number, mark: LineMark, written: string, note?: Note): Line {
   const text = mark === " " ? written : withBlanksNamed(written);
-  return note === undefined || note === "" ? { depth, mark, text } : { depth, mark, text, note };
+  return note === undefined ? { depth, mark, text } : { depth, mark, text, note };
 }
 
 /** `# (3 unchanged attributes hidden)` */
 export const hiddenLine = (depth: number, count: number, what: string): Line =>
-  line(depth, " ", "", `# (${count} unchanged ${what}${count === 1 ? "" : "s"} hidden)`);
+  line(depth, " ", "", {
+    text: `# (${count} unchanged ${what}${count === 1 ? "" : "s"} hidden)`,
+    topic: "unchanged",
+  });
 
-export const isHiddenLine = ({ note }: Line): boolean => note?.endsWith(" hidden)") === true;
+export const isHiddenLine = ({ note }: Line): boolean => note?.topic === "unchanged";
 
 export function formatLine({ mark, depth, text, note }: Line, colors: Colors): string {
   const padded = `${" ".repeat(depth * 4)}${mark.padStart(3)}`;
   const shown = visible(text);
   if (shown === "" && note === undefined) return mark === " " ? "" : markColor(mark, colors)(padded);
   const noted =
-    note === undefined ? "" : `${shown === "" ? "" : "  "}${noteColor(note, colors)(visible(note))}`;
+    note === undefined ? "" : `${shown === "" ? "" : "  "}${noteColor(note, colors)(visible(note.text))}`;
   return `${markColor(mark, colors)(padded)} ${shown}${noted}`;
 }
 
@@ -52,9 +61,9 @@ export function markColor(mark: LineMark, colors: Colors): (text: string) => str
   }
 }
 
-const noteColor = (note: string, colors: Colors): ((text: string) => string) =>
-  note.includes("forces replacement") ? colors.magenta : colors.dim;
+const noteColor = ({ topic }: Note, colors: Colors): ((text: string) => string) =>
+  topic === "replacement" ? colors.magenta : colors.dim;
 
 /** With its mark in the first column, as a unified diff has it. */
 export const lineText = ({ mark, depth, text, note }: Line): string =>
-  `${mark} ${"  ".repeat(depth)}${text}${note === undefined ? "" : ` ${note}`}`.trimEnd();
+  `${mark} ${"  ".repeat(depth)}${text}${note === undefined ? "" : ` ${note.text}`}`.trimEnd();

@@ -102,17 +102,15 @@ export class LiveModel {
     const hosts = [...this.#left];
     const done = hosts.filter(([host, left]) => left.size === 0 && !this.#failed.has(host)).length;
     const busy = new Set([...this.#running.values()].map(({ subject }) => subject.host));
-    const failed = this.#failed.size === 0 ? "" : `, ${this.#failed.size} failed`;
-    const heading = `Hosts: ${done} done, ${busy.size} running${failed} of ${hosts.length}; steps: ${this.#done} of ${this.#total}; ${seconds(elapsed)}${this.#rest(elapsed)}`;
+    const [label, failed] = ["Hosts:", `${this.#failed.size} failed`];
+    const heading = `${label} ${done} done, ${busy.size} running${this.#failed.size === 0 ? "" : `, ${failed}`} of ${hosts.length}; steps: ${this.#done} of ${this.#total}; ${seconds(elapsed)}${this.#rest(elapsed)}`;
     const running = [...this.#running.values()].sort((a, b) => a.at - b.at);
     const fitsAll = running.length <= Math.min(mostLines, room - 1);
     const shown = fitsAll ? running : running.slice(0, Math.max(0, Math.min(mostLines, room - 2)));
     const more = running.length - shown.length;
     return [
       // Coloured when it is cut: a line that wraps is two, and one of them would stay.
-      fitting(heading, width)
-        .replace(/^Hosts:/, colors.bold)
-        .replace(/\d+ failed/, colors.red),
+      fitting(heading, width).replace(label, colors.bold).replace(failed, colors.red),
       ...shown.map(({ subject, at }) => fitting(runningText(subject, now - at), width)),
       ...(more > 0 && shown.length > 0 ? [fitting(`  and ${more} more`, width)] : []),
     ];

@@ -7,7 +7,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { countsText } from "./circuits/counts.ts";
+import { countSentences } from "./circuits/counts.ts";
 import { type Description, type Listing, planListing } from "./circuits/group.ts";
 import { appearances } from "./circuits/marks.ts";
 import type { Result } from "./circuits/results.ts";
@@ -37,6 +37,8 @@ export interface RunReport {
 export interface Appendix {
   readonly title: string;
   readonly text: string;
+  /** Whether it reports an error. */
+  readonly isError?: boolean;
 }
 
 export const plainStyle = {
@@ -50,14 +52,11 @@ export function planReport(plan: Plan): RunReport {
   const options = { ...plainStyle, format: "circuits" } as const;
   const summary = isEmpty(plan)
     ? renderPlan(plan, options)
-    : `${countsText(plan, options)} ${rolloutsText(plan, options.width)}`;
+    : `${countSentences(plan).replace(/^./, (first) => first.toUpperCase())} ${rolloutsText(plan, options.width)}`;
   const others = plan.changes.filter((change) => !isOfCircuit(change));
   return {
     title: plan.mode === "destroy" ? "Conn3x plan to destroy" : "Conn3x plan",
-    summary: summary
-      .trim()
-      .replace(/^Plan: (.)/, (_, first: string) => first.toUpperCase())
-      .replace(/\n+/g, " "),
+    summary: summary.trim().replace(/\n+/g, " "),
     listing: planListing(plan.changes.filter(isOfCircuit)),
     appendices: [
       { title: "Resources outside of circuits", text: renderResources(others, options).trim() },
@@ -124,5 +123,6 @@ export const diagnosticAppendices = (diagnostics: readonly Diagnostic[]): readon
       return {
         title: diagnostic.host === undefined ? first : `${first} (${diagnostic.host})`,
         text: rest.join("\n"),
+        isError: diagnostic.severity === "error",
       };
     });

@@ -7,7 +7,7 @@ import { valuesEqual } from "../../values/equal.ts";
 import { type Path, pathEquals, within } from "../../values/path.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
-import { hiddenLine, type Line, type LineMark, line } from "./line.ts";
+import { hiddenLine, type Line, type LineMark, line, type Note } from "./line.ts";
 import { textDiff } from "./text-diff.ts";
 import {
   entriesOf,
@@ -190,10 +190,11 @@ const frame = (
   note: noteFor(path, style),
 });
 
-function noteFor(path: Path, { requiresReplace, drifted }: DiffStyle): string {
-  const notes: string[] = [];
-  if (requiresReplace.some((position) => pathEquals(position, path))) notes.push("forces replacement");
+function noteFor(path: Path, { requiresReplace, drifted }: DiffStyle): Note | undefined {
+  const forcesReplacement = requiresReplace.some((position) => pathEquals(position, path));
+  const notes = forcesReplacement ? ["forces replacement"] : [];
   if (path.length === 1 && drifted.some((position) => within(position, path)))
     notes.push("changed on the host");
-  return notes.length === 0 ? "" : `# ${notes.join(", ")}`;
+  if (notes.length === 0) return undefined;
+  return { text: `# ${notes.join(", ")}`, ...(forcesReplacement && { topic: "replacement" }) };
 }

@@ -8,7 +8,7 @@ import type { Path, PathStep } from "../../values/path.ts";
 import { isIdentifier } from "../../values/strings.ts";
 import { isMarked, isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
-import { type Line, type LineMark, line } from "./line.ts";
+import { type Line, type LineMark, line, type Note } from "./line.ts";
 
 export const knownAfterApply = "(known after apply)";
 export const sensitiveText = "(sensitive value)";
@@ -27,7 +27,7 @@ export interface Frame {
   readonly mark: LineMark;
   readonly before: string;
   readonly after: string;
-  readonly note?: string | undefined;
+  readonly note?: Note | undefined;
 }
 
 export const isHidden = (value: Value): boolean =>

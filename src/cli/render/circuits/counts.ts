@@ -30,12 +30,16 @@ interface CountsOptions {
   readonly width: number;
 }
 
-export function countsText(plan: Plan, { colors, width }: CountsOptions): string {
-  const text = `Plan: ${sentences(plan.changes)}${coverageText(plan)}`;
-  return wrap(text, width)
+const heading = "Plan:";
+
+/** Returns the last paragraph of a plan, with its heading. */
+export const countsText = (plan: Plan, { colors, width }: CountsOptions): string =>
+  wrap(`${heading} ${countSentences(plan)}`, width)
     .join("\n")
-    .replace(/^Plan:/, colors.bold("Plan:"));
-}
+    .replace(heading, colors.bold);
+
+/** Returns the counts of a plan in one line, without the heading. */
+export const countSentences = (plan: Plan): string => `${sentences(plan.changes)}${coverageText(plan)}`;
 
 function sentences(changes: readonly PlannedChange[]): string {
   const effects = changes.map((change) => ({ change, effect: effectOf(change) }));

@@ -78,7 +78,7 @@ function changeLines({ path, before, after }: PropertyChange): readonly Line[] {
   // The other way round than in a plan, which shows how it is put back.
   return first === undefined
     ? []
-    : [first.text === name ? { ...first, note: "(- expected, + found)" } : first, ...rest];
+    : [first.text === name ? { ...first, note: { text: "(- expected, + found)" } } : first, ...rest];
 }
 
 /** Undefined for a text of lines, also a sensitive one: its lines are counted. */

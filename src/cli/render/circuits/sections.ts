@@ -176,7 +176,7 @@ function bodyLines({ mark, depth, text, note }: Line, { colors, width }: Section
   );
   if (note === undefined) return lines;
   const last = text === "" ? color(`${indent}${mark} `) : `${lines.at(-1)}  `;
-  return [...lines.slice(0, -1), last + colors.dim(visible(note))];
+  return [...lines.slice(0, -1), last + colors.dim(visible(note.text))];
 }
 
 /** Breaks between words and keeps all other blanks: in a file they mean something. */

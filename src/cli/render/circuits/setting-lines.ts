@@ -102,7 +102,7 @@ export function textLines(text: string, mark: "+" | " ", whole: boolean): Line[]
   const shown = more > 1 ? lines.slice(0, shownLines) : lines;
   return [
     ...shown.map((each) => line(0, mark, each)),
-    ...(more > 1 ? [line(0, mark, "", `${more} more lines (-expand shows them)`)] : []),
+    ...(more > 1 ? [line(0, mark, "", { text: `${more} more lines (-expand shows them)` })] : []),
   ];
 }
 

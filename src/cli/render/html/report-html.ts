@@ -78,12 +78,13 @@ function diagnosticsHtml(diagnostics: readonly Diagnostic[]): string {
   const rest = {
     title: `${more.length} more errors and warnings`,
     text: more.map(({ title, text }) => `${title}\n\n${text}`).join("\n\n"),
+    isError: more.some(({ isError }) => isError),
   };
   return (more.length > 1 ? [...all.slice(0, mostUnfolded), rest] : all).map(notice).join("\n");
 }
 
-const notice = ({ title, text }: Appendix): string =>
-  `<details class="notice ${title.startsWith("Error") ? "red" : "yellow"}"><summary>${escaped(title)}</summary>${preformatted(text)}</details>`;
+const notice = ({ title, text, isError }: Appendix): string =>
+  `<details class="notice ${isError ? "red" : "yellow"}"><summary>${escaped(title)}</summary>${preformatted(text)}</details>`;
 
 function preformatted(text: string): string {
   const more = text.length - longestText;
