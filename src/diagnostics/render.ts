@@ -72,7 +72,7 @@ function instanceText({ address, member, attribute, host }: Diagnostic): string 
 /** `on main.circuit.hcl line 3, in circuit "web", step "config"` */
 function rangeText({ file, start }: SourceRange): string {
   const context = contextOf(file, start);
-  return `on ${visibleLine(file.name)} line ${file.lineOf(start)}${context === undefined ? "" : `, in ${nameLine(context)}`}`;
+  return `${formatLocation(visibleLine(file.name), file.lineOf(start))}${context === undefined ? "" : `, in ${nameLine(context)}`}`;
 }
 
 /** The outermost block, and the blocks inside it that have labels. */
@@ -82,3 +82,7 @@ export function contextOf(file: SourceFile, offset: number): string | undefined 
   const blocks = enclosingBlocks(file, offset).filter((header, i) => i === 0 || header.includes(" "));
   return blocks.length === 0 ? undefined : blocks.join(", ");
 }
+
+/** Returns the words with which a rendered diagnostic names a line of a file. */
+export const formatLocation = (fileName: string, line: number | string): string =>
+  `on ${fileName} line ${line}`;

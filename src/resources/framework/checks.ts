@@ -45,25 +45,33 @@ export const allOf =
   (value, show) =>
     checks.reduce<string | undefined>((problem, check) => problem ?? check(value, show), undefined);
 
-/** The first problem among the elements of a list, worded as "has an element that …". None may be null. */
+/** Returns the first problem among the parts of a collection. @param part their name in the message, with its article */
+function findInvalidPart(
+  part: string,
+  values: readonly string[],
+  check: Check<string>,
+  show: Show,
+): string | undefined {
+  const problem = values
+    .map((value) => (typeof value === "string" ? check(value, show) : "must not be null"))
+    .find(Boolean);
+  return problem && `has ${part} that ${problem}`;
+}
+
+/** Applies a check to each element of a list. No element may be null. */
 export const each =
   (check: Check<string>): Check<readonly string[]> =>
-  (values, show) => {
-    const problem = values
-      .map((value) => (typeof value === "string" ? check(value, show) : "must not be null"))
-      .find(Boolean);
-    return problem && `has an element that ${problem}`;
-  };
+  (values, show) =>
+    findInvalidPart("an element", values, check, show);
 
-/** Checks for the keys and the values of a map. */
+/** Applies checks to the keys and to the values of a map. No value may be null. */
 export const entries =
   (key: Check<string>, value: Check<string>): Check<Readonly<Record<string, string>>> =>
   (map, show) =>
-    each(key)(Object.keys(map), show)?.replace("an element", "a key") ??
-    each(value)(Object.values(map), show);
+    findInvalidPart("a key", Object.keys(map), key, show) ?? each(value)(Object.values(map), show);
 
 /** Rejects a map with a null value. Put it first in {@link allOf}, so that the later checks receive only strings. */
-export const withoutNullValues: Check<Readonly<Record<string, string>>> = entries(
+export const rejectNullValues: Check<Readonly<Record<string, string>>> = entries(
   () => undefined,
   () => undefined,
 );

@@ -77,7 +77,7 @@ export {
   oneLine,
   singleLine,
   wholeNumber,
-  withoutNullValues,
+  rejectNullValues,
   withoutPassword,
 } from "./checks.ts";
 export { differingFrom, driftedValues, observedValues, unmetBy } from "./compare-settings.ts";

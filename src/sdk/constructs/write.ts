@@ -4,6 +4,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { IConstruct } from "constructs";
+import { formatLocation } from "../../diagnostics/render.ts";
 import { mkdirSync, writeFileSync } from "../../platform/files/write.ts";
 import { askProgram } from "../../platform/process/start.ts";
 import { synthesize } from "./synthesize.ts";
@@ -33,7 +34,8 @@ export function writeAndCompile(root: IConstruct): string {
 
 /** Adds the circuit and its member to each location: a line of a generated file says little. Indentation tells them apart. */
 function withNames(diagnostics: string, directory: string): string {
-  return diagnostics.replace(/on (main\.circuit\.hcl\.json) line (\d+)/g, (location, name, line) => {
+  const locations = new RegExp(formatLocation("(main\\.circuit\\.hcl\\.json)", "(\\d+)"), "g");
+  return diagnostics.replace(locations, (location, name, line) => {
     const before = readFileSync(join(directory, name), "utf8").split("\n", Number(line)).join("\n");
     const block = before.split(/^ {4}(?=")/m).at(-1)!;
     const circuit = /^(".*"): \[/.exec(block)?.[1];

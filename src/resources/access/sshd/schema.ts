@@ -6,11 +6,11 @@ import {
   allOf,
   hasLineBreak,
   onRemove,
+  rejectNullValues,
   type Show,
   sameSet,
   string,
   stringMap,
-  withoutNullValues,
 } from "../../framework/index.ts";
 import { badKeyword, badValue, valuesOf } from "../shared/openssh/config-line.ts";
 
@@ -47,7 +47,7 @@ export const sshdSettings = {
     inheritsHostValue: true,
     description:
       'Keywords of sshd_config(5) with their arguments; a line for each where a keyword is repeated: `Port = "22\\n2222"`. `true` and `false` are `yes` and `no`. A value that an earlier line of another file overrides counts as drift.',
-    check: allOf(withoutNullValues, badSettings),
+    check: allOf(rejectNullValues, badSettings),
     equivalent: (a, b) => sameSet(meaningOf(a), meaningOf(b)),
   }),
   match: string({

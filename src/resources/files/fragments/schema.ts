@@ -9,10 +9,10 @@ import {
   group,
   onRemove,
   owner,
+  rejectNullValues,
   renderedText,
   string,
   stringMap,
-  withoutNullValues,
   writeSettings,
 } from "../../framework/index.ts";
 
@@ -30,7 +30,7 @@ export const fragmentsSettings = {
     optional: true,
     description:
       'Texts by name: `{ "10-global" = "…" }`. One takes the place of a file of the same name in `directory`.',
-    check: withoutNullValues,
+    check: rejectNullValues,
   }),
   directory: string({
     optional: true,

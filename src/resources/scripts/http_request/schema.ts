@@ -10,10 +10,10 @@ import {
   hasLineBreak,
   oneOf,
   onRemove,
+  rejectNullValues,
   type Show,
   string,
   stringMap,
-  withoutNullValues,
 } from "../../framework/index.ts";
 import { comparisonSettings } from "../custom/comparison.ts";
 import { badPath } from "../custom/json-path.ts";
@@ -63,14 +63,14 @@ export const httpRequestSettings = {
     ...transport,
     description:
       "Headers of every request. `Content-Type` and `Accept` default to `application/json`, unless text is compared.",
-    check: allOf(withoutNullValues, badHeaders),
+    check: allOf(rejectNullValues, badHeaders),
   }),
   secret_headers: stringMap({
     ...transport,
     sensitive: true,
     description:
       "As `headers`, for tokens: masked wherever output is shown. They are in the state, since a refresh needs them; those of `headers_file` are not.",
-    check: allOf(withoutNullValues, badHeaders),
+    check: allOf(rejectNullValues, badHeaders),
   }),
   headers_file: string({
     ...transport,
