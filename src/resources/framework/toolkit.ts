@@ -4,7 +4,7 @@
  */
 
 // Paths, directories and their protection against other users.
-export { goTo, walk } from "../../host/shell/walk/go.ts";
+export { exitOnRefusal, goTo, walk } from "../../host/shell/walk/go.ts";
 export { held } from "../../host/shell/walk/held.ts";
 export {
   requireNoSquattedParent,

@@ -33,3 +33,7 @@ export const walk: Script = sentOnce(
  */
 export const goTo = (path: string, follow: boolean, parents = false): Script =>
   script`c3x_cd_parent ${plainPath(path)} ${follow ? "y" : "n"} ${parents ? "c3x_cd_create" : "c3x_cd"} || c3x_refuse "$c3x_reason"`;
+
+/** Defines the `c3x_refuse` that {@link goTo} calls. It prints the reason as an error about `subject` and exits with status 1. */
+export const exitOnRefusal = (subject: string): Script =>
+  script`c3x_refuse() { c3x_print_error ${subject} "$1"; exit 1; }`;

@@ -3,7 +3,7 @@
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { goTo, walk } from "../../../host/shell/walk/go.ts";
+import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
 import enterLibrary from "./enter.sh";
 
 /**
@@ -15,7 +15,7 @@ export const enter = (path: string, follow: boolean): Script =>
 
 /** Goes to what holds the directory, which is `./$c3x_name` there. */
 export const goToHolder = (path: string, follow: boolean, parents = false): Script => script`${walk}
-c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }
+${exitOnRefusal(path)}
 ${goTo(path, follow, parents)}`;
 
 /** Defines `c3x_cd_entry`, which enters `./$c3x_name` without following a link. */

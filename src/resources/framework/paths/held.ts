@@ -2,7 +2,7 @@
  * @module The content of one file that others may be able to turn to something else: opened, looked at, then read.
  */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { goTo, walk } from "../../../host/shell/walk/go.ts";
+import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
 
 /**
@@ -21,7 +21,7 @@ export const printHeld = (
 ): Script => script`(
 ${walk}
 ${held}
-c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }
+${exitOnRefusal(path)}
 ${goTo(path, follow)}
 ${check}
 # shellcheck disable=SC2046 # Each field of the output is an argument.

@@ -4,7 +4,7 @@
 import { renameOver } from "../../../host/shell/rename-over.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { temporaryName } from "../../../host/shell/temporary-files.ts";
-import { goTo, walk } from "../../../host/shell/walk/go.ts";
+import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
 import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
 import type { ScriptOperation } from "../operation.ts";
 
@@ -49,7 +49,7 @@ trap - EXIT`,
 }
 
 const begin = (path: string): Script => script`${walk}
-c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }`;
+${exitOnRefusal(path)}`;
 
 /**
  * The file that a hard link is to be another name of, in an open directory: it itself, and not a link that leads there. In a
@@ -58,7 +58,7 @@ c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }`;
 const findTarget = (
   path: string,
   target: string,
-): Script => script`c3x_refuse() { c3x_print_error ${`${target}, the target of ${path},`} "$1"; exit 1; }
+): Script => script`${exitOnRefusal(`${target}, the target of ${path},`)}
 ${goTo(target, true)}
 ${requireNoSquattedParent(undefined)}
 c3x_target=$c3x_name
@@ -69,7 +69,7 @@ if [ -n "$c3x_shared" ] && [ "$(c3x_stat %u "./$c3x_target")" != "$c3x_owner" ];
 fi
 exec 8<.
 if [ -d /proc/self/fd ]; then c3x_target=/proc/self/fd/8/$c3x_target; else c3x_target=$c3x_reached/$c3x_target; fi
-c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }`;
+${exitOnRefusal(path)}`;
 
 const linkTarget = raw(`ln -- "$c3x_target" "./$t"
 exec 8<&-

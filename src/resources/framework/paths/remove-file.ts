@@ -2,7 +2,7 @@
  * @module Removes a file, by its name in the directory that holds it.
  */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { goTo, walk } from "../../../host/shell/walk/go.ts";
+import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
 
 export interface Removal {
   /** Whether a link at the path was written through: then what that leads to goes, and the link, whoever's made it, stays. */
@@ -12,7 +12,7 @@ export interface Removal {
 }
 
 export const removeFileAt = (path: string, { follow, size }: Removal): Script => script`${walk}
-c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }
+${exitOnRefusal(path)}
 ${goTo(path, follow)}
 ${follow ? onlyFile : raw("")}
 ${size === undefined ? raw("") : script`[ -n "$(find "./$c3x_name" -prune -size ${`${size}c`})" ] || c3x_refuse "was written meanwhile, and was not removed"`}

@@ -4,11 +4,11 @@
  * files below a directory, use `trusted-tree.ts`.
  */
 import { type Script, script } from "../../../host/shell/script.ts";
-import { goTo } from "../../../host/shell/walk/go.ts";
+import { exitOnRefusal, goTo } from "../../../host/shell/walk/go.ts";
 import { simplePath } from "./settings.ts";
 
 const checking = (path: string, check: Script): Script => script`(
-  c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }
+  ${exitOnRefusal(path)}
   ${check}
 ) || exit`;
 

@@ -4,6 +4,7 @@
  */
 import { posix } from "node:path";
 import {
+  exitOnRefusal,
   type FstabEntry,
   goTo,
   lines,
@@ -17,13 +18,11 @@ import {
 } from "../../framework/index.ts";
 import { effectiveOptions, flagIn, isBind } from "./options.ts";
 
-const refusing = (path: string): Script => script`c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }`;
-
 /** Sets the variable to a name of the path that nobody else can redirect, and `$exact` where mount(8) must take it as it is. */
 const pin = (path: string, variable: "source" | "target", descriptor: number): Script =>
   path === "/"
     ? raw(`${variable}=/`)
-    : script`${refusing(path)}
+    : script`${exitOnRefusal(path)}
 ${goTo(path, true)}
 ${variable}=$c3x_reached/$c3x_name
 if [ -n "$c3x_shared" ]; then
@@ -84,7 +83,7 @@ export function mountScript(entry: FstabEntry): Script {
     walk,
     script`exact=`,
     hasLocalSource(entry) ? pin(source, "source", 6) : script`source=${source}`,
-    refusing(path),
+    exitOnRefusal(path),
     script`[ -f ${path} ] || c3x_cd_create ${path} || c3x_refuse "$c3x_reason"
 made=$c3x_created`,
     pin(path, "target", 7),
@@ -121,7 +120,7 @@ mount $exact -o ${options.join(",")} ${source} "$target"`;
  * @param recursive for `rbind`. The copies become slaves first, or their originals would be unmounted with them.
  */
 export const unmountScript = (path: string, recursive: boolean): Script => script`${walk}
-${refusing(path)}
+${exitOnRefusal(path)}
 ${goTo(path, true)}
 if [ -n "$c3x_shared" ]; then
   umount --no-canonicalize "/proc/self/cwd/$c3x_name"

@@ -5,7 +5,16 @@
  * opened and conflicting signatures all count as unknown, and nothing is formatted then.
  */
 
-import { goTo, propertiesOf, raw, type Script, type Sections, script, walk } from "../../framework/index.ts";
+import {
+  exitOnRefusal,
+  goTo,
+  propertiesOf,
+  raw,
+  type Script,
+  type Sections,
+  script,
+  walk,
+} from "../../framework/index.ts";
 import probeLibrary from "./block-devices.sh";
 
 export type Device =
@@ -67,7 +76,7 @@ function findBusyBoxUuid(sections: Sections, path: string): string | undefined {
  * @param parents whether missing directories are created
  */
 export const requireTrustedPath = (path: string, parents = false): Script => script`${walk}
-c3x_refuse() { c3x_print_error ${path} "$1"; exit 1; }
+${exitOnRefusal(path)}
 ${goTo(path, true, parents)}
 [ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that other users can change: keep it in one that only root can write to'`;
 
