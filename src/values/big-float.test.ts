@@ -126,3 +126,15 @@ describe("BigFloat", () => {
     );
   });
 });
+
+// JavaScript's own parser rounds these correctly.
+it.each([
+  "2.106268494551185e-308",
+  "-2.106268494551185e-308",
+  "2.2250738585072011e-308",
+  "5e-324",
+  "2.4e-324",
+  "2.5e-324",
+])("converts %s to the nearest subnormal double", (text) => {
+  expect(BigFloat.parse(text)!.toNumber()).toBe(Number(text));
+});

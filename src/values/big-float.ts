@@ -169,7 +169,17 @@ export class BigFloat {
     if (this.#exponent >= 0) return Number(this.#scaled(0));
     // In two factors, because the power alone may be too small for a double.
     const first = Math.max(this.#exponent, -1000);
-    return Number(this.#mantissa) * 2 ** first * 2 ** (this.#exponent - first);
+    const double = Number(this.#mantissa) * 2 ** first * 2 ** (this.#exponent - first);
+    return Math.abs(double) <= 2 ** -1022 && this.#exponent < -1074 ? this.#toSubnormal() : double;
+  }
+
+  /** Rounds to a multiple of the smallest double, 2^-1074. Rounding to 53 bits first could change the last bit. */
+  #toSubnormal(): number {
+    const size = this.#mantissa < 0n ? -this.#mantissa : this.#mantissa;
+    const shift = BigInt(-1074 - this.#exponent);
+    // Adding just under one half rounds a tie down, unless the last kept bit is odd.
+    const units = (size + (1n << (shift - 1n)) - 1n + ((size >> shift) & 1n)) >> shift;
+    return this.sign * Number(units) * Number.MIN_VALUE;
   }
 
   /**
