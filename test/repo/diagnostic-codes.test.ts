@@ -6,7 +6,6 @@ import {
   parseSources,
   type SyntaxNode,
 } from "../../scripts/diagnostic-codes.mjs";
-import { codeByEngineSummary } from "../../src/engine/external/plan/engine-error-codes.ts";
 
 describe("diagnostic codes", () => {
   const uses = findDiagnosticCodes();
@@ -23,7 +22,13 @@ describe("diagnostic codes", () => {
   });
 
   test("exist for every error of the external engines that is translated", () => {
-    expect([...codeByEngineSummary.values()].filter((code) => !codes.has(code))).toEqual([]);
+    const table = readFileSync(
+      new URL("../../src/engine/external/plan/same-error.ts", import.meta.url),
+      "utf8",
+    );
+    const translated = [...table.matchAll(/", "([a-z-]+)"\]/g)].map(([, code]) => code!);
+    expect(translated).toContain("invalid-index");
+    expect(translated.filter((code) => !codes.has(code))).toEqual([]);
   });
 
   test("exist wherever the source compares a code with a literal", () => {
@@ -40,7 +45,7 @@ describe("diagnostic codes", () => {
 const allowedMatches: Readonly<Record<string, string>> = {
   "src/core/hosts/host-diagnostics.ts": "It searches for messages of the C library, systemd and polkit.",
   "src/engine/external/plan/located-errors.ts":
-    "It searches the engine's error for a string that identifies a module in compiled HCL, and recognises relayed provider errors.",
+    "It searches the engine's error for a string that identifies a module in compiled HCL.",
   "src/engine/external/program/complaint.ts": "It splits the engine's summaries into lines.",
   "src/engine/external/program/engine-commands.ts": "It drops a warning of the engine, which has no code.",
   "src/engine/external/run/ui-lines.ts": "It drops messages of the engine, which have no codes.",

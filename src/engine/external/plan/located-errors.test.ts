@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
-import { isSameError, withHostsFolded } from "./located-errors.ts";
+import { withHostsFolded } from "./located-errors.ts";
+import { isSameError } from "./same-error.ts";
 
 const range = { file: new SourceFile("web.circuit.hcl", 'mode = "99"'), start: 7, end: 11 };
 const invalid = (host: string, detail = "Not octal.") =>

@@ -10,7 +10,7 @@ import { touching } from "../../../diagnostics/touching.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import { validateConfiguration } from "../../validate.ts";
 import type { ExternalRunOptions } from "../run/plan-run.ts";
-import { codeByEngineSummary } from "./engine-error-codes.ts";
+import { isSameError } from "./same-error.ts";
 
 /** @returns the diagnostics with ours in place of those that we find too; no host is asked */
 export function withLocatedErrors(
@@ -76,14 +76,3 @@ function whenErrors(ranges: readonly SourceRange[], own: readonly Diagnostic[]):
 
 const isOfNoInstance = ({ severity, address, host }: Diagnostic): boolean =>
   severity === "error" && address === undefined && host === undefined;
-
-const lineOf = ({ range }: Diagnostic): string | undefined =>
-  range && `${range.file.name}:${range.file.lineOf(range.start)}`;
-
-/** Returns whether an error from the engine reports the same problem as one from our own validation. */
-export function isSameError(ours: Diagnostic, theirs: Diagnostic): boolean {
-  // The engine relays the errors of our provider. Both summaries then come from the same code, whatever its wording.
-  const isRelayed = ours.summary === theirs.summary;
-  const isSameKind = isRelayed || ours.code === codeByEngineSummary.get(theirs.summary);
-  return isSameKind && (theirs.range === undefined || lineOf(ours) === lineOf(theirs));
-}

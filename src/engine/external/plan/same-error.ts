@@ -1,9 +1,10 @@
 /**
- * @module The diagnostic codes that correspond to the expression errors of OpenTofu and Terraform, which have only summaries.
+ * @module Matches an error of OpenTofu or Terraform, which has no code, with one of our own diagnostics.
  */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 
 /** The keys are the engines' wording, from HCL and OpenTofu 1.12. They must not change when our own messages do. */
-export const codeByEngineSummary: ReadonlyMap<string, string> = new Map([
+const codeByEngineSummary: ReadonlyMap<string, string> = new Map([
   ["Ambiguous attribute key", "ambiguous-attribute-key"],
   ["Attempt to get attribute from null value", "null-attribute-access"],
   ["Attempt to index null value", "null-index-access"],
@@ -37,3 +38,14 @@ export const codeByEngineSummary: ReadonlyMap<string, string> = new Map([
   ["Unknown variable", "undeclared-reference"],
   ["Unsupported attribute", "unsupported-attribute"],
 ]);
+
+const lineOf = ({ range }: Diagnostic): string | undefined =>
+  range && `${range.file.name}:${range.file.lineOf(range.start)}`;
+
+/** Returns whether an error from the engine reports the same problem as one from our own validation. */
+export function isSameError(ours: Diagnostic, theirs: Diagnostic): boolean {
+  // The engine relays the errors of our provider. Both summaries then come from the same code, whatever its wording.
+  const isRelayed = ours.summary === theirs.summary;
+  const isSameKind = isRelayed || ours.code === codeByEngineSummary.get(theirs.summary);
+  return isSameKind && (theirs.range === undefined || lineOf(ours) === lineOf(theirs));
+}
