@@ -93,25 +93,43 @@ const programOptions = (entry, version) => ({
   lineLimit: 1000,
 });
 
-export async function buildProgram(entry, outfile, version, start = "#!/usr/bin/env node", define = {}) {
+export async function buildProgram(
+  entry,
+  outfile,
+  version,
+  { start = "#!/usr/bin/env node", end = "", define = {} } = {},
+) {
   const options = programOptions(entry, version);
-  await build({ ...options, outfile, banner: { js: start }, define: { ...options.define, ...define } });
+  await build({
+    ...options,
+    outfile,
+    banner: { js: start },
+    footer: { js: end },
+    define: { ...options.define, ...define },
+  });
   await chmod(outfile, 0o755);
+}
+
+/**
+ * Returns the declaration of a function `readBundleSource` that returns the text. The text is stored in a comment, which V8 skips
+ * in a quarter of the time that it needs to parse a string literal of the same length.
+ */
+function embedText(text) {
+  const marker = "<end of comment>";
+  if (text.includes(marker)) throw new Error(`The bundle must not contain "${marker}".`);
+  const [start, end] = ["function bundleText(){/*", "*/}"];
+  return `${start}${text.replaceAll("*/", marker)}${end}
+function readBundleSource(){return String(bundleText).slice(${start.length},-${end.length}).replaceAll("${marker}","*/")}`;
 }
 
 /** One file, as engines expect it: `provider/launcher.ts` with the bundle of `entry` inside. */
 export async function buildProvider(entry, directory, version) {
   const [{ text }] = (await build({ ...programOptions(entry, version), write: false })).outputFiles;
-  await buildProgram(
-    "provider/launcher.ts",
-    join(directory, "terraform-provider-conn3x"),
-    version,
-    shellStart,
-    {
-      bundleSource: JSON.stringify(text),
-      bundleSha256: JSON.stringify(createHash("sha256").update(text).digest("hex")),
-    },
-  );
+  await buildProgram("provider/launcher.ts", join(directory, "terraform-provider-conn3x"), version, {
+    start: shellStart,
+    end: embedText(text),
+    define: { bundleSha256: JSON.stringify(createHash("sha256").update(text).digest("hex")) },
+  });
 }
 
 /** What carries commands out is in a file of its own: parsing it would triple the time that `conn3x version` takes. */

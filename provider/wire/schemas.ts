@@ -4,6 +4,7 @@
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { type ProviderParameter, providerFunctions } from "../../src/host/inventory/functions.ts";
 import { jsonText, typeToJson } from "../../src/values/json/json.ts";
+import { memoize } from "../../src/values/memoize.ts";
 import type { AttributeSchema, BlockSchema } from "../../src/values/schema/schema.ts";
 import { dynamicType, type Type } from "../../src/values/type.ts";
 import {
@@ -20,7 +21,8 @@ export function toWireSchema(schema: BlockSchema, version = 0): MessageInitShape
   return { version: BigInt(version), block: encodeBlock(schema) };
 }
 
-const toWireType = (type: Type): Uint8Array => Buffer.from(jsonText(typeToJson(type)));
+/** A thousand attributes share a few types. */
+const toWireType = memoize((type: Type): Uint8Array => Buffer.from(jsonText(typeToJson(type))));
 
 /** Each block is encoded only once. All kinds share the `ssh` block, and an attached engine requests all schemas repeatedly. */
 const encodedBlocks = new WeakMap<BlockSchema, Uint8Array>();
