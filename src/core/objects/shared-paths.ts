@@ -89,10 +89,14 @@ function twoWriters(first: Claim, second: Claim): Diagnostic {
 
 function undone(writer: Claim, editor: Claim): Diagnostic {
   const path = [writer, editor].some(hidesPath) ? "one file" : spelled(editor, writer);
+  const advice =
+    "content_base64" in writer.holder.type.schema.attributes
+      ? 'Put the line into the content, or leave the content to whoever changes it, with drift { ignore = ["content"] } (or "source").'
+      : "Make the change in the step that writes the whole file, or use another file.";
   return errorDiagnostic(
     "conflicting-file-contents",
     "One file has two contents",
-    `On ${endpointText(editor.endpoint)}, ${named(writer.holder)} writes the whole of ${path}, and ${named(editor.holder)} changes a part of it: each undoes in every run what the other has done. Put the line into the content, or leave the content to whoever changes it, with drift { ignore = ["content"] } (or "source").`,
+    `On ${endpointText(editor.endpoint)}, ${named(writer.holder)} writes the whole of ${path}, and ${named(editor.holder)} changes a part of it: each undoes in every run what the other has done. ${advice}`,
     { ...pointing(editor.holder), attribute: at(editor.setting) },
   );
 }
