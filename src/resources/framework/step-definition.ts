@@ -78,8 +78,13 @@ export interface StepDefinition<S, F, Q extends Plain, A, N extends string = nev
  * the returned names as `N`, and this type rejects those that are not settings.
  */
 export type ReturnedValues<S, N extends string> = SomeValues<S> & {
-  readonly [K in N]?: K extends keyof S ? unknown : never;
+  readonly [K in N]?: K extends keyof S ? unknown : NotASetting<K>;
 };
+
+/** No value has this type. Its name and argument appear in the compiler's error. */
+interface NotASetting<Name> {
+  readonly "~name": Name;
+}
 
 /** The result of a check. Undefined and an empty list both mean that nothing is wrong. */
 export type Problems = readonly Diagnostic[] | undefined;

@@ -211,7 +211,9 @@ export type DeclaredAttribute<T, O> = Attribute<T> &
   References<ReferencedNames<O>>;
 
 /** Rejects unknown options, which TypeScript would accept in an argument whose type it infers. */
-type KnownOptions<O> = { readonly [K in Exclude<keyof O, keyof AttributeOptions>]: never };
+type KnownOptions<O> = {
+  readonly [K in Exclude<keyof O, keyof AttributeOptions>]: `${K & string} is not an option`;
+};
 
 /** Returns a function that declares attributes of one type. `P` is the type that `check` and `equivalent` receive. */
 const declaring =
