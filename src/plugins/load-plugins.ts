@@ -5,7 +5,9 @@ import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
+import { visibleLine } from "../diagnostics/visible.ts";
 import { kinds } from "../resources/index.ts";
+import { attributeHookErrors } from "./hook-errors.ts";
 import { type Environment, type PluginContext, refusalOf } from "./permission.ts";
 import { kindsOf } from "./plugin-kinds.ts";
 import { PluginSet } from "./plugin-set.ts";
@@ -86,20 +88,24 @@ function loadPlugin(name: string, load: NodeJS.Require, set: PluginSet): readonl
         `The plug-in ${quoted(name)} ${own}.`,
       ),
     ];
-  for (const kind of own) set.addKind(kind);
+  for (const kind of own) set.addKind(attributeHookErrors(name, kind));
   return [];
 }
 
-/** Of an error in the plug-in's own code only its kind is shown: its message may quote anything. */
-function cannotBeLoaded(name: string, error: unknown): Diagnostic {
+/** The message of an arbitrary error is not shown, because it may contain a secret. */
+function describeLoadFailure(name: string, error: unknown): string {
   const { code } = error as Partial<NodeJS.ErrnoException>;
-  const missing = code === "MODULE_NOT_FOUND" || code === "ERR_MODULE_NOT_FOUND";
-  const why = missing
-    ? "It, or something that it imports, was not found. Paths start with ./ and are relative to conn3x.json; packages have to be installed there."
-    : `Loading it ended with ${error instanceof Error ? `a ${error.name}` : "an error"}. To see all of it: node -e 'require(${JSON.stringify(name)})'`;
+  if (code === "MODULE_NOT_FOUND" || code === "ERR_MODULE_NOT_FOUND")
+    return "It, or something that it imports, was not found. Paths start with ./ and are relative to conn3x.json; packages have to be installed there.";
+  // The plug-in has its own copy of the class.
+  if (error instanceof Error && error.name === "KindDefinitionError") return visibleLine(error.message);
+  return `Loading it ended with ${error instanceof Error ? `a ${error.name}` : "an error"}. To see all of it: node -e 'require(${JSON.stringify(name)})'`;
+}
+
+function cannotBeLoaded(name: string, error: unknown): Diagnostic {
   return errorDiagnostic(
     "plugin-load-failed",
     "Plug-in cannot be loaded",
-    `The plug-in ${quoted(name)}: ${why}`,
+    `The plug-in ${quoted(name)}: ${describeLoadFailure(name, error)}`,
   );
 }

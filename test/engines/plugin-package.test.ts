@@ -219,6 +219,7 @@ exports.kinds = [defineStep({
       parse: (stdout, names) =>
         names.map((name) => {
           if (name === "garbled") throw new AnswerError("has a garbled response");
+          if (name === "broken") throw new Error("hush-hush");
           return name === "later" ? notKnownYet : { state: "present", facts: String(stdout).trim() };
         }),
     },
@@ -258,6 +259,15 @@ exports.kinds = [defineStep({
 
   const garbled = await plan('step "only" {\n probe { name = "garbled" }\n}');
   expect(garbled.text).toContain("The probe has a garbled response.");
+
+  const broken = await plan('step "only" {\n probe { name = "broken" }\n}');
+  expect(broken.status).toBe(1);
+  expect(broken.text).toMatch(/plug-in "\.\/probe\.cjs"\s+threw.*probe\.cjs:\d+/s);
+  expect(broken.text).not.toMatch(/hush-hush|Conn3x has a defect/);
+
+  const source = join(project, "probe.cjs");
+  writeFileSync(source, readFileSync(source, "utf8").replace("copy: string", "when: string"));
+  expect((await plan("")).text).toMatch(/setting "when"\s+of\s+the\s+kind/);
 });
 
 test("the embedded engine finds and reverts drift, where plug-ins are allowed", async () => {

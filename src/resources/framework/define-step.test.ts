@@ -183,6 +183,17 @@ describe("the inferred types", () => {
 });
 
 describe("settings", () => {
+  test.each([
+    ["when", string({ optional: true, description: "" }), "has a name that Conn3x uses"],
+    [
+      "mode",
+      string({ default: "0644", description: "" }),
+      "must be declared as required, optional or computed",
+    ],
+  ])("are checked when the kind is defined: %s", (name, declaration, problem) => {
+    expect(() => defineStep({ ...base, settings: { ...settings, [name]: declaration } })).toThrow(problem);
+  });
+
   function desiredFor(...[want, found, prior]: Parameters<ReturnType<typeof defineStep>["operate"]>) {
     let seen: Desired<S> | undefined;
     const apply: typeof base.apply = ({ desired }) => {

@@ -11,6 +11,7 @@ import {
   commonMembers,
   definedMembers,
   idMember,
+  KindDefinitionError,
   RequestBuilder,
   withoutUndefined,
 } from "./definition-members.ts";
@@ -28,7 +29,8 @@ import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } 
  * Defines a step kind. The types of the settings and of the facts are inferred, and every hook is checked against them.
  *
  * @returns the kind, for the list in `src/resources/index.ts` or for a plug-in's export `kinds`
- * @throws TypeError if the id does not include every required identity setting, or a path pattern names an undeclared setting
+ * @throws KindDefinitionError if a setting is declared incorrectly, the id lacks a required identity setting, or a path pattern
+ *   names an undeclared setting
  * @example
  * export const motd = defineStep({
  *   name: "motd",
@@ -88,7 +90,7 @@ function buildSchema<S extends SettingDeclarations, F, Q extends Plain, A>({
 }: StepDefinition<S, F, Q, A>): ResourceSchema {
   const undeclared = paths?.flatMap(settingsOfPath).find((setting) => !Object.hasOwn(settings, setting));
   if (undeclared !== undefined)
-    throw new TypeError(
+    throw new KindDefinitionError(
       `A path of the kind "${name}" contains {${undeclared}}, which is not one of its settings.`,
     );
   return {

@@ -26,6 +26,26 @@ import {
   type Stored,
 } from "./typed-settings.ts";
 
+/** A mistake in the definition of a kind. The message contains only names from the definition, so it is safe to show. */
+export class KindDefinitionError extends TypeError {
+  override readonly name = "KindDefinitionError";
+}
+
+/** The attributes and blocks that Conn3x adds to every kind. */
+const reservedNames = new Set(["when", "skipped", "applied", "id", "revision", "drift", "ssh"]);
+
+function checkDeclarations(kindName: string, settings: SettingDeclarations): void {
+  const invalid = (name: string, problem: string) =>
+    new KindDefinitionError(`The setting "${name}" of the kind "${kindName}" ${problem}.`);
+  for (const name in settings) {
+    const { required, optional, computed } = settings[name]!;
+    if (reservedNames.has(name))
+      throw invalid(name, "has a name that Conn3x uses for every kind. Choose another name");
+    if (!(required || optional || computed))
+      throw invalid(name, "must be declared as required, optional or computed");
+  }
+}
+
 /** Builds typed requests from the objects of the core. */
 export class RequestBuilder<S extends SettingDeclarations> {
   readonly settings: SettingsConverter<S>;
@@ -73,7 +93,11 @@ type CommonMembers = Pick<
   "name" | "example" | "check" | "localFiles" | "plan" | "changed" | "title" | "shown"
 >;
 
-/** Returns the members that steps and actions share. */
+/**
+ * Returns the members that steps and actions share.
+ *
+ * @throws KindDefinitionError if a setting has a reserved name, or is neither required, optional nor computed
+ */
 export function commonMembers<S extends SettingDeclarations>(
   definition: CommonDefinition<S> & {
     readonly plan?: Pick<PlanHooks<S, never, never>, "modify" | "decide">;
@@ -88,6 +112,7 @@ export function commonMembers<S extends SettingDeclarations>(
     plan: { modify, decide } = {},
     display: { title, ...display } = {},
   } = definition;
+  checkDeclarations(name, definition.settings);
   // The diff checks every name against the schema at run time, and its type parameter only adds the same check to `tsc`.
   const typed = (diff: ResourceDiff) => diff as unknown as SettingsDiff<S>;
   return definedMembers<CommonMembers>({
@@ -125,7 +150,7 @@ function displayMember<S extends SettingDeclarations>(
 /**
  * Returns the identifier of a kind.
  *
- * @throws TypeError if the id lacks a required identity setting, which the type `Planned` promises to be known
+ * @throws KindDefinitionError if the id lacks a required identity setting, which the type `Planned` promises to be known
  */
 export function idMember<S extends SettingDeclarations, F>(
   kindName: string,
@@ -135,7 +160,9 @@ export function idMember<S extends SettingDeclarations, F>(
 ): Identifier {
   for (const [name, { required, identity }] of Object.entries(settings)) {
     if (required && identity && !from.includes(name))
-      throw new TypeError(`The id of the kind "${kindName}" must include its identity setting "${name}".`);
+      throw new KindDefinitionError(
+        `The id of the kind "${kindName}" must include its identity setting "${name}".`,
+      );
   }
   const identified = (object: PlainObject) => ({
     settings: requests.stored(object),

@@ -1,0 +1,38 @@
+/**
+ * @module Reports an exception from a plug-in's hook as an error of that plug-in, instead of a defect in Conn3x.
+ */
+import { ForeignFault, unexpectedLocation } from "../diagnostics/defect.ts";
+import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import { quoted } from "../diagnostics/quoted.ts";
+import type { Kind } from "../resources/framework/kind.ts";
+import { isAnswerError } from "../resources/framework/reading.ts";
+
+/**
+ * Returns a copy of the kind whose hooks throw a `ForeignFault` that names the plug-in. The error gives the location of the
+ * exception but not its message, which may contain a secret.
+ *
+ * @param plugin the plug-in's name in `conn3x.json`
+ */
+export function attributeHookErrors(plugin: string, kind: Kind): Kind {
+  const fault = (error: unknown) => {
+    const detail = `The kind ${quoted(kind.name)} of the plug-in ${quoted(plugin)} threw an exception: ${unexpectedLocation(error)}. Its message is not shown, because it may contain a secret. Fix the plug-in, or report this to its author.`;
+    return new ForeignFault(errorDiagnostic("plugin-failed", "Plug-in failed", detail));
+  };
+
+  function guard(member: unknown): unknown {
+    if (typeof member === "function")
+      return (...args: unknown[]) => {
+        try {
+          return member(...args);
+        } catch (error) {
+          // This is how a parser reports an unreadable object.
+          throw isAnswerError(error) ? error : fault(error);
+        }
+      };
+    if (Array.isArray(member)) return member.map(guard);
+    if (typeof member !== "object" || member?.constructor !== Object) return member;
+    return Object.fromEntries(Object.entries(member).map(([name, inner]) => [name, guard(inner)]));
+  }
+
+  return guard(kind) as Kind;
+}
