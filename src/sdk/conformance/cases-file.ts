@@ -59,7 +59,7 @@ export function readCases(path: string): CasesFile {
     errorDiagnostic(
       "invalid-conformance-cases",
       "Invalid test cases",
-      `${path}: ${problem} conn3x plugin new writes an example.`,
+      `${path}: ${problem} conn3x plugin new NAME -language=python writes an example.`,
     ),
   );
 }

@@ -13,7 +13,7 @@ lifecycleSuite(
       another: (root) => ({ directory: root, name: "20-welcome", text: "It's\nclosed\n" }),
       // These scripts inspect and change the host without the kind's code.
       proof: (root) => `grep -qx Welcome ${root}/10-welcome`,
-      drift: { script: (root) => `echo Hello >${root}/10-welcome`, paths: ["text"] },
+      drift: { script: (root) => `printf 'Hello\\nagain\\n' >${root}/10-welcome`, paths: ["text"] },
       vanish: (root) => `rm ${root}/10-welcome`,
     },
   ],

@@ -51,6 +51,7 @@ const kind = defineStep({
     paths: [{ pattern: "{directory}/{name}", occupies: wholeFile }],
   },
   read: {
+    // This query reads a file, and `true` makes it follow a symbolic link that only trusted users can change.
     // For an object that is not a file, write your own query with `subject`, `ask` and `parse`.
     query: textFileFacts((settings: Location) => [filePath(settings), true]),
     exists: ({ facts }) => facts.content !== undefined,
@@ -59,9 +60,11 @@ const kind = defineStep({
   },
   plan: {
     modify({ diff }) {
+      // A new value would plan an update and run the handlers, although an externally managed text is never written.
+      if (diff.isIgnored("text")) return;
       const text = definite(diff.get("text"));
       if (text === undefined) diff.setNewComputed("lines");
-      else diff.setNew("lines", text.trimEnd().split("\n").length);
+      else diff.setNew("lines", text.match(/.*\n|.+/g)?.length ?? 0);
     },
   },
   apply({ desired, facts }) {

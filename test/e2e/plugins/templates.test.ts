@@ -1,5 +1,5 @@
 /**
- * The kinds that `conn3x plugin new` writes, built as their README says and run on a real host by every engine.
+ * The kinds that `conn3x plugin new` writes, built and then run on a real host by every engine.
  * Needs what `.ci/run` installs for them.
  */
 import { execFile } from "node:child_process";
@@ -170,6 +170,18 @@ describeLab("kinds from the templates", () => {
     await conn3x("init -upgrade");
     expect(await conn3x("apply saved", 1)).toContain("Saved plan is stale");
     expect(await conn3x(`apply ${engine} theirs`, 1)).toContain("Saved plan is stale");
+  });
+
+  test("the TypeScript kind plans nothing for drift in an externally managed text", { timeout }, async () => {
+    await startAnew();
+    const file = join(directory, "main.circuit.hcl");
+    writeFileSync(
+      file,
+      readFileSync(file, "utf8").replace("notify =", 'drift { ignore = ["text"] }\nnotify ='),
+    );
+    await conn3x("apply -auto-approve");
+    await onHost("echo 'Another line' >>/etc/motd.d/10-disk");
+    await conn3x("plan -detailed-exitcode");
   });
 
   test("an object is imported", exhaustive, async () => {
