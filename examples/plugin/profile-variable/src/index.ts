@@ -17,6 +17,7 @@ import {
   quote,
   script,
   string,
+  wholeFile,
 } from "conn3x/kind";
 
 const settings = {
@@ -34,6 +35,7 @@ const settings = {
   directory: string({
     optional: true,
     identity: true,
+    default: "/etc/profile.d",
     description: "Where its file is. Default `/etc/profile.d`.",
     check: (path) => (path.startsWith("/") ? undefined : "must be an absolute path"),
   }),
@@ -48,7 +50,7 @@ interface VariableFile {
 
 /** Conn3x reads an object only after the settings of its id are known, so `directory` is never unknown here. */
 const filePath = ({ directory, name }: Pick<Planned<typeof settings>, "directory" | "name">): string =>
-  `${definite(directory) ?? "/etc/profile.d"}/conn3x-${name}.sh`;
+  `${definite(directory)}/conn3x-${name}.sh`;
 
 const exportLine = (name: string, value: string): string => `export ${name}=${quote(value)}\n`;
 
@@ -77,7 +79,10 @@ const profileVariable = defineStep({
   name: "profile_variable",
   description: "An environment variable of every login shell.",
   settings,
-  occupies: { id: { from: ["directory", "name"], format: ({ settings }) => filePath(settings) } },
+  occupies: {
+    id: { from: ["directory", "name"], format: ({ settings }) => filePath(settings) },
+    paths: [{ pattern: "{directory}/conn3x-{name}.sh", occupies: wholeFile }],
+  },
   read: {
     query: { subject: filePath, ask, parse },
     absent: null,
