@@ -80,11 +80,8 @@ import { fileData } from "./data/sources/file.ts";
 /** An `id` reveals the settings that it is made of, so it is as sensitive as they are. */
 function withShownId<K extends Kind>(kind: K): K {
   const { schema } = kind;
-  const attributes = Object.entries(schema.attributes).map(([name, attribute]) => [
-    name,
-    name === "id" ? { ...attribute, reveals: kind.id.from } : attribute,
-  ]);
-  return { ...kind, schema: { ...schema, attributes: Object.fromEntries(attributes) } };
+  const id = { ...schema.attributes.id!, reveals: kind.id.from };
+  return { ...kind, schema: { ...schema, attributes: { ...schema.attributes, id } } };
 }
 
 const registered = new Map<string, Kind>(

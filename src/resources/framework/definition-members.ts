@@ -81,8 +81,12 @@ export class RequestBuilder<S extends SettingDeclarations> {
 }
 
 /** Removes the members that are undefined. The core tests whether a kind has a hook before it prepares the hook's input. */
-export const definedMembers = <T>(members: { readonly [K in keyof T]?: T[K] | undefined }): T =>
-  Object.fromEntries(Object.entries(members).filter(([, member]) => member !== undefined)) as T;
+export function definedMembers<T>(members: { readonly [K in keyof T]?: T[K] | undefined }): T {
+  // Every start runs this for all kinds, before V8 has optimised anything. A loop is several times faster than `Object.entries`.
+  const defined: Partial<T> = {};
+  for (const name in members) if (members[name] !== undefined) defined[name] = members[name];
+  return defined as T;
+}
 
 /** Returns the values from a hook as an object of the core. */
 export const withoutUndefined = <S>(values: SomeValues<S>): PlainObject =>

@@ -103,15 +103,14 @@ export function definite<T extends Plain | Ignored | undefined>(value: T): Wholl
 /** Converts the untyped objects of the core into the objects that a kind receives, and back. */
 export class SettingsConverter<S> {
   readonly #attributes: Readonly<Record<string, AttributeSchema>>;
-  readonly #defaults: ReadonlyMap<string, Plain>;
+  readonly #defaults = new Map<string, Plain>();
 
   constructor(attributes: Readonly<Record<string, AttributeSchema>>) {
     this.#attributes = attributes;
-    this.#defaults = new Map(
-      Object.entries(attributes).flatMap(([name, { default: standard, computed }]) =>
-        standard === undefined || computed ? [] : [[name, standard]],
-      ),
-    );
+    for (const name in attributes) {
+      const { default: value, computed } = attributes[name]!;
+      if (value !== undefined && !computed) this.#defaults.set(name, value);
+    }
   }
 
   /** Returns the names of the settings that have a flag, or undefined if there are none. */
