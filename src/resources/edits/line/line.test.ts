@@ -170,6 +170,11 @@ describe("operate", () => {
     expect(lineKind.planCheck?.(absent, file(undefined))).toEqual([]);
   });
 
+  test("keeps a matching line if the state is externally managed and no text is configured", () => {
+    const object = want({ regexp: "^x=", state: "present", drift: { mode: null, ignore: ["state"] } });
+    expect(lineKind.operate(object, file("x=1\n"), object)).toEqual([]);
+  });
+
   test("an edited line takes the place of the one before", () => {
     const operations = lineKind.operate(want({ line: "new" }), file("old\nz\n"), want({ line: "old" }));
     expect(operations).toMatchObject([{ content: Buffer.from("new\nz\n") }]);

@@ -138,6 +138,8 @@ function writeLine(
     if (content === undefined || !hasUnwanted(content, desired)) return [];
     return writeText(facts, withoutUnwanted(content, desired), toWriteOptions(desired));
   }
+  // The step is configured as absent, but its state is externally managed and a matching line exists.
+  if (desired.line === null) return [];
   if (content === undefined && desired.create !== true)
     return [{ do: "refuse", ...missingFile(desired.path) }];
   // Without an expression, an edited text replaces the previous one.
