@@ -22,20 +22,29 @@ export function nearest(name: string, candidates: Iterable<string>): string | un
   return best;
 }
 
+/** Every suggestion begins with these words, so that {@link withoutNearest} finds it. */
+const opening = "Did you mean";
+
+/** Returns the question that suggests a correction. @param text the correction, as it is to appear */
+export const suggestText = (text: string): string => `${opening} ${text}?`;
+
+/** Returns the question that suggests a name, in quotes. */
+export const suggestName = (name: string): string => suggestText(JSON.stringify(name));
+
 /** ` Did you mean "x"?` for the end of a diagnostic's detail; empty when no candidate is near. */
 export function didYouMean(name: string, candidates: Iterable<string>): string {
   const near = nearest(name, candidates);
-  return near === undefined ? "" : ` Did you mean ${JSON.stringify(near)}?`;
+  return near === undefined ? "" : ` ${suggestName(near)}`;
 }
 
 /** A text without its {@link didYouMean}: what is near a secret gives it away. */
 export const withoutNearest = (text: string): string =>
-  text.replace(/ ?Did you mean "(?:[^"\\]|\\.)*"\?/g, "");
+  text.replace(new RegExp(String.raw` ?${opening} "(?:[^"\\]|\\.)*"\?`, "g"), "");
 
 /** A sentence with the allowed name that is probably meant, or with all of them. */
 export function suggestion(name: string, allowed: readonly string[]): string {
   const near = nearest(name, allowed);
-  if (near !== undefined) return `Did you mean "${near}"?`;
+  if (near !== undefined) return suggestName(near);
   if (allowed.length === 0) return "There are none.";
   return `There are: ${allowed.join(", ")}.`;
 }

@@ -1,6 +1,6 @@
 /**
  * @module The words that stand for content which differs on the host and is not shown: it is private, large, or no text. They
- * are never written to a host.
+ * are never written to a host. States contain them, so their wording must not change.
  */
 import type { Value } from "../values/value.ts";
 

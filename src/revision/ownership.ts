@@ -7,7 +7,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { nearest } from "../diagnostics/nearest.ts";
+import { nearest, suggestName } from "../diagnostics/nearest.ts";
 import { valuesEqual } from "../values/equal.ts";
 import { at } from "../values/path.ts";
 import { isPlainObject, toPlain } from "../values/plain.ts";
@@ -188,7 +188,7 @@ function notOwnable(schema: BlockSchema, name: string): string | undefined {
   const able = ownableSettings(schema);
   const near = Object.hasOwn(schema.attributes, name) ? undefined : nearest(name, able);
   const choice = able.length === 0 ? "This kind has none that can." : `These can: ${able.join(", ")}.`;
-  return `${reason}${near === undefined ? "" : ` Did you mean "${near}"?`} ${choice}`;
+  return `${reason}${near === undefined ? "" : ` ${suggestName(near)}`} ${choice}`;
 }
 
 const isOwnable = (schema: BlockSchema, name: string): boolean => whyNotOwnable(schema, name) === undefined;

@@ -3,7 +3,7 @@
  */
 import type { CommanderError } from "commander";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../diagnostics/nearest.ts";
+import { nearest, suggestName } from "../../diagnostics/nearest.ts";
 import { type Command, type CommandSet, usageOf } from "../command.ts";
 
 /** @param argv as typed; `normal` the same in the parser's spelling */
@@ -135,11 +135,11 @@ function commandIn(normal: readonly string[], { commands }: CommandSet): Command
 }
 
 function guess(name: string, known: readonly { readonly name: string }[], dash = ""): string {
-  const sentence = didYouMean(
+  const near = nearest(
     name,
     known.map((each) => each.name),
-  ).trim();
-  return sentence === "" ? "" : `${sentence.replace('"', `"${dash}`)} `;
+  );
+  return near === undefined ? "" : `${suggestName(dash + near)} `;
 }
 
 /** Source: `tofu plan -help`, `tofu apply -help`, `tofu show -help` of 1.12. */

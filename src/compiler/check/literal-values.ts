@@ -8,8 +8,10 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { isNullLiteral, literalString } from "../hosts/literal.ts";
 
+type LiteralKind = "null" | "true or false" | "a number" | "a string" | "a list" | "an object";
+
 /** What a literal is, for messages: `null`, `a string`; undefined for other expressions. */
-export function literalKind(expression: Expression): string | undefined {
+export function literalKind(expression: Expression): LiteralKind | undefined {
   switch (expression.kind) {
     case "parentheses":
       return literalKind(expression.inner);

@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { nearest, suggestion } from "../../diagnostics/nearest.ts";
+import { nearest, suggestion, suggestName, suggestText } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { AttributeAccess, Expression, Variable } from "../../lang/hcl/tree.ts";
@@ -84,7 +84,7 @@ function unknownRoot({ name, ...range }: Variable): Diagnostic {
     return errorDiagnostic("reference-not-allowed", `"${name}" has no meaning here`, detail, { range });
   }
   const near = nearest(name, [...roots, "each", "host", "step"]);
-  const advice = near === undefined ? `For the text itself write "${name}".` : `Did you mean "${near}"?`;
+  const advice = near === undefined ? `For the text itself write "${name}".` : suggestName(near);
   return errorDiagnostic(
     "undeclared-reference",
     "Unknown variable",
@@ -190,7 +190,7 @@ function undeclaredType(node: AttributeAccess, type: string, types: readonly str
     `There is no ${type} ${quoted(node.name)}`,
     near === undefined
       ? "Nothing in this directory declares one."
-      : `Nothing in this directory declares one. Did you mean ${near}.${node.name}?`,
+      : `Nothing in this directory declares one. ${suggestText(`${near}.${node.name}`)}`,
     { range: node },
   );
 }

@@ -5,7 +5,7 @@
 import type { Circuit, Configuration, Resource } from "../../compiler/index.ts";
 import type { ProviderSchema } from "../../core/index.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { nearest } from "../../diagnostics/nearest.ts";
+import { nearest, suggestName } from "../../diagnostics/nearest.ts";
 import type { FunctionDefinition } from "../../lang/eval/function-definition.ts";
 import { inModule, withoutModuleKeys } from "../../values/address.ts";
 import type { MarkedPath } from "../../values/marks.ts";
@@ -269,8 +269,7 @@ const asStored = (addresses: readonly string[]): readonly string[] =>
 
 function unknownType({ type, range }: Resource, types: Iterable<string>) {
   const near = nearest(type, types);
-  const hint =
-    near === undefined ? "Other providers' resources need -engine=tofu." : `Did you mean "${near}"?`;
+  const hint = near === undefined ? "Other providers' resources need -engine=tofu." : suggestName(near);
   return errorDiagnostic("unknown-resource-type", `There is no resource type "${type}"`, hint, { range });
 }
 

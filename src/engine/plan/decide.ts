@@ -5,7 +5,7 @@
 
 import { contradictions } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { nearest } from "../../diagnostics/nearest.ts";
+import { nearest, suggestText } from "../../diagnostics/nearest.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { isNull } from "../../values/value.ts";
 import { PhaseValues } from "../evaluate/names/phase-values.ts";
@@ -203,7 +203,7 @@ export function unknownReplacements(
     .filter((address) => !all.has(address))
     .map((address) => {
       const near = nearest(address, known);
-      const hint = near === undefined ? "See conn3x state list." : `Did you mean ${near}?`;
+      const hint = near === undefined ? "See conn3x state list." : suggestText(near);
       return errorDiagnostic(
         "replace-address-not-found",
         "There is nothing to be replaced at this address",

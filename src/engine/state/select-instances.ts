@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { nearest } from "../../diagnostics/nearest.ts";
+import { nearest, suggestText } from "../../diagnostics/nearest.ts";
 import { moduleText, parseAddress } from "../../values/address.ts";
 import type { StoredInstance } from "./stored-instances.ts";
 
@@ -48,6 +48,6 @@ function noSuchAddress(address: string, known: Iterable<string>): Diagnostic {
   return errorDiagnostic(
     "address-not-in-state",
     "There is nothing at this address",
-    `${address} is not in the state.${near === undefined ? "" : ` Did you mean ${near}?`}${quotes} conn3x state list shows what is.`,
+    `${address} is not in the state.${near === undefined ? "" : ` ${suggestText(near)}`}${quotes} conn3x state list shows what is.`,
   );
 }

@@ -174,7 +174,7 @@ export {
   errorDiagnostic,
   warningDiagnostic,
 } from "../../diagnostics/diagnostic.ts";
-export { didYouMean, nearest, suggestion } from "../../diagnostics/nearest.ts";
+export { didYouMean, nearest, suggestion, suggestName } from "../../diagnostics/nearest.ts";
 export { quoted } from "../../diagnostics/quoted.ts";
 export {
   asRefusal,

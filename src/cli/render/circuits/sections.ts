@@ -114,20 +114,24 @@ const hanging = (text: string, indent: number, width: number): readonly string[]
   wrap(text, Math.max(20, width - indent));
 
 /** `web1 web2`, `all 12 hosts`, `all but web9`, `5 of 12 hosts` */
-function hostsCell({ changes }: Row, { hosts }: Section): string {
+function hostNames({ changes }: Row, { hosts }: Section): string | undefined {
   const names = hostsOf(changes);
   const text = [...names].map(visible).join(" ");
   if (displayWidth(text) <= hostColumns) return text;
   if (names.size === hosts.size) return `all ${hosts.size} hosts`;
   const others = [...hosts].filter((host) => !names.has(host)).map(visible);
   const allBut = `all but ${others.join(" ")}`;
-  return displayWidth(allBut) <= hostColumns ? allBut : `${names.size} of ${hostCount(hosts.size)}`;
+  return displayWidth(allBut) <= hostColumns ? allBut : undefined;
 }
+
+/** Returns the hosts of a row, or only their number if {@link hostNames} finds no text that fits into the column. */
+const hostsCell = (row: Row, section: Section): string =>
+  hostNames(row, section) ?? `${hostsOf(row.changes).size} of ${hostCount(section.hosts.size)}`;
 
 /** The names that the row had no room for. */
 function hostLines(row: Row, section: Section, { colors, width, expand }: SectionOptions): readonly string[] {
   const names = [...hostsOf(row.changes)];
-  const isCounted = hostsCell(row, section).endsWith(` of ${hostCount(section.hosts.size)}`);
+  const isCounted = hostNames(row, section) === undefined;
   if (!isCounted || row.forms.length > 1) return [];
   return hanging(namesOf(names, expand), 6, width).map((line) => `      ${colors.dim(line)}`);
 }

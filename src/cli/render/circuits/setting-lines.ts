@@ -86,6 +86,7 @@ export function textChange(
     return [line(0, "~", `${sizeText(before ?? "")} -> ${sizeText(after ?? "")}, too different to compare`)];
   // That the last line has no end is worth a line where that changes.
   const endsAlike = before !== undefined && after !== undefined && endsLine(before) === endsLine(after);
+  // The marker comes from the `diff` library, which uses the wording of diff(1).
   return endsAlike ? lines.filter(({ text }) => !text.startsWith("\\ No newline")) : lines;
 }
 

@@ -5,7 +5,7 @@
 
 import type { NamedExpression } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest } from "../../../diagnostics/nearest.ts";
+import { nearest, suggestName } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import {
   badHostName,
@@ -128,7 +128,7 @@ class HostReader {
           known ? `${quoted(setting)} is lost on the way` : `Unknown setting ${quoted(setting)}`,
           known
             ? `The type of the variable that it comes from has no such attribute, and drops it. Add it to the type: ${setting} = optional(…).`
-            : `There is no setting of that name in a host, and the type of the variable that it comes from drops it. Did you mean "${near}"?`,
+            : `There is no setting of that name in a host, and the type of the variable that it comes from drops it. ${suggestName(near!)}`,
           { ...this.#location(name, setting), range: this.#ranges.settingName(name, setting) },
         ),
       );

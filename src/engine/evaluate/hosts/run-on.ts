@@ -3,7 +3,7 @@
  */
 import { givenHostsLocalName, hostsLocalName } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import { nearest } from "../../../diagnostics/nearest.ts";
+import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
@@ -29,7 +29,7 @@ export function unknownRunOn(
   if (!isEntries(data) || data.has(value.data)) return [];
   const isSecret = containsHidden(value);
   const near = isSecret ? undefined : nearest(value.data, data.keys());
-  const advice = near === undefined ? "" : ` Did you mean ${quoted(near)}?`;
+  const advice = near === undefined ? "" : ` ${suggestText(quoted(near))}`;
   return [
     errorDiagnostic(
       "unknown-host",

@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest } from "../../../diagnostics/nearest.ts";
+import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { isOfHost, namesIn, patternAdvice } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";
@@ -56,6 +56,6 @@ export function nothingNamed(what: string, name: string, known: Iterable<string>
     `There is no ${what} ${name}`,
     near === undefined
       ? `Neither the configuration nor the state has one.${listed}`
-      : `Did you mean ${near}?${listed}`,
+      : `${suggestText(near)}${listed}`,
   );
 }

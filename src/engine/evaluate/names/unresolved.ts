@@ -2,7 +2,7 @@
  * @module Errors about references to something that does not exist.
  */
 
-import { nearest } from "../../../diagnostics/nearest.ts";
+import { nearest, suggestName } from "../../../diagnostics/nearest.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 
@@ -23,7 +23,7 @@ export function missing(what: string, name: string, names: Iterable<string>): Re
   return {
     code: "undeclared-reference",
     summary: `There is no ${what} "${name}"`,
-    detail: near === undefined ? "Declare it, or remove the reference." : `Did you mean "${near}"?`,
+    detail: near === undefined ? "Declare it, or remove the reference." : suggestName(near),
   };
 }
 
@@ -34,7 +34,7 @@ export function noAttribute(root: string, name: string, names: readonly string[]
   return {
     code: "unsupported-attribute",
     summary: `"${root}" has no attribute "${name}"`,
-    detail: near === undefined ? `There is only ${all}.` : `Did you mean "${near}"?`,
+    detail: near === undefined ? `There is only ${all}.` : suggestName(near),
   };
 }
 

@@ -5,7 +5,7 @@
 
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest } from "../../../diagnostics/nearest.ts";
+import { nearest, suggestName } from "../../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { type Scope, scopeOf } from "../../../lang/eval/scope.ts";
@@ -253,7 +253,7 @@ function unexpectedBlock({ type, header }: Block, schema: BlockSchema): Diagnost
 
 function meant(name: string, names: readonly string[]): string {
   const near = nearest(name, names);
-  if (near !== undefined) return `Did you mean "${near}"?`;
+  if (near !== undefined) return suggestName(near);
   return names.length === 0 ? "There are none." : `There are: ${names.join(", ")}.`;
 }
 

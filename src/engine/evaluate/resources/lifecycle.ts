@@ -6,7 +6,7 @@
 import type { Condition } from "../../../compiler/index.ts";
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest } from "../../../diagnostics/nearest.ts";
+import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
 import type { Attribute, Block, Body, Expression } from "../../../lang/hcl/tree.ts";
 import { formatPath, type Path } from "../../../values/path.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
@@ -137,7 +137,7 @@ function notThere(schema: BlockSchema, path: Path): string | undefined {
   if (Object.hasOwn(schema.attributes, name)) return undefined;
   if (!Object.hasOwn(schema.blocks, name)) {
     const near = nearest(name, [...Object.keys(schema.attributes), ...Object.keys(schema.blocks)]);
-    return `There is no argument ${name}.${near === undefined ? "" : ` Did you mean ${near}?`}`;
+    return `There is no argument ${name}.${near === undefined ? "" : ` ${suggestText(near)}`}`;
   }
   const block = schema.blocks[name]!;
   const inner = rest[0] !== undefined && "index" in rest[0] ? rest.slice(1) : rest;

@@ -4,7 +4,7 @@
 
 import type { Variable } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest } from "../../../diagnostics/nearest.ts";
+import { nearest, suggestName } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
@@ -95,7 +95,7 @@ function reportUndeclared(input: VariableInput, names: Iterable<string>, problem
   const { name, source, range } = input;
   if (source.startsWith("TF_VAR_")) return;
   const near = nearest(name, names);
-  const hint = near === undefined ? "Declare it, or leave the value out." : `Did you mean "${near}"?`;
+  const hint = near === undefined ? "Declare it, or leave the value out." : suggestName(near);
   const summary = `There is no variable ${quoted(name)}`;
   // What is given may be a secret that another configuration has for it: only its location is reported.
   const detail = `${locationOfInput(input)} gives it a value. ${hint}`;

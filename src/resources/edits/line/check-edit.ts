@@ -45,9 +45,8 @@ export function linesGo(
   goes: readonly string[],
   file: Pick<PathFacts, "mode">,
 ): Diagnostic {
-  const count = goes.length === 1 ? "a line" : `${goes.length} lines`;
-  const what = state === "absent" ? `${count} is removed from` : `${count} is replaced in`;
-  const sentence = `On the host, ${goes.length === 1 ? what : what.replace(" is ", " are ")} ${path}`;
+  const subject = goes.length === 1 ? "a line is" : `${goes.length} lines are`;
+  const sentence = `On the host, ${subject} ${state === "absent" ? "removed from" : "replaced in"} ${path}`;
   const shown = goes.slice(0, mostShown).map((text) => `  ${JSON.stringify(text.slice(0, longestShown))}`);
   const more = goes.length > mostShown ? [`  (and ${goes.length - mostShown} more)`] : [];
   const found = warningDiagnostic(

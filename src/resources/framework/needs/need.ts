@@ -3,7 +3,7 @@
  * a full disk shows before anything is touched (P4).
  */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest } from "../../../diagnostics/nearest.ts";
+import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { at } from "../../../values/path.ts";
 import type { NamedNeed, Need, PlanContext } from "../kind.ts";
@@ -50,7 +50,7 @@ export function unmet<F>(
   const mayBeRight = othersChange || need.optional === true;
   if (mayBeRight && meant === undefined) return [];
   const advice =
-    meant === undefined ? "Name another, or let an earlier step make it." : `Did you mean ${quoted(meant)}?`;
+    meant === undefined ? "Name another, or let an earlier step make it." : suggestText(quoted(meant));
   const diagnostic = mayBeRight ? warningDiagnostic : errorDiagnostic;
   return [
     diagnostic(

@@ -11,6 +11,7 @@ import {
   runningService,
   type Script,
   type Start,
+  suggestName,
 } from "../../framework/index.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
@@ -30,7 +31,7 @@ interface Obstacle {
 }
 
 export const noSuchService = (name: string, { similar }: ServiceFacts): string =>
-  `There is no service ${name} on the host.${similar === undefined ? "" : ` Did you mean "${similar}"?`} Look for its name with \`systemctl list-unit-files\`, or install what brings it in an earlier step.`;
+  `There is no service ${name} on the host.${similar === undefined ? "" : ` ${suggestName(similar)}`} Look for its name with \`systemctl list-unit-files\`, or install what brings it in an earlier step.`;
 
 function obstacle(desired: ServiceState, facts: ServiceFacts): Obstacle | undefined {
   const { name } = desired;

@@ -23,6 +23,7 @@ import {
   type Stored,
   script,
   slowScript,
+  suggestName,
   textOf,
   type ValidateRequest,
   warningAt,
@@ -173,7 +174,7 @@ function warnOfUnknownUnit(
       "name",
       "drop-in-unit-not-found",
       "Drop-in for an unknown unit",
-      `The host has no ${name} yet. Did you mean "${unit.similar}"?`,
+      `The host has no ${name} yet. ${suggestName(unit.similar)}`,
     ),
   ];
 }

@@ -26,6 +26,7 @@ import {
   type Stored,
   sharedFile,
   stringsOf,
+  suggestName,
   type ValidateRequest,
   warningAt,
 } from "../../framework/index.ts";
@@ -193,7 +194,7 @@ function findWarnings(request: MountRequest & { readonly desired: Settings<Mount
       "options",
       "unknown-mount-option",
       "Unknown mount option",
-      `No mount on the host has the option "${name}". Did you mean "${near}"?`,
+      `No mount on the host has the option "${name}". ${suggestName(near)}`,
     ),
   );
   const error = mustBeMountable(request) ? undefined : findEntryError(plannedEntry(request), facts);
@@ -206,7 +207,7 @@ function findWarnings(request: MountRequest & { readonly desired: Settings<Mount
         "type",
         "unknown-filesystem-type",
         "Unknown type of file system",
-        `The host's kernel has not loaded "${type}". Did you mean "${near}"?`,
+        `The host's kernel has not loaded "${type}". ${suggestName(near)}`,
       ),
     );
   if (live === undefined && elsewhere.length > 0 && !options.some((one) => one.startsWith("subvol"))) {

@@ -33,6 +33,7 @@ import {
   type SomeValues,
   script,
   sharedFile,
+  suggestName,
   systemFile,
   warningAt,
   withEntry,
@@ -138,7 +139,7 @@ function checkParameterExists(
   const advice =
     similar === undefined
       ? "Load its module in an earlier step, or set ignore_missing = true."
-      : `Did you mean "${similar}"?`;
+      : suggestName(similar);
   const detail = `The host's kernel has no ${name}. ${advice}`;
   const error = obstacle("name", "unknown-kernel-parameter", "No such kernel parameter", detail);
   return [lastingIfMisspelled(similar !== undefined, error)];

@@ -25,6 +25,7 @@ import {
   putContent,
   reportReadFailure,
   string,
+  suggestName,
   systemFile,
 } from "../../framework/index.ts";
 import { type TimezoneFacts, timezoneFacts, zoneDirectory } from "./facts.ts";
@@ -68,7 +69,7 @@ function checkZoneExists(name: string | undefined, { zone, choices }: TimezoneFa
   const near = nearest(name, choices) ?? sameCity;
   const listing =
     choices.length === 0 ? "Install tzdata in an earlier step." : "`timedatectl list-timezones` lists them.";
-  const advice = near === undefined ? listing : `Did you mean "${near}"?`;
+  const advice = near === undefined ? listing : suggestName(near);
   const error = obstacle(
     "name",
     "unknown-time-zone",
