@@ -9,21 +9,22 @@ import { isAnswerError } from "../resources/framework/reading.ts";
 
 /**
  * Returns a copy of the kind whose hooks throw a `ForeignFault` that names the plug-in. The error gives the location of the
- * exception but not its message, which may contain a secret.
+ * exception but not its message, which may contain a secret. Functions that a hook returns, such as the parts of a split query, are
+ * not covered.
  *
  * @param plugin the plug-in's name in `conn3x.json`
  */
 export function attributeHookErrors(plugin: string, kind: Kind): Kind {
   const fault = (error: unknown) => {
-    const detail = `The kind ${quoted(kind.name)} of the plug-in ${quoted(plugin)} threw an exception: ${unexpectedLocation(error)}. Its message is not shown, because it may contain a secret. Fix the plug-in, or report this to its author.`;
-    return new ForeignFault(errorDiagnostic("plugin-failed", "Plug-in failed", detail));
+    const detail = `The kind ${quoted(kind.name)} of the plug-in ${quoted(plugin)} threw an exception: ${unexpectedLocation(error)}. Its message is not shown, because it may contain a secret. CONN3X_TRACE=1 shows the stack trace. Fix the plug-in, or report this to its author.`;
+    return new ForeignFault({ ...errorDiagnostic("plugin-failed", "Plug-in failed", detail), cause: error });
   };
 
   function guard(member: unknown): unknown {
     if (typeof member === "function")
-      return (...args: unknown[]) => {
+      return function (this: unknown, ...args: unknown[]) {
         try {
-          return member(...args);
+          return member.apply(this, args);
         } catch (error) {
           // This is how a parser reports an unreadable object.
           throw isAnswerError(error) ? error : fault(error);

@@ -238,9 +238,9 @@ exports.kinds = [defineStep({
   );
   const circuit = readFileSync(join(directory, "main.circuit.hcl"), "utf8");
   const login = circuit.slice(0, circuit.indexOf('  step "editor"')).replace('"key"', '"../key"');
+  const program = join(directory, "node_modules/conn3x/dist/conn3x.cjs");
   const plan = (steps: string) => {
     writeFileSync(join(project, "main.circuit.hcl"), `${login}${steps}\n}\n`);
-    const program = join(directory, "node_modules/conn3x/dist/conn3x.cjs");
     return run(process.execPath, [program, "plan"], project, allowed);
   };
 
@@ -264,6 +264,10 @@ exports.kinds = [defineStep({
   expect(broken.status).toBe(1);
   expect(broken.text).toMatch(/plug-in "\.\/probe\.cjs"\s+threw.*probe\.cjs:\d+/s);
   expect(broken.text).not.toMatch(/hush-hush|Conn3x has a defect/);
+
+  const traced = await run(process.execPath, [program, "plan"], project, { ...allowed, CONN3X_TRACE: "1" });
+  expect(traced.text.match(/probe\.cjs:\d+/g)?.length).toBeGreaterThan(1);
+  expect(traced.text).not.toContain("hush-hush");
 
   const source = join(project, "probe.cjs");
   writeFileSync(source, readFileSync(source, "utf8").replace("copy: string", "when: string"));
