@@ -4,7 +4,7 @@
 import { quoted } from "../../diagnostics/quoted.ts";
 import { visible } from "../../diagnostics/visible.ts";
 import type { Identifier } from "../../resources/framework/kind.ts";
-import { hostResource, onRemove } from "../../resources/framework/settings.ts";
+import { hostResource, onRemove, reservedSettingNames } from "../../resources/framework/settings.ts";
 import { typeFromJson } from "../../values/json/json.ts";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -27,23 +27,6 @@ export interface Declaration {
   readonly exclusive?: (object: PlainObject) => string;
   readonly has: (method: OptionalMethod) => boolean;
 }
-
-const reserved = new Set([
-  ...Object.keys(hostResource("", { on_remove: onRemove }).attributes),
-  ...["ssh", "drift"],
-  // OpenTofu's meta-arguments.
-  ...[
-    "connection",
-    "count",
-    "depends_on",
-    "dynamic",
-    "for_each",
-    "lifecycle",
-    "locals",
-    "provider",
-    "provisioner",
-  ],
-]);
 
 const anything: Occupies = () => ({ what: "anything", followsLinks: false });
 
@@ -117,7 +100,8 @@ function attributeProblem(attribute: WireAttribute, { kind }: Type): string | un
   const { name, required, optional, computed, identity, sensitive, defaultJson } = attribute;
   const hasDefault = defaultJson !== "";
   if (!isKindName(name)) return "is not named with lower-case letters, digits and single underscores";
-  if (reserved.has(name) || name in Object.prototype) return "has a reserved name";
+  if (reservedSettingNames.has(name) || name === "on_remove" || name in Object.prototype)
+    return "has a reserved name";
   if (required === (optional || computed)) return "has to be either required, or optional, computed or both";
   if (hasDefault && (required || computed)) return "has a default, but is required or computed";
   if (attribute.writeOnly && (kind !== "string" || computed || identity || attribute.queried || hasDefault))

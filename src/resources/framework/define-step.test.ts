@@ -184,7 +184,8 @@ describe("the inferred types", () => {
 
 describe("settings", () => {
   test.each([
-    ["when", string({ optional: true, description: "" }), "has a name that Conn3x uses"],
+    ["when", string({ optional: true, description: "" }), "reserves"],
+    ["count", string({ optional: true, description: "" }), "reserves"],
     [
       "mode",
       string({ default: "0644", description: "" }),

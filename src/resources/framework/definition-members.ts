@@ -7,6 +7,7 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { Unknown } from "../../values/value.ts";
 import type { Identifier, Kind } from "./kind.ts";
+import { reservedSettingNames } from "./settings.ts";
 import type { ShownInPlan } from "./shown.ts";
 import type {
   CommonDefinition,
@@ -31,16 +32,13 @@ export class KindDefinitionError extends TypeError {
   override readonly name = "KindDefinitionError";
 }
 
-/** The attributes and blocks that Conn3x adds to every kind. */
-const reservedNames = new Set(["when", "skipped", "applied", "id", "revision", "drift", "ssh"]);
-
 function checkDeclarations(kindName: string, settings: SettingDeclarations): void {
   const invalid = (name: string, problem: string) =>
     new KindDefinitionError(`The setting "${name}" of the kind "${kindName}" ${problem}.`);
   for (const name in settings) {
     const { required, optional, computed } = settings[name]!;
-    if (reservedNames.has(name))
-      throw invalid(name, "has a name that Conn3x uses for every kind. Choose another name");
+    if (reservedSettingNames.has(name))
+      throw invalid(name, "has a name that Conn3x or OpenTofu reserves. Choose another name");
     if (!(required || optional || computed))
       throw invalid(name, "must be declared as required, optional or computed");
   }

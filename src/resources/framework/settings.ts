@@ -69,6 +69,23 @@ export function hostResource(
   };
 }
 
+/** The names that no kind may declare: the members that {@link hostResource} adds, and OpenTofu's meta-arguments. */
+export const reservedSettingNames: ReadonlySet<string> = new Set([
+  ...Object.keys(hostResource("", {}).attributes),
+  ...["drift", "ssh"],
+  ...[
+    "connection",
+    "count",
+    "depends_on",
+    "dynamic",
+    "for_each",
+    "lifecycle",
+    "locals",
+    "provider",
+    "provisioner",
+  ],
+]);
+
 /** `on_remove`, of every kind whose objects can be removed. */
 export const onRemove = oneOf(["delete", "keep"], {
   optional: true,
