@@ -64,7 +64,7 @@ const kind = defineStep({
       if (diff.isIgnored("text")) return;
       const text = definite(diff.get("text"));
       if (text === undefined) diff.setNewComputed("lines");
-      else diff.setNew("lines", text.match(/.*\n|.+/g)?.length ?? 0);
+      else diff.setNew("lines", text.match(/[^\n]*\n|[^\n]+/g)?.length ?? 0);
     },
   },
   apply({ desired, facts }) {
