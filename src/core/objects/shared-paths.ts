@@ -91,7 +91,7 @@ function undone(writer: Claim, editor: Claim): Diagnostic {
   const path = [writer, editor].some(hidesPath) ? "one file" : spelled(editor, writer);
   const advice =
     "content_base64" in writer.holder.type.schema.attributes
-      ? 'Put the line into the content, or leave the content to whoever changes it, with drift { ignore = ["content"] } (or "source").'
+      ? 'Put the line into the content, or mark the content as externally managed with drift { ignore = ["content"] } (or "source").'
       : "Make the change in the step that writes the whole file, or use another file.";
   return errorDiagnostic(
     "conflicting-file-contents",
