@@ -21,7 +21,9 @@ it("a defect that became a diagnostic is in the log with its trace, and an expec
   expect(diagnostics).toMatchObject([{ summary: "Import id cannot be read" }]);
   expect(logged).toEqual([]);
   const met = await provider.importResource("conn3x_file", "ssh://deploy@192.0.2.1/etc/motd");
-  expect(met.diagnostics).toMatchObject([{ summary: "Conn3x has a defect" }]);
-  expect(logged).toEqual([expect.stringMatching(/^importing met a defect: TypeError\n +at /)]);
+  expect(met.diagnostics).toMatchObject([{ summary: "Internal error in Conn3x" }]);
+  expect(logged).toEqual([
+    expect.stringMatching(/^internal error while importing a resource: TypeError\n +at /),
+  ]);
   await provider.close();
 });

@@ -20,16 +20,16 @@ export function loggingDefects(provider: Provider, log: Log): Provider {
       const response = await call(...request);
       for (const diagnostic of response.diagnostics) {
         const trace = traceOf(diagnostic);
-        if (trace !== undefined) log("error", `${name} met a defect`, { error: trace });
+        if (trace !== undefined) log("error", `internal error while ${name}`, { error: trace });
       }
       return response;
     };
   return {
     ...provider,
-    readResource: logging("reading", provider.readResource),
-    readData: logging("reading data", provider.readData),
-    planResource: logging("planning", provider.planResource),
-    applyResource: logging("applying", provider.applyResource),
-    importResource: logging("importing", provider.importResource),
+    readResource: logging("reading a resource", provider.readResource),
+    readData: logging("reading a data source", provider.readData),
+    planResource: logging("planning a resource", provider.planResource),
+    applyResource: logging("applying a resource", provider.applyResource),
+    importResource: logging("importing a resource", provider.importResource),
   };
 }

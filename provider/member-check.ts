@@ -39,7 +39,7 @@ function match(members: readonly string[], own: Set<string>, opposite: ReadonlyS
       warningDiagnostic(
         "declared-entry-may-be-deleted",
         "Entry that is still declared may be deleted",
-        `One instance no longer declares ${member}, and an unchanged instance still does. If this plan is applied, the entry may be missing until the next apply. Run conn3x apply -engine=tofu (or terraform) without a saved plan instead, which keeps the entry.`,
+        `One instance no longer declares ${member}, but an unchanged instance still does. If this plan is applied, the entry may be missing until the next apply. To keep the entry, run conn3x apply -engine=tofu (or terraform) without a saved plan instead.`,
       ),
     );
 }

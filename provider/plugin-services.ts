@@ -95,7 +95,7 @@ export function addPluginServices(server: Server, shutdown: () => void): PluginS
       Check: ({ request }: { request: Buffer }, reply: sendUnaryData<Buffer>) => {
         const { service } = healthRequest.decode(request);
         if (healthyServices.has(service)) reply(null, serving());
-        else reply({ code: status.NOT_FOUND, details: `there is no service "${service}"` });
+        else reply({ code: status.NOT_FOUND, details: `unknown service "${service}"` });
       },
       Watch: (stream: ServerWritableStream<Buffer, Buffer>) => {
         stream.write(serving());

@@ -37,7 +37,10 @@ export async function runProviderProcess({ openProvider, loadVersion }: Provider
   process.stderr.on("error", () => undefined);
   const log = createLog(process.env, (line) => process.stderr.write(line));
   if (!handshake.compatible) {
-    log("error", `OpenTofu does not speak version ${protocolVersion} of the plugin protocol: it is too old`);
+    log(
+      "error",
+      `the engine does not support version ${protocolVersion} of the plugin protocol; upgrade OpenTofu or Terraform`,
+    );
   }
   let socketDirectory: SocketDirectory | undefined;
   let serving: Serving | undefined;
@@ -48,7 +51,7 @@ export async function runProviderProcess({ openProvider, loadVersion }: Provider
   endWithParent(end);
   const faults = createFaults();
   const onFault = (error: unknown): void => {
-    log("error", "an error that no call caught", { error: unexpectedTrace(error) });
+    log("error", "uncaught error", { error: unexpectedTrace(error) });
     faults.raise(error);
   };
   process.on("uncaughtException", onFault);
@@ -68,7 +71,7 @@ export async function runProviderProcess({ openProvider, loadVersion }: Provider
     process.stdout.write(handshakeLine(socketDirectory.path, certificate));
   } catch (error) {
     // Shown to the user as it is, unlike what is on stderr.
-    process.stdout.write(`Conn3x's provider cannot serve on a socket: ${systemErrorText(error)}\n`);
+    process.stdout.write(`The Conn3x provider failed to listen on a socket: ${systemErrorText(error)}\n`);
     end(1);
   }
 }
@@ -108,7 +111,7 @@ function endWithParent(end: (status: number) => void): void {
 }
 
 const startedByHand = (version: string): string => `\
-This is Conn3x's provider for OpenTofu and Terraform, version ${version}. They start it
-themselves when a configuration uses a conn3x resource; started by hand it does nothing.
-To plan and apply circuits run conn3x; "conn3x help" tells more.
+This is the Conn3x provider for OpenTofu and Terraform, version ${version}. It is not meant to be
+run directly. OpenTofu and Terraform start it when a configuration uses a conn3x resource.
+To plan and apply circuits, use the conn3x command. Run "conn3x help" for details.
 `;

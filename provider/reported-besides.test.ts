@@ -12,7 +12,10 @@ const planned = async (besides: readonly string[] | undefined) => {
 test("what else changes is a warning, where there is anything", async () => {
   expect(await planned(undefined)).toEqual([]);
   expect(await planned(["removes exim4 4.96"])).toMatchObject([
-    { severity: "warning", detail: "Besides what it names, this change\n  removes exim4 4.96" },
+    {
+      severity: "warning",
+      detail: "In addition to the planned changes, applying this resource:\n  removes exim4 4.96",
+    },
   ]);
   const many = Array.from({ length: 42 }, (_, i) => `installs p${i} 1`);
   expect((await planned(many))[0]!.detail).toMatch(/installs p39 1\n {2}\(and 2 more\)$/);

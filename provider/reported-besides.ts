@@ -16,12 +16,14 @@ export const reportingBesides = (provider: Provider): Provider => ({
     if (besides.length === 0) return response;
     const shown = besides.slice(0, mostLines).map((line) => `  ${line}`);
     const more = besides.length > mostLines ? [`  (and ${besides.length - mostLines} more)`] : [];
-    const text = ["Besides what it names, this change", ...shown, ...more].join("\n");
+    const text = ["In addition to the planned changes, applying this resource:", ...shown, ...more].join(
+      "\n",
+    );
     return {
       ...response,
       diagnostics: [
         ...response.diagnostics,
-        warningDiagnostic("side-effects", "More changes on the host", text),
+        warningDiagnostic("side-effects", "Change has side effects on the host", text),
       ],
     };
   },

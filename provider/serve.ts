@@ -30,7 +30,7 @@ export async function serve(options: ServeOptions): Promise<Serving> {
   const { tls, log } = options;
   const connections = new Set<Promise<Connection>>();
   const accept = (socket: Socket): void => {
-    socket.on("error", (error) => log("debug", "the connection broke", { error: systemErrorText(error) }));
+    socket.on("error", (error) => log("debug", "connection failed", { error: systemErrorText(error) }));
     // The handshake line does not wait for the gRPC and protobuf libraries to load.
     const connection = import("./connection.ts").then(({ openConnection }) =>
       openConnection(socket, options),

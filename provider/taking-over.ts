@@ -24,8 +24,8 @@ export const warningOfTakeovers = (provider: Provider): Provider => ({
     const warning = warningDiagnostic(
       // Engines show one of all warnings with the same summary.
       "object-will-be-adopted",
-      `Existing ${request.type} will be taken over${names.length === 0 ? "" : `: ${names.join(", ")}`}`,
-      `It is on the host already. An apply overwrites ${names.length === 0 ? "what differs" : `its ${names.join(", ")}`}. conn3x plan -engine=… shows all such objects with their differences.`,
+      `Existing ${request.type} will be adopted${names.length === 0 ? "" : `: ${names.join(", ")}`}`,
+      `The object already exists on the host. Applying this plan overwrites ${names.length === 0 ? "the settings that differ" : `its ${names.join(", ")}`}. Run conn3x plan -engine=tofu (or terraform) to list all adopted objects with their differences.`,
     );
     return { ...response, diagnostics: [...response.diagnostics, warning] };
   },

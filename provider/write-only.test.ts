@@ -38,7 +38,7 @@ test.each([false, undefined])(
     const [problem, ...others] = await said({ secret_content: "hidden-4711" }, can);
     expect(problem).toEqual([
       error,
-      "Engine would store a secret",
+      "Write-only setting would be stored in the state",
       expect.stringMatching(/^secret_content is write-only/),
     ]);
     expect(others).toEqual([]);

@@ -57,7 +57,7 @@ export const validateProviderConfig = rpc(Provider.method.validateProviderConfig
 /** Configures the provider. The engine calls it before any call that connects to a host. */
 export const configureProvider = rpc(Provider.method.configureProvider, {
   handle: ({ config, engineVersion }, context) => {
-    context.log("info", "configured", { engineVersion });
+    context.log("info", "configuring the provider", { engineVersion });
     return onlyDiagnostics(context.provider.configure(fromWireValue(config, providerType(context))));
   },
   failed: onlyDiagnostics,
@@ -70,7 +70,7 @@ const errorText = (problems: readonly Diagnostic[]): string =>
 /** Stops the provider at the user's request. Calls in progress end cleanly and send their own responses. */
 export const stopProvider = rpc(Provider.method.stopProvider, {
   handle: (_, { provider, log }) => {
-    log("info", "asked to stop");
+    log("info", "received a stop request");
     provider.stop();
     return {};
   },
@@ -87,7 +87,8 @@ export const getFunctions = rpc(Provider.method.getFunctions, {
 export const callFunction = rpc(Provider.method.callFunction, {
   handle({ name, args }) {
     const called = providerFunctions.find((candidate) => candidate.name === name);
-    if (called === undefined) return { error: { text: `Conn3x has no function "${name}"` } };
+    if (called === undefined)
+      return { error: { text: `the Conn3x provider has no function named "${name}"` } };
     const values = args.map((arg, index) =>
       fromKnownWireValue(arg, (called.params[index] ?? called.variadic)?.type ?? dynamicType),
     );

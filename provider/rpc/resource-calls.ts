@@ -35,8 +35,8 @@ function writeOnlySet(schema: BlockSchema, object: Value): readonly Diagnostic[]
     .map(({ name }) =>
       errorDiagnostic(
         "secret-in-state",
-        "Engine would store a secret",
-        `${name} is write-only, which this engine does not know. Use OpenTofu 1.11, Terraform 1.11, or a newer one.`,
+        "Write-only setting would be stored in the state",
+        `The setting ${name} is write-only, but this engine does not support write-only settings and would store its value. Upgrade to OpenTofu 1.11 or Terraform 1.11, or a later version.`,
         { attribute: at(name) },
       ),
     );
@@ -60,8 +60,8 @@ export const upgradeResourceState = rpc(Provider.method.upgradeResourceState, {
 const tooOld = (typeName: string) =>
   errorDiagnostic(
     "invalid-stored-object",
-    "Stored object cannot be read",
-    `The state holds a ${typeName} that is not in JSON, a form which ended with Terraform 0.11. Conn3x never wrote it: remove the instance from the state and import it again.`,
+    "Invalid object in state",
+    `The state contains a ${typeName} instance in the legacy format of Terraform 0.11 and earlier, which Conn3x does not support. Remove the instance from the state and import it again.`,
   );
 
 /** Reads the object's current state from its host. */
@@ -147,8 +147,8 @@ export const moveResourceState = rpc(Provider.method.moveResourceState, {
     onlyDiagnostics([
       errorDiagnostic(
         "resource-type-change",
-        `A ${sourceTypeName} cannot become a ${targetTypeName}`,
-        `They are different things on a host. Remove the "moved" block; to keep what is on the host, take the old instance out of the state with a "removed" block and import it under the new address.`,
+        "Cannot move to a different resource type",
+        `An instance of ${sourceTypeName} cannot be moved to ${targetTypeName}, because the two types manage different kinds of objects. Remove the "moved" block. To keep the object on the host, remove the old instance from the state with a "removed" block and import the object at the new address.`,
       ),
     ]),
   failed: onlyDiagnostics,

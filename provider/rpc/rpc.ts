@@ -59,12 +59,12 @@ export async function answer(
     call.response.encode(await call.handle(call.request.decode(request), await open()));
   try {
     const response = await faults.guard(handle());
-    log("debug", `answered ${call.name}`, { milliseconds: Math.round(performance.now() - start) });
+    log("debug", `${call.name} finished`, { milliseconds: Math.round(performance.now() - start) });
     return response;
   } catch (error) {
     log("error", `${call.name} failed`, { error: unexpectedTrace(error) });
     const problem =
-      error instanceof WireValueError ? unusable(call.name, error) : defect(error, `answering ${call.name}`);
+      error instanceof WireValueError ? unusable(call.name, error) : defect(error, `handling ${call.name}`);
     return call.response.encode(call.failed([problem]));
   }
 }
@@ -73,8 +73,8 @@ export async function answer(
 const unusable = (name: string, { message, path }: WireValueError): Diagnostic =>
   errorDiagnostic(
     "invalid-value",
-    "Value cannot be used",
-    `${name} was called with a value that it cannot use: ${message}.`,
+    "Invalid value",
+    `The engine sent an invalid value in the ${name} request: ${message}.`,
     {
       attribute: path,
     },
@@ -101,7 +101,7 @@ export const providerType = ({ provider }: Context): Type => typeOf(provider.sch
  */
 export function resourceType(name: string, { provider }: Context): Type {
   const schema = provider.schema.resources.get(name);
-  if (schema === undefined) throw new PlainError(`there is no resource type "${name}"`);
+  if (schema === undefined) throw new PlainError(`unknown resource type "${name}"`);
   return typeOf(schema);
 }
 
@@ -112,6 +112,6 @@ export function resourceType(name: string, { provider }: Context): Type {
  */
 export function dataType(name: string, { provider }: Context): Type {
   const schema = provider.schema.dataSources.get(name);
-  if (schema === undefined) throw new PlainError(`there is no data source "${name}"`);
+  if (schema === undefined) throw new PlainError(`unknown data source "${name}"`);
   return typeOf(schema);
 }

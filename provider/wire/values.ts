@@ -65,7 +65,7 @@ export function fromKnownWireValue(wire: DynamicValue | undefined, type: Type): 
   const value = fromWireValue(wire, type);
   const path = unknownPath(value, []);
   if (path === undefined) return value;
-  throw new WireValueError(`${path.length === 0 ? "the value" : formatPath(path)} is not known`, path);
+  throw new WireValueError(`${path.length === 0 ? "the value" : formatPath(path)} is unknown`, path);
 }
 
 /** Where the first unknown part is; undefined when there is none. */

@@ -197,12 +197,12 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "a step that waits for a module that does not exist": {
     text: step("    depends_on = [«module.network»]"),
     summary: 'There is no module "network"',
-    detail: "There are none.",
+    detail: "None are available.",
   },
   "a local value that does not exist": {
     text: `${step("    when = «local.nothing»")}locals {\n  other = 1\n}\n`,
     summary: 'There is no local value "nothing"',
-    detail: "There are: other.",
+    detail: "Valid choices are: other.",
   },
   "drift in the kind's block": {
     text: inCircuit('  step "a" {\n    file {\n      path = "/a"\n      «drift» {\n      }\n    }\n  }'),
@@ -227,12 +227,12 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "an identity in ignore": {
     text: step('    drift {\n      ignore = ["mode", «"path"»]\n    }'),
     summary: '"path" cannot be left to somebody else',
-    detail: "which object it is, and so cannot be somebody else's. There are: mode.",
+    detail: "identifies the object, so it cannot be ignored. Valid choices are: mode.",
   },
   "a computed setting in ignore": {
     text: step('    drift {\n      ignore = [«"sha256"»]\n    }'),
     summary: '"sha256" cannot be left to somebody else',
-    detail: "is found out",
+    detail: "is a read-only attribute",
   },
   "a setting that is not read in ignore": {
     text: step('    drift {\n      ignore = [«"content"»]\n    }'),

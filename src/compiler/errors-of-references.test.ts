@@ -53,7 +53,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "a number as a key of a list's elements": {
     text: referring("step.many[«0»].path", 'toset(["a"])'),
     summary: 'Step "many" has no key "0"',
-    detail: "There are: a.",
+    detail: "Valid choices are: a.",
   },
   "a key of a step without keys": {
     text: referring('step.one[«"a"»].path'),

@@ -145,7 +145,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "waiting for a connection, which this version does not have": {
     text: inCircuit("  ssh {\n    «connect_wait» = 3\n  }"),
-    summary: '"connect_wait" is not supported by this version',
+    summary: 'Unsupported feature "connect_wait"',
     detail: "in ssh",
   },
   "a step without a kind": {
@@ -306,7 +306,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "an unknown handler as a string": {
     text: inCircuit(`  ${goodStep("a", 'notify = [«"x"»]')}`),
     summary: 'Unknown handler "x"',
-    detail: "There are none.",
+    detail: "None are available.",
   },
   "a handler notified twice": {
     text: inCircuit(`  ${goodStep("a", 'notify = [handler.reload, «"reload"»]')}\n  ${reload}`),
@@ -491,7 +491,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "a local value that is not declared, in the login of all steps": {
     text: inCircuit(`  ssh {\n    user = «local.user»\n  }\n  ${goodStep("a")}\n  ${goodStep("b")}`),
     summary: 'There is no local value "user"',
-    detail: "There are none.",
+    detail: "None are available.",
   },
   "a resource that is not declared": {
     text: file('      path = «conn3x_file.web__b»["web1"].path'),

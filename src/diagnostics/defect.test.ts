@@ -4,10 +4,10 @@ import { errorDiagnostic } from "./diagnostic.ts";
 
 test("a defect is told in one line, and keeps where it happened", () => {
   const error = new TypeError("x is undefined");
-  const diagnostic = defect(error, "answering PlanResourceChange");
-  expect(diagnostic).toMatchObject({ severity: "error", summary: "Conn3x has a defect" });
+  const diagnostic = defect(error, "handling PlanResourceChange");
+  expect(diagnostic).toMatchObject({ severity: "error", summary: "Internal error in Conn3x" });
   expect(diagnostic.detail).toMatch(
-    /^This should not happen .* while answering PlanResourceChange: TypeError at .*defect\.test\.ts:\d+:\d+\)?\. /,
+    /^An unexpected error stopped the operation while handling PlanResourceChange: TypeError at .*defect\.test\.ts:\d+:\d+\)?\. /,
   );
   expect(diagnostic.detail).not.toContain("x is undefined");
   expect(traceOf(diagnostic)).toMatch(/^TypeError\n +at .*defect\.test\.ts/);

@@ -15,13 +15,13 @@ export class ForeignFault extends Error {
 
 /**
  * @param error what was thrown; kept for whoever shows traces
- * @param during what was being done: `answering PlanResourceChange`
+ * @param during the activity that failed, such as `handling PlanResourceChange`
  */
 export function defect(error: unknown, during?: string): Diagnostic {
   if (error instanceof ForeignFault) return error.diagnostic;
   const where = during === undefined ? "" : ` while ${during}`;
-  const detail = `This should not happen whatever is configured${where}: ${unexpectedLocation(error)}. Nothing more was done for this. Please report it with the trace, which CONN3X_TRACE=1 in the environment of conn3x shows, and TF_LOG_PROVIDER=error that of OpenTofu and Terraform.`;
-  return { ...errorDiagnostic("internal-error", "Conn3x has a defect", detail), cause: error };
+  const detail = `An unexpected error stopped the operation${where}: ${unexpectedLocation(error)}. This is a bug in Conn3x. Please report it with the stack trace. To print the trace, set CONN3X_TRACE=1 for conn3x, or TF_LOG_PROVIDER=error for OpenTofu and Terraform.`;
+  return { ...errorDiagnostic("internal-error", "Internal error in Conn3x", detail), cause: error };
 }
 
 /** Where a defect happened, with all of the stack; undefined for other diagnostics. */

@@ -34,8 +34,8 @@ export interface Diagnostic {
   readonly attribute?: Path;
   /** Address of the resource instance: `conn3x_file.web__config["web1"]`. */
   readonly address?: string;
-  /** What the instance is in its circuit: `step config`, `handler nginx/reload`. */
-  readonly member?: string;
+  /** The name of the step or handler in the plan: `web / nginx / reload on web1`. It is shown instead of the address. */
+  readonly stepName?: string;
   /** Name of the host in its circuit. */
   readonly host?: string;
   /** The error behind a defect, for a trace. It is never part of a message. */
@@ -50,7 +50,7 @@ export interface Diagnostic {
 /** The code and summary of a problem whose detail is only known where it occurs. */
 export type DiagnosticTitle = Pick<Diagnostic, "code" | "summary">;
 
-export type DiagnosticLocation = Pick<Diagnostic, "range" | "attribute" | "address" | "member" | "host">;
+export type DiagnosticLocation = Pick<Diagnostic, "range" | "attribute" | "address" | "stepName" | "host">;
 
 export const errorDiagnostic = (
   code: string,
@@ -130,7 +130,7 @@ export function sameOn(detail: string, others: readonly string[]): string {
   const named = others.slice(0, mostHosts).join(", ");
   const more = others.length > mostHosts ? ` and ${others.length - mostHosts} more` : "";
   const count = others.length === 1 ? "1 more host" : `${others.length} more hosts`;
-  return `${detail}\n\nThe same on ${count}: ${named}${more}.`.trimStart();
+  return `${detail}\n\nThis also affects ${count}: ${named}${more}.`.trimStart();
 }
 
 /**
@@ -141,7 +141,7 @@ export function sameOn(detail: string, others: readonly string[]): string {
 export const notYet = (name: string, where: string, range: SourceRange): Diagnostic =>
   errorDiagnostic(
     "unsupported-feature",
-    `${quoted(name)} is not supported by this version`,
-    `${quoted(name)} in ${where} belongs to the language, but this version of Conn3x does not act on it. Remove it.`,
+    `Unsupported feature ${quoted(name)}`,
+    `${quoted(name)} is valid in ${where}, but this version of Conn3x does not implement it. Remove it from the configuration.`,
     { range },
   );

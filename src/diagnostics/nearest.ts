@@ -45,8 +45,8 @@ export const withoutNearest = (text: string): string =>
 export function suggestion(name: string, allowed: readonly string[]): string {
   const near = nearest(name, allowed);
   if (near !== undefined) return suggestName(near);
-  if (allowed.length === 0) return "There are none.";
-  return `There are: ${allowed.join(", ")}.`;
+  if (allowed.length === 0) return "None are available.";
+  return `Valid choices are: ${allowed.join(", ")}.`;
 }
 
 /** Optimal string alignment distance: Levenshtein's, with swapped neighbours as one edit. */

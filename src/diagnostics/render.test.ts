@@ -69,25 +69,23 @@ There is no step kind "fil". Did you mean "file"?
   it("names instance, attribute, step and host", () => {
     const diagnostic = errorDiagnostic("test-problem", "The disk is full", "", {
       address: 'conn3x_file.web__config["web1"]',
-      member: "step config",
+      stepName: "web / config on web1",
       attribute: at("content"),
       host: "web1",
     });
     expect(renderDiagnostic(diagnostic, plain)).toBe(`
 Error: The disk is full
 
-  with conn3x_file.web__config["web1"].content (step config), on host web1
+  with web / config on web1, setting content
 `);
   });
 
-  it("says handler for an action, and nothing for a resource that no circuit made", () => {
+  it("shows the name of a handler, and the address of a resource outside of circuits", () => {
     const handler = warningDiagnostic("test-problem", "W", "", {
       address: 'conn3x_service_action.web__reload["a"]',
-      member: "handler reload",
+      stepName: "web / reload on a",
     });
-    expect(renderDiagnostic(handler, plain)).toContain(
-      '  with conn3x_service_action.web__reload["a"] (handler reload)\n',
-    );
+    expect(renderDiagnostic(handler, plain)).toContain("  with web / reload on a\n");
     const own = warningDiagnostic("test-problem", "W", "", { address: "conn3x_file.motd" });
     expect(renderDiagnostic(own, plain)).toContain("  with conn3x_file.motd\n");
   });

@@ -56,15 +56,13 @@ function locationLines(diagnostic: Diagnostic, options: RenderOptions): string[]
   return [...(instance === undefined ? [] : [`  ${instance},`]), source, ...snippet];
 }
 
-/** `with conn3x_file.web__config["web1"].mode (step config), on host web1` */
-function instanceText({ address, member, attribute, host }: Diagnostic): string | undefined {
+/** Returns `with web / config on web1, setting mode` for a step, and `with conn3x_file.motd.mode` for a plain resource. */
+function instanceText({ address, stepName, attribute = [], host }: Diagnostic): string | undefined {
+  const path = formatPath(attribute);
+  if (stepName !== undefined) return nameLine(`with ${stepName}${path === "" ? "" : `, setting ${path}`}`);
   const parts: string[] = [];
-  if (address !== undefined) {
-    const inside = attribute === undefined || attribute.length === 0 ? "" : `.${formatPath(attribute)}`;
-    parts.push(`with ${address}${inside}${member === undefined ? "" : ` (${member})`}`);
-  } else if (attribute !== undefined && attribute.length > 0) {
-    parts.push(`in ${formatPath(attribute)}`);
-  }
+  if (address !== undefined) parts.push(`with ${address}${path === "" ? "" : `.${path}`}`);
+  else if (path !== "") parts.push(`in setting ${path}`);
   if (host !== undefined) parts.push(`on host ${host}`);
   return parts.length === 0 ? undefined : nameLine(parts.join(", "));
 }

@@ -21,8 +21,8 @@ const byteOrderMark = [0xef, 0xbb, 0xbf];
 export const unreadable = (name: string, error: unknown): Diagnostic =>
   errorDiagnostic(
     "file-read-failed",
-    `Cannot read ${name}`,
+    `Failed to read ${name}`,
     error instanceof TypeError
-      ? "It is not text in UTF-8."
+      ? "The file is not valid UTF-8. Save it with the UTF-8 encoding."
       : `${systemErrorText(error).replace(/^./, (first) => first.toUpperCase())}.`,
   );

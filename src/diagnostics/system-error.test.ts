@@ -7,13 +7,13 @@ test("says what the system means, without the path", () => {
     readFileSync("/nowhere/at/all");
     expect.unreachable();
   } catch (error) {
-    expect(systemErrorText(error)).toBe("there is no such file or directory");
+    expect(systemErrorText(error)).toBe("no such file or directory");
   }
 });
 
 test.each([
-  ["/dev/full", "there is no space left on the device. Make room there, then run again."],
-  ["/proc/version", /(permission denied|that is not permitted|input or output failed)\. /],
+  ["/dev/full", "no space left on device. Free some disk space and try again."],
+  ["/proc/version", /(permission denied|operation not permitted|input\/output error)\. /],
 ])("says what to do where that is not plain: %s", (path, text) => {
   try {
     writeFileSync(path, "x");

@@ -11,6 +11,8 @@ export interface EventSubject {
   /** With its module, if it is in one: `web`, `module.a["x"].web`. */
   readonly circuit: string | undefined;
   readonly member: string | undefined;
+  /** The key in the step's own `for_each`, if it has one. */
+  readonly ownKey?: string | undefined;
 }
 
 /** Times are milliseconds of the process's monotonic clock. `id` is the object's, where it has one that may be shown. */

@@ -180,8 +180,8 @@ describe("D4: what can be left to somebody else", () => {
     const all: ResourceSchema = { ...schema, attributes: seen };
     // Each of these breaks one rule only.
     expect(["place", "found", "force"].map((name) => check(all, name)[0]?.detail.split(":")[0])).toEqual([
-      expect.stringMatching(/^"place" says which object it is/),
-      expect.stringMatching(/^"found" is found out, not configured/),
+      expect.stringMatching(/^"place" identifies the object/),
+      expect.stringMatching(/^"found" is a read-only attribute/),
       expect.stringMatching(/^"force" is not read from the host/),
     ]);
     const problems = check(schema, "path", "mode", "on_remove", "revision", "moode");

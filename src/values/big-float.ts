@@ -40,7 +40,7 @@ export class BigFloat {
   static of(number: number | bigint, precision?: number): BigFloat {
     if (typeof number === "bigint") return rounded(number, 0, precision ?? writtenPrecision);
     if (Number.isSafeInteger(number)) return BigFloat.#integer(number, precision ?? writtenPrecision);
-    if (Number.isNaN(number)) throw new RangeError("NaN is not a number that HCL has");
+    if (Number.isNaN(number)) throw new RangeError("NaN is not a valid number in HCL");
     if (!Number.isFinite(number)) return number > 0 ? BigFloat.infinity : BigFloat.negativeInfinity;
     if (Number.isInteger(number)) return rounded(BigInt(number), 0, precision ?? writtenPrecision);
     const { mantissa, exponent } = double(number);
@@ -188,7 +188,7 @@ export class BigFloat {
    * @throws RangeError for an infinity
    */
   toBigInt(): bigint {
-    if (!this.isFinite) throw new RangeError("an infinity has no integer value");
+    if (!this.isFinite) throw new RangeError("infinity cannot be converted to an integer");
     if (this.#exponent >= 0) return this.#scaled(0);
     // Not a shift: that would round towards negative infinity.
     return this.#mantissa / (1n << BigInt(-this.#exponent));

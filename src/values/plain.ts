@@ -108,7 +108,7 @@ export function fromPlain(plain: Plain | undefined, type: Type): Value {
       if (value !== undefined) return value;
     }
   }
-  throw new TypeError(`${describe(plain)} is no ${friendlyName(type)}`);
+  throw new TypeError(`expected ${friendlyName(type)}, but got ${describe(plain)}`);
 }
 
 function isPlainArray(plain: Plain): plain is readonly Plain[] {
@@ -142,7 +142,7 @@ function compositeFromPlain(plain: Plain, type: Type): Value | undefined {
 
 function objectFromPlain(plain: PlainObject, attributes: Readonly<Record<string, Type>>): Value {
   const extra = Object.keys(plain).find((name) => !Object.hasOwn(attributes, name));
-  if (extra !== undefined) throw new TypeError(`the object has no attribute ${JSON.stringify(extra)}`);
+  if (extra !== undefined) throw new TypeError(`the object type has no attribute ${JSON.stringify(extra)}`);
   const entries = Object.entries(attributes).map(([name, type]) => {
     return [name, fromPlain(Object.hasOwn(plain, name) ? plain[name] : null, type)] as const;
   });

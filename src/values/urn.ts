@@ -69,7 +69,7 @@ function keyed({ name, key }: ModuleStep, escaped: (text: string) => string): st
 /** @throws URIError for bytes that are no UTF-8 */
 function stepOf(text: string): ModuleStep {
   const parts = /^(?<name>[^@,]+)(?:@(?<each>.*)|,(?<count>\d+))?$/s.exec(text)?.groups;
-  if (parts?.name === undefined) throw new URIError("no name");
+  if (parts?.name === undefined) throw new URIError("the URN segment has no name");
   return { name: decodeURIComponent(parts.name), key: keyOf(parts) };
 }
 

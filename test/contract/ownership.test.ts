@@ -186,8 +186,8 @@ describe("drift { ignore }", () => {
   });
 
   test.each([
-    ["path", /says which object it is/],
-    ["sha256", /found out, not configured/],
+    ["path", /identifies the object/],
+    ["sha256", /is a read-only attribute/],
     ["on_remove", /not read from the host/],
     ["mdoe", /Did you mean "mode"/],
   ])("D4: %s is rejected with the reason", (name, reason) => {

@@ -263,7 +263,7 @@ exports.kinds = [defineStep({
   const broken = await plan('step "only" {\n probe { name = "broken" }\n}');
   expect(broken.status).toBe(1);
   expect(broken.text).toMatch(/plug-in "\.\/probe\.cjs"\s+threw.*probe\.cjs:\d+/s);
-  expect(broken.text).not.toMatch(/hush-hush|Conn3x has a defect/);
+  expect(broken.text).not.toMatch(/hush-hush|Internal error in Conn3x/);
 
   const traced = await run(process.execPath, [program, "plan"], project, { ...allowed, CONN3X_TRACE: "1" });
   expect(traced.text.match(/probe\.cjs:\d+/g)?.length).toBeGreaterThan(1);

@@ -4,9 +4,9 @@
 import { providerSchema } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type GraphNode, resourceGraph } from "../../engine/index.ts";
+import { displayName } from "../../values/step-name.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
-import { fullName } from "../render/member-name.ts";
 
 export async function runGraph({ terminal }: Context): Promise<ExitCode> {
   const { configuration } = await readConfiguration({ lists: [] });
@@ -21,7 +21,7 @@ export async function runGraph({ terminal }: Context): Promise<ExitCode> {
 /** In the language of Graphviz, each arrow from a resource to one that it waits for. */
 function dotText(graph: ReadonlyMap<string, GraphNode>): string {
   const nodes = [...graph].map(
-    ([address, { subject }]) => `  ${quoted(address)} [label=${quoted(fullName(subject) ?? address)}];\n`,
+    ([address, { subject }]) => `  ${quoted(address)} [label=${quoted(displayName(subject))}];\n`,
   );
   const arrows = [...graph].flatMap(([address, { after }]) =>
     after.map((other) => `  ${quoted(address)} -> ${quoted(other)};\n`),

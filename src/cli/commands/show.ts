@@ -12,6 +12,7 @@ import {
   subjectOf,
 } from "../../engine/index.ts";
 import { planJson, stateJson } from "../../engine/json/index.ts";
+import { stepName } from "../../values/step-name.ts";
 import { urnsIn } from "../../values/urn.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options } from "../command-line/option.ts";
@@ -22,7 +23,6 @@ import type {
   StateOption,
 } from "../command-line/shared-options.ts";
 import { stateRequest } from "../engine-requests.ts";
-import { fullName } from "../render/member-name.ts";
 import { renderState, type ShownInstance } from "../render/state.ts";
 import { type Planning, withPlan } from "../run-session.ts";
 import { isDocument } from "../terminal/document.ts";
@@ -104,7 +104,7 @@ export function showInstances(
   const problems: Diagnostic[] = [];
   for (const instance of instances) {
     const object = storedValue(instance);
-    const title = fullName(subjectOf(undefined, instance.resource, instance.stored.key));
+    const title = stepName(subjectOf(undefined, instance.resource, instance.stored.key));
     if ("severity" in object) problems.push(object);
     else shown.push({ ...instance, ...instance.stored, title, object });
   }

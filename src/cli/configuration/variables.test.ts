@@ -114,7 +114,9 @@ describe("collectVariables", () => {
 
   it("takes no file for text that is none", () => {
     writeFileSync(join(directory, "terraform.tfvars"), Buffer.from([0x78, 0x3d, 0x22, 0xff, 0x22]));
-    expect(collect().diagnostics.map(({ detail }) => detail)).toEqual(["It is not text in UTF-8."]);
+    expect(collect().diagnostics.map(({ detail }) => detail)).toEqual([
+      "The file is not valid UTF-8. Save it with the UTF-8 encoding.",
+    ]);
   });
 
   it("does not fail where the directory cannot be listed: the configuration says so", () => {
@@ -139,7 +141,7 @@ describe("collectVariables", () => {
       ["var", "s3cret"],
     ]);
     expect(diagnostics.map(({ summary }) => summary)).toEqual([
-      `Cannot read ${join(directory, "missing")}`,
+      `Failed to read ${join(directory, "missing")}`,
       "A -var option without a name",
     ]);
     expect(JSON.stringify(diagnostics)).not.toContain("s3cret");

@@ -42,7 +42,7 @@ const block = (text: string): readonly string[] =>
 
 const indented = (line: string): string => `    ${line}`;
 
-/** `web1: #3 facts answered after 0.021 s: status 0`, with a line feed; of a failure, all lines of its output. */
+/** `web1: #3 facts finished after 0.021 s, status 0`, with a line feed; of a failure, all lines of its output. */
 export function hostEventLine(event: HostEvent): string {
   const lines = isLongFailure(event) ? fullLines(event) : [shortText(event)];
   return lines.map((line) => `${visibleLine(`${event.host}: `)}${line}\n`).join("");
@@ -77,10 +77,10 @@ function part(text: string): string {
 }
 
 const askedTitle = ({ id, request, purpose }: Asked): string =>
-  `#${id} ${request}${purpose === undefined ? "" : `, to ${visibleLine(purpose)}`}`;
+  `#${id} ${request}${purpose === undefined ? "" : ` to ${visibleLine(purpose)}`}`;
 
 function answeredTitle({ id, request, milliseconds, status, error }: Answered): string {
-  const outcome = error === undefined ? "answered" : "failed";
+  const outcome = error === undefined ? "finished" : "failed";
   const reported = status === undefined ? "" : `, status ${status}`;
   return `#${id} ${request} ${outcome} after ${seconds(milliseconds)}${reported}`;
 }
@@ -89,13 +89,13 @@ function sentence(event: Exclude<HostEvent, { readonly kind: "asked" | "answered
   switch (event.kind) {
     case "connecting": {
       const { address, port, user, becomes } = event;
-      const then = becomes === undefined ? "" : `, to become ${becomes}`;
+      const then = becomes === undefined ? "" : ` (become user: ${becomes})`;
       return `connecting to ${address} port ${port} as ${user}${then}`;
     }
     case "connected":
       return `logged in after ${seconds(event.milliseconds)}`;
     case "not_connected":
-      return `not logged in after ${seconds(event.milliseconds)}: ${event.error}`;
+      return `login failed after ${seconds(event.milliseconds)}: ${event.error}`;
     case "disconnected":
       return event.error === undefined ? "disconnected" : `connection lost: ${event.error}`;
     case "login":
@@ -103,7 +103,7 @@ function sentence(event: Exclude<HostEvent, { readonly kind: "asked" | "answered
     case "channel":
       return event.error === undefined
         ? `channel opened after ${seconds(event.milliseconds)}: ${event.command}`
-        : `channel not opened: ${event.error}`;
+        : `failed to open channel: ${event.error}`;
   }
 }
 

@@ -61,13 +61,13 @@ describe("LiveModel", () => {
   test("characters of two columns count twice", () => {
     const model = acting("a");
     model.event({ kind: "apply_start", subject: subject("a", "設定ファイル"), action: "create", at: 0 });
-    expect(model.lines(0, 16, colors)[1]).toBe("  a: step 設定…");
+    expect(model.lines(0, 16, colors)[1]).toBe("  web / 設定フ…");
   });
 
   test("a line that was cut has its colours all the same", () => {
     const [heading] = busyFleet().lines(100_000, 60, pico.createColors(true));
     const { bold, red } = pico.createColors(true);
-    expect(heading).toContain(`${bold("Hosts:")} 50 done, 110 running, ${red("40 failed")} of 200`);
+    expect(heading).toContain(`${bold("Hosts:")} 50 of 200 done, 110 running, ${red("40 failed")};`);
   });
 
   test("shows nothing while nothing goes on", () => {
@@ -99,11 +99,11 @@ describe("LiveModel", () => {
     model.event(ended("apply_complete", "a", 1000));
     model.event(ended("apply_errored", "b", 1000));
     expect(model.lines(2000, 80, colors)).toEqual([
-      "Hosts: 1 done, 1 running, 1 failed of 3; steps: 2 of 3; 2.0s",
-      "  c: step config 2.0s",
+      "Hosts: 1 of 3 done, 1 running, 1 failed; steps: 2 of 3; 2.0s",
+      "  web / config on c (2.0s)",
     ]);
     expect(model.lines(4000, 80, colors)[0]).toBe(
-      "Hosts: 1 done, 1 running, 1 failed of 3; steps: 2 of 3; 4.0s, about 2.0s left",
+      "Hosts: 1 of 3 done, 1 running, 1 failed; steps: 2 of 3; 4.0s, about 2.0s left",
     );
   });
 
@@ -113,7 +113,7 @@ describe("LiveModel", () => {
     model.event(began("a", 0, "delete"));
     model.event({ ...ended("apply_complete", "a", 10), action: "delete" } as Event);
     model.event(began("a", 10));
-    expect(model.lines(20, 80, colors)[0]).toContain("0 done, 1 running of 1; steps: 0 of 1");
+    expect(model.lines(20, 80, colors)[0]).toContain("0 of 1 done, 1 running; steps: 0 of 1");
   });
 
   test("fits the terminal, and counts what does not", () => {
@@ -122,7 +122,7 @@ describe("LiveModel", () => {
     for (const host of hosts) model.event(began(host, 0));
     const lines = model.lines(0, 20, colors);
     expect(lines).toHaveLength(10);
-    expect(lines[1]).toBe("  host-with-a-long-…");
+    expect(lines[1]).toBe("  web / config on h…");
     expect(lines.at(-1)).toBe("  and 3 more");
   });
 });

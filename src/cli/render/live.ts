@@ -3,9 +3,8 @@
  */
 import type { Colors } from "picocolors/types";
 import { displayWidth, graphemes, visible } from "../../diagnostics/visible.ts";
-import type { Event, EventSubject, Plan, Subject } from "../../engine/index.ts";
-import { withKey } from "../../values/address.ts";
-import { memberText } from "./member-name.ts";
+import type { Event, EventSubject, Plan } from "../../engine/index.ts";
+import { displayName } from "../../values/step-name.ts";
 import { seconds } from "./progress.ts";
 import { listed } from "./reason.ts";
 
@@ -103,7 +102,7 @@ export class LiveModel {
     const done = hosts.filter(([host, left]) => left.size === 0 && !this.#failed.has(host)).length;
     const busy = new Set([...this.#running.values()].map(({ subject }) => subject.host));
     const [label, failed] = ["Hosts:", `${this.#failed.size} failed`];
-    const heading = `${label} ${done} done, ${busy.size} running${this.#failed.size === 0 ? "" : `, ${failed}`} of ${hosts.length}; steps: ${this.#done} of ${this.#total}; ${seconds(elapsed)}${this.#rest(elapsed)}`;
+    const heading = `${label} ${done} of ${hosts.length} done, ${busy.size} running${this.#failed.size === 0 ? "" : `, ${failed}`}; steps: ${this.#done} of ${this.#total}; ${seconds(elapsed)}${this.#rest(elapsed)}`;
     const running = [...this.#running.values()].sort((a, b) => a.at - b.at);
     const fitsAll = running.length <= Math.min(mostLines, room - 1);
     const shown = fitsAll ? running : running.slice(0, Math.max(0, Math.min(mostLines, room - 2)));
@@ -128,13 +127,8 @@ export class LiveModel {
   }
 }
 
-function runningText(
-  { host, role, member, ownKey, address }: EventSubject & Partial<Subject>,
-  elapsed: number,
-): string {
-  const what = member === undefined ? address : `${role ?? "step"} ${withKey(memberText(member), ownKey)}`;
-  return visible(`  ${host === undefined ? "" : `${host}: `}${what} ${seconds(elapsed)}`);
-}
+const runningText = (subject: EventSubject, elapsed: number): string =>
+  visible(`  ${displayName(subject)} (${seconds(elapsed)})`);
 
 function fitting(text: string, width: number): string {
   if (displayWidth(text) <= width) return text;

@@ -14,11 +14,11 @@ import {
 } from "../../engine/index.ts";
 import { withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { memberText } from "../../values/step-name.ts";
 import { resultCounts } from "./circuits/counts.ts";
 import { type HostResults, hostResults } from "./circuits/host-results.ts";
 import type { Result } from "./circuits/results.ts";
 import { skippedText } from "./circuits/scope.ts";
-import { memberText } from "./member-name.ts";
 import { isOfNoObject } from "./plan.ts";
 import { listed } from "./reason.ts";
 import { hostsOf, leftUnreadText } from "./unread-hosts.ts";

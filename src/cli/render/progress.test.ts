@@ -1,20 +1,21 @@
 import pico from "picocolors";
 import { describe, expect, it } from "vitest";
-import type { Event } from "../../engine/event.ts";
-import { progressLine, seconds, stillLine } from "./progress.ts";
+import type { Event, EventSubject } from "../../engine/event.ts";
+import { type ProgressOptions, progressLine, seconds, stillLine } from "./progress.ts";
 
 const options = { colors: pico.createColors(false), live: false };
 const file = { address: 'conn3x_file.web__config["web1"]', host: "web1", circuit: "web", member: "config" };
 const handler = { ...file, address: 'conn3x_service_action.web__reload["web1"]', member: "reload" };
 const inner = { ...handler, address: `module.site["a.b"].module.größe[0].${handler.address}` };
+const [fileName, handlerName] = ["web / config on web1", "web / reload on web1"];
 
 describe("stillLine", () => {
   const reported = (subject: typeof file, action: "create" | "update" | "delete") =>
     stillLine({ kind: "apply_start", subject, action, at: 0 }, 20_000, options);
 
   it("says what still runs, and how long it has", () => {
-    expect(reported(file, "update")).toBe(`${file.address}: Still updating after 20s\n`);
-    expect(reported(handler, "create")).toBe(`${handler.address}: Still running after 20s\n`);
+    expect(reported(file, "update")).toBe(`${fileName}: Still updating after 20s\n`);
+    expect(reported(handler, "create")).toBe(`${handlerName}: Still running after 20s\n`);
   });
 
   it("says nothing of what is not shown, and nothing on a terminal", () => {
@@ -26,48 +27,74 @@ describe("stillLine", () => {
 
 describe("progressLine", () => {
   it.each<[Event, string | undefined]>([
-    [{ kind: "apply_start", subject: file, action: "update", at: 0 }, `${file.address}: Updating...\n`],
+    [{ kind: "apply_start", subject: file, action: "update", at: 0 }, `${fileName}: Updating...\n`],
     [
       { kind: "apply_complete", subject: file, action: "create", at: 0, elapsed: 1234 },
-      `${file.address}: Created after 1.2s\n`,
+      `${fileName}: Created after 1.2s\n`,
     ],
     [
       { kind: "apply_errored", subject: file, action: "delete", at: 0, elapsed: 10 },
-      `${file.address}: Failed after 0.0s\n`,
+      `${fileName}: Failed after 0.0s\n`,
     ],
     [
       { kind: "apply_skipped", subject: file, because: "tools failed on web1", at: 0 },
-      `${file.address}: Not done: tools failed on web1\n`,
+      `${fileName}: Not done: tools failed on web1\n`,
     ],
-    [{ kind: "apply_start", subject: handler, action: "create", at: 0 }, `${handler.address}: Running...\n`],
+    [{ kind: "apply_start", subject: handler, action: "create", at: 0 }, `${handlerName}: Running...\n`],
     [
       { kind: "apply_complete", subject: handler, action: "create", at: 0, elapsed: 0 },
-      `${handler.address}: Ran after 0.0s\n`,
+      `${handlerName}: Ran after 0.0s\n`,
     ],
-    [{ kind: "apply_start", subject: handler, action: "update", at: 0 }, `${handler.address}: Updating...\n`],
-    [{ kind: "apply_start", subject: inner, action: "create", at: 0 }, `${inner.address}: Running...\n`],
+    [{ kind: "apply_start", subject: handler, action: "update", at: 0 }, `${handlerName}: Updating...\n`],
+    [{ kind: "apply_start", subject: inner, action: "create", at: 0 }, `${handlerName}: Running...\n`],
     [{ kind: "apply_start", subject: inner, action: "delete", at: 0 }, undefined],
     [{ kind: "apply_complete", subject: handler, action: "delete", at: 0, elapsed: 0 }, undefined],
-    [{ kind: "apply_start", subject: file, action: "delete", at: 0 }, `${file.address}: Deleting...\n`],
+    [{ kind: "apply_start", subject: file, action: "delete", at: 0 }, `${fileName}: Deleting...\n`],
     [
       { kind: "apply_start", subject: file, action: "delete", kept: true, at: 0 },
-      `${file.address}: Forgetting...\n`,
+      `${fileName}: Removing from state...\n`,
     ],
     [
       { kind: "apply_start", subject: file, action: "delete", kept: "perhaps", at: 0 },
-      `${file.address}: Ending...\n`,
+      `${fileName}: Removing...\n`,
     ],
     [
       { kind: "apply_complete", subject: file, action: "delete", kept: true, at: 0, elapsed: 0 },
-      `${file.address}: Kept on the host, and forgotten, after 0.0s\n`,
+      `${fileName}: Removed from state (kept on the host) after 0.0s\n`,
     ],
     [
       { kind: "apply_complete", subject: file, action: "update", unchanged: true, at: 0, elapsed: 0 },
-      `${file.address}: Nothing to change, as it turned out, after 0.0s\n`,
+      `${fileName}: Finished without changes after 0.0s\n`,
     ],
     [{ kind: "refresh_start", subject: file, at: 0 }, undefined],
   ])("%j", (event, line) => {
     expect(progressLine(event, options)).toBe(line);
+  });
+
+  it.each<[string, EventSubject, Partial<ProgressOptions>]>([
+    ['web / nginx / site["a"] on web1', { ...file, member: "nginx/site", ownKey: "a" }, {}],
+    [fileName, file, { live: true }],
+    [file.address, file, { format: "resources" }],
+    [
+      "conn3x_file.motd",
+      { address: "conn3x_file.motd", circuit: undefined, member: undefined, host: undefined },
+      {},
+    ],
+  ])("names the instance as the plan does: %s", (name, subject, more) => {
+    const event = { kind: "apply_complete", subject, action: "create", at: 0, elapsed: 0 } as const;
+    expect(progressLine(event, { ...options, ...more })).toBe(`${name}: Created after 0.0s\n`);
+  });
+
+  it("names the step that caused another one to be skipped", () => {
+    const event = {
+      kind: "apply_skipped",
+      subject: handler,
+      because: `${file.address} failed`,
+      at: 0,
+    } as const;
+    expect(progressLine(event, { ...options, instances: [handler, file] })).toBe(
+      `${handlerName}: Not done: ${fileName} failed\n`,
+    );
   });
 
   it("shows a terminal only what is complete", () => {

@@ -7,7 +7,7 @@ import { visible } from "../../diagnostics/visible.ts";
 import type { Event, EventSubject } from "../../engine/index.ts";
 import type { Effect } from "../../engine/json/index.ts";
 import { parseAddress } from "../../values/address.ts";
-import { fullName } from "./member-name.ts";
+import { displayName } from "../../values/step-name.ts";
 
 export interface ProgressOptions {
   readonly colors: Colors;
@@ -15,6 +15,10 @@ export interface ProgressOptions {
   readonly live: boolean;
   /** What the plan called each change, by address. Absent: the words of resources are used. */
   readonly effects?: ReadonlyMap<string, Effect>;
+  /** The format of the plan. Instances are named as in the plan, so `resources` selects addresses. Default: `circuits`. */
+  readonly format?: "circuits" | "resources";
+  /** The planned instances, which the reason for a skipped instance may refer to. */
+  readonly instances?: readonly EventSubject[];
 }
 
 type Acting = "create" | "update" | "delete";
@@ -25,7 +29,7 @@ const beginning: Record<Acting, string> = {
   delete: "Deleting...",
 };
 /** Of what is deleted from the state alone, or may be. */
-const forgetting = { true: "Forgetting...", perhaps: "Ending..." } as const;
+const forgetting = { true: "Removing from state...", perhaps: "Removing..." } as const;
 const done: Record<Acting, string> = { create: "Created", update: "Updated", delete: "Deleted" };
 
 /** The line for what has run so long and still does; undefined for what is not shown. */
@@ -57,17 +61,25 @@ export function progressLine(event: Event, options: ProgressOptions): string | u
     case "apply_errored":
       return `${subjectText(event, options)} ${colors.red("Failed")} after ${seconds(event.elapsed)}\n`;
     case "apply_skipped":
-      return `${subjectText(event, options)} ${colors.yellow("Not done:")} ${visible(event.because)}\n`;
+      return `${subjectText(event, options)} ${colors.yellow("Not done:")} ${visible(skipReason(event.because, options))}\n`;
   }
 }
 
-/** A terminal has the names of the plan. A log has addresses, which programs look for and `-target` takes. */
+const nameInPlan = (subject: EventSubject, { format }: ProgressOptions): string =>
+  format === "resources" ? subject.address : displayName(subject);
+
 function subjectText(
   { subject, deposed }: { readonly subject: EventSubject; readonly deposed?: string },
-  { colors, live, effects }: ProgressOptions,
+  options: ProgressOptions,
 ): string {
-  const name = live && effects?.has(subject.address) ? fullName(subject) : undefined;
-  return colors.bold(`${visible(name ?? subject.address)}${deposed === undefined ? "" : " (old object)"}:`);
+  const suffix = deposed === undefined ? "" : " (old object)";
+  return options.colors.bold(`${visible(nameInPlan(subject, options))}${suffix}:`);
+}
+
+/** A reason that blames another instance starts with its address, which JSON output keeps. This replaces it with the name. */
+function skipReason(because: string, options: ProgressOptions): string {
+  const cause = options.instances?.find(({ address }) => because.startsWith(`${address} `));
+  return cause === undefined ? because : nameInPlan(cause, options) + because.slice(cause.address.length);
 }
 
 type Effects = ProgressOptions["effects"];
@@ -77,14 +89,14 @@ function wordsOfPlan(event: Extract<Event, { kind: "apply_start" | "apply_comple
   if (isAction(event.subject) || event.action === "delete") return undefined;
   switch (effects?.get(event.subject.address)) {
     case "runs":
-      return { beginning: "Running...", done: event.runs === false ? "Not needed, not run," : "Ran" };
+      return { beginning: "Running...", done: event.runs === false ? "Skipped (not needed)" : "Ran" };
     case "taken_over":
     case "adopted":
-      return { beginning: "Taking over...", done: "Taken over" };
+      return { beginning: "Adopting...", done: "Adopted" };
     case "recorded":
-      return { beginning: "Recording...", done: "Recorded" };
+      return { beginning: "Updating state...", done: "Recorded in state" };
     case "left_out":
-      return { beginning: "Recording...", done: "Left out, its when is false," };
+      return { beginning: "Updating state...", done: "Skipped (when = false)" };
     default:
       return undefined;
   }
@@ -94,17 +106,17 @@ function beginningText(event: Extract<Event, { kind: "apply_start" }>, effects: 
   const words = wordsOfPlan(event, effects);
   if (words !== undefined) return words.beginning;
   if (runs(event)) return "Running...";
-  if (isAction(event.subject) && event.action === "create") return "Noting...";
+  if (isAction(event.subject) && event.action === "create") return "Updating state...";
   return event.kept === undefined ? beginning[event.action] : forgetting[`${event.kept}`];
 }
 
 function doneText(event: Extract<Event, { kind: "apply_complete" }>, effects: Effects): string {
   const { subject, action, kept = false, unchanged = false } = event;
-  if (kept) return "Kept on the host, and forgotten,";
-  if (unchanged) return "Nothing to change, as it turned out,";
+  if (kept) return "Removed from state (kept on the host)";
+  if (unchanged) return "Finished without changes";
   if (!isAction(subject)) return wordsOfPlan(event, effects)?.done ?? done[action];
   if (runs(event)) return "Ran";
-  return action === "create" ? "Noted, not run," : "Updated, not run,";
+  return action === "create" ? "Recorded in state (not run)" : "Updated in state (not run)";
 }
 
 /** A handler's instance is forgotten before it is made again: nothing happens on the host (C9). */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { withoutHost } from "./fold.ts";
-import { formerInstance } from "./member-name.ts";
+import { formerInstance } from "./former-instance.ts";
 
 test.each([
   ['conn3x_file.web__a["h1"]', "conn3x_file.web__a"],

@@ -37,6 +37,6 @@ export async function isApproved(
 export const nobodyToAsk = ({ command, unasked }: Pick<Question, "command" | "unasked">) =>
   errorDiagnostic(
     "approval-required",
-    `${command} needs somebody to approve it`,
-    `It asks before it acts, and there is nobody to ask. Give ${unasked} to act without being asked.`,
+    `${command} requires approval`,
+    `Conn3x cannot prompt for approval because interactive input is not available. Run the command in a terminal, or pass ${unasked} to skip the prompt.`,
   );

@@ -26,9 +26,13 @@ export const isUnanswered = (secrets: AskedSecrets | Diagnostic): secrets is Dia
 
 const notAsked = (mayAsk: boolean): Diagnostic =>
   mayAsk
-    ? errorDiagnostic("missing-become-password", "No become password was given", "Nothing was done.")
+    ? errorDiagnostic(
+        "missing-become-password",
+        "Missing become password",
+        "No password was entered at the prompt, so nothing was changed. Enter the password, or run the command without -ask-become-pass.",
+      )
     : errorDiagnostic(
         "become-password-prompt-unavailable",
-        "The become password cannot be asked for",
-        "It is asked for on a terminal only, never read from a pipe, and not with -input=false. Set become_password in the ssh block, from a sensitive variable.",
+        "Cannot prompt for the become password",
+        "-ask-become-pass requires a terminal. It does not read from a pipe and cannot be combined with -input=false. Set become_password in the ssh block from a sensitive variable instead.",
       );

@@ -61,7 +61,7 @@ export async function withDocument(
   } catch (error) {
     return failed(terminal, notWritten(file, systemErrorSentence(error)));
   }
-  terminal.out(`\nThe page is in ${file}.\n`);
+  terminal.out(`\nSaved the HTML report to ${file}.\n`);
   return code;
 }
 
@@ -77,14 +77,14 @@ function wrongOptions(options: DocumentOptions, file: string | undefined): Diagn
   if (isDocument(format) && options.flag("json"))
     return errorDiagnostic(
       "conflicting-options",
-      `-json and -format=${format} exclude each other`,
-      "Give one of them.",
+      "Conflicting options",
+      `-json and -format=${format} cannot be used together. Remove one of them.`,
     );
   if (file === undefined || format === "html") return undefined;
   return errorDiagnostic(
     "out-requires-html-format",
-    "-out needs -format=html",
-    "Here it names the file of the page. Other formats go to standard output, and conn3x plan -out saves a plan.",
+    "Option -out requires -format=html",
+    "For this command, -out sets the file name of the HTML report. Other formats are written to standard output. Add -format=html, or run conn3x plan -out=FILE to save a plan.",
   );
 }
 
@@ -92,7 +92,7 @@ function wrongOptions(options: DocumentOptions, file: string | undefined): Diagn
 function unwritable(file: string): Diagnostic | undefined {
   try {
     const there = statSync(file || ".", { throwIfNoEntry: false });
-    if (there?.isDirectory()) return notWritten(file, "It is a directory.");
+    if (there?.isDirectory()) return notWritten(file, "the path is a directory. Pass a file name to -out.");
     accessSync(there?.isFile() === false ? file : dirname(file), constants.W_OK);
     return undefined;
   } catch (error) {
@@ -101,7 +101,7 @@ function unwritable(file: string): Diagnostic | undefined {
 }
 
 const notWritten = (file: string, why: string): Diagnostic =>
-  errorDiagnostic("report-write-failed", "Page cannot be written", `${file}: ${why}`);
+  errorDiagnostic("report-write-failed", "Failed to write HTML report", `${file}: ${why}`);
 
 const collecting = (terminal: Terminal, all: Diagnostic[]): Terminal => ({
   ...terminal,

@@ -35,11 +35,7 @@ export function openHostLog(options: Options<HostLogOption>, to: HostLogTo): Hos
   if (path === undefined && !speaks) return {};
   let directory: LogDirectory | undefined;
   const notWritten = (error: unknown): Diagnostic =>
-    errorDiagnostic(
-      "log-write-failed",
-      "Log cannot be written",
-      `-log=${path}: ${systemErrorSentence(error)}`,
-    );
+    errorDiagnostic("log-write-failed", "Failed to write log", `-log=${path}: ${systemErrorSentence(error)}`);
   try {
     const heading = `# Conn3x ${version}, process ${process.pid}, ${new Date().toISOString()}\n`;
     directory = path === undefined ? undefined : openLogDirectory(path, heading);

@@ -25,18 +25,18 @@ const grace = 5000;
 const stopping: Record<Phase, string> = {
   reading: "\nStopping. Nothing was changed.\n",
   asking: "",
-  acting: "\nStopping: what is running finishes, nothing new starts. ^C again ends it at once.\n",
-  waiting: "\nStopping: the engine is asked to end. ^C again ends it at once.\n",
+  acting: "\nStopping after the running operations finish. Press Ctrl-C again to abort them.\n",
+  waiting: "\nStopping. Waiting for the engine to exit. Press Ctrl-C again to terminate it.\n",
 };
 
 const begun =
-  "\nClosing all connections. What was begun on a host, a restart for one, may still run there to its end: the next apply looks.\n";
+  "\nClosing all connections. Operations that have already started on a host, such as a restart, may continue to run there. The next apply checks their results.\n";
 
 const closing: Record<Phase, string> = {
   reading: "\nClosing all connections.\n",
   asking: "\nClosing all connections.\n",
   acting: begun,
-  waiting: "\nEnding the engine.\n",
+  waiting: "\nTerminating the engine.\n",
 };
 
 /** @param abandon called at the second: closes what is open, so that whatever runs fails at once */
@@ -62,7 +62,7 @@ export function listenForInterrupts(terminal: Terminal, abandon: () => Promise<v
   const onLost = (): void => {
     if (count > 0) return;
     count++;
-    const why = terminal.problem() === undefined ? "\nNobody reads the output any more." : "";
+    const why = terminal.problem() === undefined ? "\nStandard output was closed." : "";
     print(`${why}${stopping[phase]}`);
     controller.abort();
   };

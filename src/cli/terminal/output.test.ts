@@ -30,7 +30,7 @@ test("a full disk is one, and said once", () => {
   const { stdout, output } = open();
   stdout.fail("ENOSPC");
   stdout.fail("EIO");
-  expect(output.problem()?.detail).toContain("there is no space left on the device");
+  expect(output.problem()?.detail).toContain("no space left on device");
 });
 
 test("losing standard error changes nothing", () => {

@@ -53,6 +53,6 @@ export function openOutput(stdout: OutputStream, stderr: OutputStream): Output {
 const notWritten = (error: NodeJS.ErrnoException): Diagnostic =>
   errorDiagnostic(
     "output-write-failed",
-    "Output cannot be written",
-    `Standard output: ${systemErrorSentence(error)} What was done until then is stored.`,
+    "Failed to write output",
+    `Conn3x cannot write to standard output: ${systemErrorSentence(error)} Any changes made so far are saved in the state.`,
   );

@@ -40,7 +40,7 @@ describe("createReporter", () => {
     const range = { file: new SourceFile("main.tf", "a = b"), start: 0, end: 5 };
     report([{ ...away("a"), range }, away("b"), errorDiagnostic("test-problem", "E", "x", { range })]);
     expect(shown).toEqual([
-      { ...away("a"), detail: "The same on 1 more host: b." },
+      { ...away("a"), detail: "This also affects 1 more host: b." },
       errorDiagnostic("test-problem", "E", "x", { range }),
     ]);
   });
@@ -64,7 +64,7 @@ describe("foldWarnings", () => {
         `192.0.2.1: the key /k cannot be read.
 More about it.
 
-The same on 2 more hosts: b, d.
+This also affects 2 more hosts: b, d.
 
 On other hosts:
     c: 192.0.2.3: ./ssh_config line 3: no such keyword.
@@ -77,21 +77,23 @@ On other hosts:
     expect(
       foldWarnings([away("a"), warningDiagnostic("test-problem", "Other", ""), away("b"), away("c")]),
     ).toEqual([
-      { ...away("a"), detail: "a refused.\n\nThe same on 2 more hosts: b, c." },
+      { ...away("a"), detail: "a refused.\n\nThis also affects 2 more hosts: b, c." },
       warningDiagnostic("test-problem", "Other", ""),
     ]);
   });
 
   it("counts hosts that are too many to name", () => {
     const [folded] = foldWarnings(Array.from({ length: 24 }, (_, i) => away(`h${i + 10}`)));
-    expect(folded?.detail).toMatch(/^h10 refused\.\n\nThe same on 23 more hosts: h11, .*, h30 and 3 more\.$/);
+    expect(folded?.detail).toMatch(
+      /^h10 refused\.\n\nThis also affects 23 more hosts: h11, .*, h30 and 3 more\.$/,
+    );
   });
 
   it("names hosts in order, whichever answered first, and wherever in the configuration they were met", () => {
     const file = new SourceFile("main.tf", "a = b\nc = d\n");
     const met = (host: string, start: number) => ({ ...away(host), range: { file, start, end: start + 1 } });
     expect(foldWarnings([met("c", 0), met("a", 6), met("b", 0)])).toEqual([
-      { ...met("a", 6), detail: "a refused.\n\nThe same on 2 more hosts: b, c." },
+      { ...met("a", 6), detail: "a refused.\n\nThis also affects 2 more hosts: b, c." },
     ]);
   });
 
@@ -103,7 +105,7 @@ On other hosts:
     const warnings = [unread("a", "/x"), unread("b", "/y")];
     expect(foldWarnings(warnings)).toEqual(warnings);
     expect(foldWarnings([unread("a", "/x"), unread("b", "/x")])).toEqual([
-      { ...unread("a", "/x"), detail: "/x is below a file.\n\nThe same on 1 more host: b." },
+      { ...unread("a", "/x"), detail: "/x is below a file.\n\nThis also affects 1 more host: b." },
     ]);
   });
 

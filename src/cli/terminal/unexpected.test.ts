@@ -14,7 +14,7 @@ const said = (error: unknown) => [false, true].map((isTraced) => unexpectedText(
 test("says what it was and where, and how to get more", () => {
   const [line, trace] = said(thrownBy(() => (undefined as unknown as string[]).length));
   expect(line).toMatch(
-    /^\nError: this is a defect of Conn3x: TypeError at .*unexpected\.test\.ts:\d+:\d+\)?\nRun the same with CONN3X_TRACE=1 /,
+    /^\nError: Internal error in Conn3x: TypeError at .*unexpected\.test\.ts:\d+:\d+\)?\nThis is a bug in Conn3x\. Run the command again with CONN3X_TRACE=1 /,
   );
   expect(trace!.match(/^ +at /gm)!.length).toBeGreaterThan(1);
 });
@@ -31,7 +31,7 @@ test.each([
   ["something that is no error", () => "hunter2"],
 ])("quotes nothing of %s", (_, act) => {
   for (const text of said(thrownBy(act))) {
-    expect(text).toContain("this is a defect of Conn3x");
+    expect(text).toContain("Internal error in Conn3x");
     expect(text).not.toContain("hunter2");
   }
 });

@@ -7,6 +7,6 @@ import { unexpectedLocation, unexpectedTrace } from "../../diagnostics/defect.ts
 export function unexpectedText(error: unknown, isTraced: boolean): string {
   const advice = isTraced
     ? unexpectedTrace(error)
-    : "Run the same with CONN3X_TRACE=1 for a trace to report it with.";
-  return `\nError: this is a defect of Conn3x: ${unexpectedLocation(error)}\n${advice}\n`;
+    : "This is a bug in Conn3x. Run the command again with CONN3X_TRACE=1 and include the stack trace in a bug report.";
+  return `\nError: Internal error in Conn3x: ${unexpectedLocation(error)}\n${advice}\n`;
 }

@@ -58,7 +58,7 @@ test("what is said between two lines of progress stands apart from both", () => 
   view.events({ kind: "diagnostic", diagnostic: errorDiagnostic("test-problem", "Bad", ""), at: 2 });
   done(3);
   done(4);
-  const line = `${subject.address}: Created after 0.0s\n`;
+  const line = "web / config on web1: Created after 0.0s\n";
   expect(text()).toBe(`${line}\nError: Bad\n\n${line}${line}`);
 });
 

@@ -20,7 +20,7 @@ import { uiLines } from "../json/ui-lines.ts";
 import { ApplyRecord } from "../render/circuits/results.ts";
 import { renderOutcome } from "../render/outcome.ts";
 import { renderPlan } from "../render/plan.ts";
-import { progressLine, repeatedSkips, stillLine } from "../render/progress.ts";
+import { type ProgressOptions, progressLine, repeatedSkips, stillLine } from "../render/progress.ts";
 import { applyReport, planReport } from "../render/report.ts";
 import { outputText } from "../render/state.ts";
 import type { Publish } from "./document.ts";
@@ -56,7 +56,7 @@ function textView({ terminal: plain, options }: ViewContext, publish: Publish): 
   const report = createReporter(terminal, { compact });
   const record = new ApplyRecord();
   const effects = new Map<string, Effect>();
-  const progress = { ...terminal, effects };
+  let progress: ProgressOptions = { ...terminal, effects, format: shownFormat(options) };
   const isRepetition = repeatedSkips();
   let reading = false;
   let spoke = false;
@@ -101,6 +101,7 @@ function textView({ terminal: plain, options }: ViewContext, publish: Publish): 
     acting(plan) {
       if (planHasChanges(plan)) terminal.out("\n");
       live.act(plan);
+      progress = { ...progress, instances: plan.changes };
       if (shownFormat(options) === "circuits")
         for (const change of plan.changes) effects.set(change.address, effectOf(change));
     },

@@ -152,10 +152,10 @@ describe("outputs that are no plain files", () => {
   });
 
   it.each([
-    ["a link to nothing", () => symlink("nowhere", path("main.circuit.tf")), "no such file"],
+    ["a link to nothing", () => symlink("nowhere", path("main.circuit.tf")), "No such file"],
     ["a link to itself", () => symlink("main.circuit.tf", path("main.circuit.tf")), "symbolic links"],
     ["a directory", () => mkdir(path("main.circuit.tf")), "a directory"],
-    ["a device", () => symlink("/dev/zero", path("main.circuit.tf")), "no regular file"],
+    ["a device", () => symlink("/dev/zero", path("main.circuit.tf")), "not a regular file"],
   ])("are an error: %s", async (_, make, why) => {
     await make();
     const { actions, diagnostics } = await writeOutputs(directory, outputs);

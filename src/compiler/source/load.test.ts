@@ -121,13 +121,15 @@ describe("loading a directory", () => {
 
   it("refuses text that is not UTF-8", async () => {
     const { diagnostics } = await load({ "a.tf": new Uint8Array([0x23, 0xff, 0xfe]) });
-    expect(diagnostics).toMatchObject([{ severity: "error", detail: "It is not text in UTF-8." }]);
+    expect(diagnostics).toMatchObject([
+      { severity: "error", detail: "The file is not valid UTF-8. Save it with the UTF-8 encoding." },
+    ]);
   });
 
   it("says so when the directory is not there", async () => {
     const { diagnostics } = await loadConfiguration(join(directory, "missing"), { kinds: testKinds });
     expect(diagnostics).toMatchObject([
-      { severity: "error", summary: `Cannot read ${join(directory, "missing")}` },
+      { severity: "error", summary: `Failed to read ${join(directory, "missing")}` },
     ]);
   });
 

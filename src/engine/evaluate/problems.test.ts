@@ -20,7 +20,7 @@ test("the same problem of many hosts is said once, with their names", () => {
   expect(problems.all).toHaveLength(1);
   expect(problems.all[0]).toMatchObject({
     host: "h1",
-    detail: "It is not there.\n\nThe same on 4 more hosts: h2, h3, h4, h5.",
+    detail: "It is not there.\n\nThis also affects 4 more hosts: h2, h3, h4, h5.",
   });
 });
 
@@ -35,7 +35,7 @@ test("hosts are named in order, whichever answered first", () => {
     warningDiagnostic(
       "test-problem",
       "No such package",
-      "It is not there.\n\nThe same on 3 more hosts: h2, h3, h4.",
+      "It is not there.\n\nThis also affects 3 more hosts: h2, h3, h4.",
       {
         range,
         host: "h1",
@@ -82,8 +82,8 @@ test("the same mistake in two places is said for both", () => {
     }
   }
   expect(problems.all.map(({ detail }) => detail)).toEqual([
-    "Not absolute.\n\nThe same on 1 more host: h2.",
-    "Not absolute.\n\nThe same on 1 more host: h2.",
+    "Not absolute.\n\nThis also affects 1 more host: h2.",
+    "Not absolute.\n\nThis also affects 1 more host: h2.",
   ]);
 });
 

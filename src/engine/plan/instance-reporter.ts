@@ -5,16 +5,21 @@ import { isAboutWholeHost } from "../../core/index.ts";
 import { type Diagnostic, type DiagnosticLocation, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Body } from "../../lang/hcl/tree.ts";
+import { type StepIdentity, stepName } from "../../values/step-name.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import { settingRange } from "../evaluate/resources/setting-range.ts";
 import type { Subject } from "../evaluate/resources/subject.ts";
 
-/** Whom a diagnostic is about. */
-export const concerned = ({ address, role, member, host }: Subject): DiagnosticLocation => ({
-  address,
-  ...(role === undefined ? {} : { member: `${role} ${member}` }),
-  ...(host === undefined ? {} : { host }),
-});
+/** Returns the fields that identify an instance in a diagnostic. */
+export function concerned(instance: StepIdentity): DiagnosticLocation {
+  const { address, host } = instance;
+  const name = stepName(instance);
+  return {
+    address,
+    ...(name === undefined ? {} : { stepName: name }),
+    ...(host === undefined ? {} : { host }),
+  };
+}
 
 /** Reports what concerns one instance: with the location in the configuration where there is one, else its address. */
 export function reporter(

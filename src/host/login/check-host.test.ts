@@ -37,11 +37,7 @@ const cases: readonly [string, readonly (readonly [string, string?])[], readonly
   ['{ addres = "x" }', [['Unknown setting "addres"', "addres"]], ["address"]],
   ['{ address = "x", usr = "u" }', [['Unknown setting "usr"', "usr"]], []],
   ['{ address = "x", name = "x" }', [['Unknown setting "name"', "name"]], []],
-  [
-    '{ address = "x", connect_wait = 5 }',
-    [['"connect_wait" is not supported by this version', "connect_wait"]],
-    [],
-  ],
+  ['{ address = "x", connect_wait = 5 }', [['Unsupported feature "connect_wait"', "connect_wait"]], []],
   ['{ address = "x", groups = ["web", "eu-1.a_b"] }', [], []],
   ['{ address = "x", groups = [] }', [], []],
   ['{ address = "x", groups = null }', [], []],

@@ -112,7 +112,7 @@ function refusal(path: string, access: Access, root: string): Error {
   if (isInside(path, root) && isProtected(path, root))
     return systemError(
       "ERR_CHECKOUT_PROTECTED",
-      `the path is in .git or ~/.ssh, which a checkout may not ${access}`,
+      `the path is in .git or ~/.ssh, which a configuration is not allowed to ${access}`,
     );
   return access === "read"
     ? systemError("ERR_CHECKOUT_READ", "the path leads outside the checkout, which -untrusted does not allow")

@@ -23,7 +23,7 @@ it.skipIf(process.platform === "win32")("waits for no pipe and reads no device",
   execFileSync("mkfifo", [join(directory, "pipe")]);
   symlinkSync("/dev/zero", join(directory, "device"));
   for (const name of ["pipe", "device"])
-    await expect(readRegular(join(directory, name))).rejects.toThrow("it is no regular file");
+    await expect(readRegular(join(directory, name))).rejects.toThrow("the path is not a regular file");
 });
 
 it("fails as the file system does", async () => {

@@ -78,5 +78,5 @@ function holdsNothing(found: Stats): boolean {
   const nothing = statSync(devNull, { throwIfNoEntry: false });
   if (found.isCharacterDevice() && found.rdev === nothing?.rdev) return true;
   // As an error of the system: its words are shown.
-  throw Object.assign(new Error("it is no regular file"), { code: "EINVAL", syscall: "read" });
+  throw Object.assign(new Error("the path is not a regular file"), { code: "EINVAL", syscall: "read" });
 }

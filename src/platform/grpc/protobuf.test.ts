@@ -91,9 +91,9 @@ describe("reading", () => {
   });
 
   it.each([
-    ["08", "the message ends too early"],
-    ["12 05 61", "the message ends too early"],
-    ["0b", "wire type 3 is not used"],
+    ["08", "the message is truncated"],
+    ["12 05 61", "the message is truncated"],
+    ["0b", "wire type 3 is not supported"],
     ["08 ff ff ff ff ff ff ff ff ff ff 01", "a varint has more than ten bytes"],
     ["0a 00", "a field has wire type 2 instead of 0"],
   ])("refuses %s", (text, problem) => {

@@ -48,7 +48,7 @@ export function createCodec<Schema extends DescMessage>(
       } catch (error) {
         if (error instanceof ProtobufError || !(error instanceof Error)) throw error;
         // The library's own messages name only field numbers and encodings.
-        throw new ProtobufError(error instanceof RangeError ? "the message ends too early" : error.message);
+        throw new ProtobufError(error instanceof RangeError ? "the message is truncated" : error.message);
       }
     },
   };
@@ -94,7 +94,7 @@ function checkFields(schema: DescMessage, bytes: Uint8Array, unknownFields: Unkn
   while (reader.pos < reader.len) {
     const [number, wireType] = reader.tag();
     if (wireType === WireType.StartGroup || wireType === WireType.EndGroup)
-      throw new ProtobufError(`wire type ${wireType} is not used`);
+      throw new ProtobufError(`wire type ${wireType} is not supported`);
     const field = schema.fields.find((candidate) => candidate.number === number);
     if (field === undefined && unknownFields === "refuse")
       throw new ProtobufError(`field ${number} is unknown`);

@@ -22,7 +22,7 @@ class ProgramRefused extends PlainError {
   override readonly name = "ProgramRefused";
 
   constructor(program: string) {
-    super(`${program} is not started: nothing may be run on this machine`);
+    super(`cannot start ${program} because running programs on this machine is disabled`);
   }
 }
 

@@ -25,14 +25,14 @@ const expectations: Readonly<Record<JsonExpected, string>> = {
   object: "an object",
   array: "an array",
   string: "a string",
-  key: "a key in quotes",
+  key: "a quoted key",
   colon: "a colon",
   itemOrEndOfObject: 'a comma or "}"',
   itemOrEndOfArray: 'a comma or "]"',
-  closingQuote: "a string with its closing quote and no control characters",
-  escape: "a proper escape",
-  lessNesting: `no more than ${deepest} levels`,
-  end: "the end of the text",
+  closingQuote: "a terminated string without control characters",
+  escape: "a valid escape sequence",
+  lessNesting: `at most ${deepest} levels of nesting`,
+  end: "the end of the input",
 };
 
 /** The text is not JSON. */

@@ -127,7 +127,7 @@ describe("values", () => {
     ["[1]", tupleOf([]), "a tuple with 0 elements is required"],
     ["1", mapOf(stringType), "a map of string is required"],
     ["{}", setOf(stringType), "a set of string is required"],
-    ["1", dynamicType, "an object with a value and its type is required"],
+    ["1", dynamicType, 'an object with the properties "value" and "type" is required'],
   ])("refuses %s", (text, type, error) => {
     expect(fromJson(parseJson(text), type)).toMatchObject({ error });
   });

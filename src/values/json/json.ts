@@ -42,7 +42,7 @@ export function toJson(value: Value, type: Type): Json {
   }
   if (data === null || typeof data === "boolean" || typeof data === "string") return data;
   if (data instanceof BigFloat) {
-    if (!data.isFinite) throw new RangeError("an infinity cannot be stored");
+    if (!data.isFinite) throw new RangeError("an infinite number cannot be stored");
     return data;
   }
   if (isElements(data)) {
@@ -92,7 +92,7 @@ function readDynamic(json: Json): Conversion {
   if (json === null) return { value: nullValue(dynamicType) };
   const type = isJsonObject(json) && json.type !== undefined ? typeFromJson(json.type) : undefined;
   if (type === undefined || !isJsonObject(json) || json.value === undefined) {
-    return { error: "an object with a value and its type is required", path: [] };
+    return { error: 'an object with the properties "value" and "type" is required', path: [] };
   }
   return read(json.value, type);
 }

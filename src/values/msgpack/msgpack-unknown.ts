@@ -86,6 +86,6 @@ function readRefinement({
 
 function readLength(item: unknown): number {
   const length = asInteger(item);
-  if (typeof length === "bigint" || length < 0) throw new MsgpackError(`${length} is not a length`);
+  if (typeof length === "bigint" || length < 0) throw new MsgpackError(`${length} is not a valid length`);
   return length;
 }

@@ -191,7 +191,7 @@ describe("reading", () => {
   it.each([
     ["81a161c3", objectOf({ a: stringType }), "a: string is required, not bool"],
     ["82a161c0a162c0", objectOf({ a: stringType }), "object with 1 attributes is required, not 2"],
-    ["81a162c0", objectOf({ a: stringType }), "b: there is no such attribute"],
+    ["81a162c0", objectOf({ a: stringType }), "b: unsupported attribute"],
     ["9101", tupleOf([]), "tuple with 0 elements is required, not 1"],
     ["91 81 a16b 01", listOf(mapOf(stringType)), '[0]["k"]: string is required, not int'],
     ["81 01 c0", mapOf(stringType), "the keys of a map must be strings"],
@@ -200,8 +200,8 @@ describe("reading", () => {
       objectOf({ a: stringType, b: stringType }),
       "object with 2 attributes is required, not 1",
     ],
-    ["92c40322782201", dynamicType, '"x" is not a type'],
-    ["a178", numberType, "number is required, not other text"],
+    ["92c40322782201", dynamicType, '"x" is not a valid type'],
+    ["a178", numberType, "number is required, not a non-numeric string"],
   ] as const)("says where %s is wrong", (bytes, type, problem) => {
     expect(() => decodeMsgpack(fromHex(bytes), type)).toThrow(
       expect.objectContaining({ name: "MsgpackValueError", message: problem }),

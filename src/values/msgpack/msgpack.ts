@@ -145,7 +145,7 @@ function readValue(item: unknown, type: Type, path: PathStep[]): Value {
 }
 
 function readDynamic(pair: readonly unknown[], path: PathStep[]): Value {
-  if (pair.length !== 2) throw new MsgpackError("a value of any type must be a pair of type and value");
+  if (pair.length !== 2) throw new MsgpackError("a dynamically typed value must be a pair of type and value");
   const json = asString(pair[0]);
   let type: Type | undefined;
   try {
@@ -153,16 +153,16 @@ function readDynamic(pair: readonly unknown[], path: PathStep[]): Value {
   } catch {
     type = undefined;
   }
-  if (type === undefined) throw new MsgpackError(`${json} is not a type`);
+  if (type === undefined) throw new MsgpackError(`${json} is not a valid type`);
   return readValue(pair[1], type, path);
 }
 
 function readNumber(item: unknown): BigFloat {
-  if (Number.isNaN(item)) throw new MsgpackError("NaN is not a number that HCL has");
+  if (Number.isNaN(item)) throw new MsgpackError("NaN is not a valid number in HCL");
   if (typeof item === "number") return BigFloat.of(item);
   if (itemKind(item) !== "string") return BigFloat.of(asInteger(item));
   const number = BigFloat.parse(asString(item));
-  if (number === undefined) throw new MsgpackError("number is required, not other text");
+  if (number === undefined) throw new MsgpackError("number is required, not a non-numeric string");
   return number;
 }
 
@@ -214,7 +214,7 @@ function readObject(map: unknown, type: ObjectType, path: PathStep[]): Value {
   let asDeclared = true;
   for (const [attribute, item] of entries) {
     path.push({ attribute });
-    if (!Object.hasOwn(type.attributes, attribute)) throw new MsgpackError("there is no such attribute");
+    if (!Object.hasOwn(type.attributes, attribute)) throw new MsgpackError("unsupported attribute");
     const declared = type.attributes[attribute]!;
     const value = readValue(item, declared, path);
     asDeclared &&= value.type === declared || typeEquals(value.type, declared);

@@ -15,10 +15,10 @@ export const ownableSettings = (schema: BlockSchema): readonly string[] =>
 /** Why a name is not one of them, as the end of a sentence that starts with it; undefined when it is one. */
 export function whyNotOwnable(schema: BlockSchema, name: string): string | undefined {
   const attribute = Object.hasOwn(schema.attributes, name) ? schema.attributes[name] : undefined;
-  if (attribute === undefined) return "is no setting of this kind.";
-  if (attribute.identity) return "says which object it is, and so cannot be somebody else's.";
-  if (!isConfigurable(attribute)) return "is found out, not configured: there is nothing to leave.";
-  if (!attribute.observed) return "is not read from the host, so nobody else's value can be seen.";
+  if (attribute === undefined) return "is not a setting of this kind.";
+  if (attribute.identity) return "identifies the object, so it cannot be ignored.";
+  if (!isConfigurable(attribute)) return "is a read-only attribute, so it cannot be ignored.";
+  if (!attribute.observed) return "is not read from the host, so it has no drift to ignore.";
   return undefined;
 }
 

@@ -254,7 +254,7 @@ circuit "web" {
         until("the command runs", 30, async () => (await one!.exec("test -e /run/began")).status === 0),
       );
       expect(status, output).toBe(1);
-      expect(output).toContain("Stopping: what is running finishes");
+      expect(output).toContain("Stopping after the running operations finish");
       expect(output).toContain("Apply stopped: 1 not done. 1 of 1 host changed. 1 command ran.");
       expect((await one!.exec("test -e /run/ended")).status).toBe(0);
       expect((await one!.exec("test -e /srv/next")).status).toBe(1);

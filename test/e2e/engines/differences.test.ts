@@ -225,11 +225,11 @@ ${file("after")}`);
 `;
       write(limited);
       const embedded = await conn3x(directory, "plan");
-      expect(embedded.output).toContain('conn3x_file.web__limited["web1"]');
+      expect(embedded.output).toContain("with web / limited on web1");
       const other = await conn3x(directory, "plan", `-engine=${engine.program}`);
       expect([embedded.status, other.status]).toEqual([1, 1]);
       expect(other.output.match(/This is not web0\./g)).toHaveLength(1);
-      expect(other.output).not.toContain("conn3x_file.web__limited");
+      expect(other.output).not.toMatch(/web__limited|web \/ limited/);
     });
 
     test("alone, what another address holds is deleted with the one that goes", async () => {

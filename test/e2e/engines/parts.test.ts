@@ -109,10 +109,8 @@ output "seen" {
       const applied = await withEngine("apply", "-auto-approve");
       expect(applied.status, applied.output).toBe(0);
       expect(applied.output.match(/will do the following/g)).toHaveLength(1);
-      const order = [...applied.output.matchAll(/^(\S+): (?:Created|Ran) after/gm)].map(
-        ([, address]) => address,
-      );
-      const host = (address = "") => /\["(web\d)/.exec(address)?.[1] ?? address;
+      const order = [...applied.output.matchAll(/^(.+): (?:Created|Ran) after/gm)].map(([, name]) => name);
+      const host = (name = "") => / on (web\d)$/.exec(name)?.[1] ?? name;
       expect(order.map(host)).toEqual([
         ...Array(4).fill("web1"),
         ...Array(4).fill("web2"),

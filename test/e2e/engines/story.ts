@@ -156,7 +156,9 @@ async function act(
 export function planIn(output: string): { readonly planStatus: number; readonly plan: readonly string[] } {
   const start = output.search(/^(?:Conn3x will do|No changes)/m);
   if (start === -1) return { planStatus: 1, plan: [] };
-  const [text = ""] = withoutRevisions(output.slice(start)).split(/\n+(?=\S+: \w+\.\.\.\n|Apply |Destroy )/);
+  const [text = ""] = withoutRevisions(output.slice(start)).split(
+    /\n+(?=\S.*: [\w ]+\.\.\.\n|Apply |Destroy )/,
+  );
   return { planStatus: text.startsWith("No changes") ? 0 : 2, plan: text.trim().split("\n") };
 }
 

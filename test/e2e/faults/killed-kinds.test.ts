@@ -27,8 +27,10 @@ async function killAfterWrite(cwd: string, tried: Set<string>): Promise<boolean>
   let log = "";
   child.stderr.on("data", (chunk) => {
     log += chunk;
-    for (const [, request, purpose = ""] of log.matchAll(/(#\d+ \w+)[,:] (?!to (?:look|see|tell))(.*)\n/g)) {
-      if (child.killed || tried.has(purpose) || !log.includes(`${request} answered`)) continue;
+    for (const [, request, purpose = ""] of log.matchAll(
+      /(#\d+ \w+)(?::|(?= to )) (?!to (?:look|see|tell))(.*)\n/g,
+    )) {
+      if (child.killed || tried.has(purpose) || !log.includes(`${request} finished`)) continue;
       tried.add(purpose);
       child.kill("SIGKILL");
     }

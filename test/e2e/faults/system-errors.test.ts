@@ -124,8 +124,8 @@ const left = (): readonly string[] =>
   readdirSync(at("site")).filter((name) => /lock|journal|errored|tmp/.test(name));
 
 const why = {
-  full: "there is no space left on the device. Make room there, then run again.",
-  ro: "the file system is read-only. Let it be written to, or choose another directory.",
+  full: "no space left on device. Free some disk space and try again.",
+  ro: "the file system is read-only. Remount the file system read-write, or choose another directory.",
 };
 
 describeLab("where this machine's system refuses", () => {
@@ -179,7 +179,9 @@ describeLab("where this machine's system refuses", () => {
       const { status, output } = await run(apply);
       expect(status).toBe(1);
       expect(output).toContain(`cannot be recorded in ${known}`);
-      expect(output).toContain(how === "full" ? "Make room there" : "Let it be written to");
+      expect(output).toContain(
+        how === "full" ? "Free some disk space" : "Remount the file system read-write",
+      );
       expect(left()).toEqual([]);
     });
   });
@@ -194,7 +196,10 @@ describeLab("where this machine's system refuses", () => {
       [...apply, "-state=file/x"],
     ]) {
       const { status, output } = await run(args);
-      expect([status, output]).toEqual([1, expect.stringContaining("a part of its path is not a directory")]);
+      expect([status, output]).toEqual([
+        1,
+        expect.stringContaining("a component of the path is not a directory"),
+      ]);
       expect(output).toMatch(/file\/(x|\.x)/);
     }
     expect(await run(["plan"], [], { TMPDIR: at("site/file"), HOME: at("site/file") })).toMatchObject({
@@ -207,7 +212,7 @@ describeLab("where this machine's system refuses", () => {
     const nobody = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"];
     execFileSync("chmod", ["0755", directory, at("site"), dirname(program.file)]);
     const as = (args: readonly string[]) => run(args, nobody);
-    const right = "Whoever runs Conn3x needs the right to it.";
+    const right = "Check the permissions of the user that runs Conn3x.";
     const locked = await as(["plan"]);
     expect(locked).toMatchObject({ status: 1 });
     expect(locked.output).toContain(`lock.info cannot be made: permission denied. ${right}`);
@@ -222,16 +227,22 @@ describeLab("where this machine's system refuses", () => {
     expect(await run(apply)).toMatchObject({ status: 0 });
     write("two");
     const size = await run(apply, ["prlimit", "--fsize=0"]);
-    expect(size).toEqual({ status: 1, output: expect.stringContaining("ulimit -f shows the limit") });
+    expect(size).toEqual({
+      status: 1,
+      output: expect.stringContaining("Raise the file size limit (ulimit -f)"),
+    });
     expect(left()).toEqual([]);
     const cut = await run(["plan", "-out=plan"], ["prlimit", "--fsize=1000"]);
     expect(cut).toEqual({
       status: 1,
-      output: expect.stringContaining("plan: it would be larger than a file may be"),
+      output: expect.stringContaining("plan: the file is too large"),
     });
     expect(existsSync(at("site/plan"))).toBe(false);
     const files = await run(apply, ["prlimit", "--nofile=20"]);
-    expect(files).toEqual({ status: 1, output: expect.stringContaining("ulimit -n shows how many") });
+    expect(files).toEqual({
+      status: 1,
+      output: expect.stringContaining("Raise the limit on open files (ulimit -n)"),
+    });
     expect(left()).toEqual([]);
     expect(await run(apply)).toMatchObject({ status: 0 });
   });

@@ -173,7 +173,7 @@ describeLab("PostgreSQL", () => {
     ["database", { name: "postgres", encoding: "LATIN2" }, "PostgreSQL cannot change that"],
     ["grant", { ...grant, schema: "pubic" }, 'Did you mean "public"?'],
     ["grant", { ...grant, on: "table", schema: "pg_catalog", object: "pg_clas" }, 'Did you mean "pg_class"?'],
-    ["grant", { ...grant, privileges: ["SELECT"] }, "There are: CREATE, USAGE."],
+    ["grant", { ...grant, privileges: ["SELECT"] }, "Valid choices are: CREATE, USAGE."],
   ])("the plan of a %s %j says: %s", async (kind, settings, text) => {
     expect(await planProblems(`postgresql_${kind}`, settings)).toMatchObject([
       { detail: expect.stringContaining(text) },

@@ -140,7 +140,7 @@ circuit "web" {
     write("");
     const refused = await program.run(directory, ["plan", "-K"]);
     expect(refused).toMatchObject({ status: 1 });
-    expect(refused.output).toContain("on a terminal only");
+    expect(refused.output).toContain("-ask-become-pass requires a terminal");
     const unasked = await program.run(directory, ["run", "--", "id"]);
     expect(unasked).toMatchObject({ status: 1 });
     expect(unasked.output).toContain("is encrypted");

@@ -152,11 +152,11 @@ circuit "web" {
       expect(logOf("one")).toContain("offers key SHA256:");
       expect(logOf("two")).toContain("offers password");
       for (const text of [logOf("one"), logOf("two")]) {
-        expect(text).toContain(" port 22 as plain, to become root with sudo");
+        expect(text).toContain(" port 22 as plain (become user: root with sudo)");
         expect(text).toContain("host key SHA256:");
         expect(text).toMatch(/#\d+ file:\n {4}write \/srv\/content: 17 bytes/);
-        expect(text).toMatch(/#\d+ command, to run the command:/);
-        expect(text).toMatch(/#\d+ command answered after [\d.]+ s, status 0/);
+        expect(text).toMatch(/#\d+ command to run the command:/);
+        expect(text).toMatch(/#\d+ command finished after [\d.]+ s, status 0/);
         expect(text.includes("open-command")).toBe(flags.length === 0);
       }
     });
@@ -173,7 +173,7 @@ circuit "web" {
       for (const text of [logOf("one"), logOf("two")]) expect(text).not.toContain("qz-");
       expect(logOf("one")).toContain("did not accept the become_password of plain");
       expect(logOf("two")).toMatch(/offers password\n/);
-      expect(logOf("two")).toMatch(/not logged in after .* refused the login as plain/);
+      expect(logOf("two")).toMatch(/login failed after .* refused the login as plain/);
     } finally {
       env.TF_VAR_password = secrets.password;
     }

@@ -185,7 +185,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     const { apply } = open(note("a", `name = "a"\ntext = "throw in ${call}"`));
     const applied = await apply();
     expect(applied.status).toBe(1);
-    expect(applied.stderr).toContain("Conn3x has a defect");
+    expect(applied.stderr).toContain("Internal error in Conn3x");
     expect(applied.stderr).not.toMatch(/did not respond|crash/i);
   });
 
@@ -206,7 +206,9 @@ describe.each(titled(engines))("%s", (_, engine) => {
       `${required + note("a", `name = "a"`)}\nmoved {\n  from = terraform_data.a\n  to = conn3x_note.a\n}\n`,
     );
     const moved = await plan();
-    expect(moved.stderr.replaceAll(/[\s│]+/g, " ")).toContain("A terraform_data cannot become a conn3x_note");
+    expect(moved.stderr.replaceAll(/[\s│]+/g, " ")).toContain(
+      "terraform_data cannot be moved to conn3x_note",
+    );
     write("main.tf", `${required}data "conn3x_x" "x" {}\n`);
     expect((await plan()).status).toBe(1);
     write("main.tf", `${required}output "f" { value = provider::conn3x::f() }\n`);
@@ -223,7 +225,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     const { stderr } = await workspace.plan();
     // The level is the engine's own, the fields follow the text.
     expect(stderr).toMatch(
-      /\[DEBUG\] provider\.terraform-provider-conn3x: answered GetProviderSchema: .*milliseconds=\d/,
+      /\[DEBUG\] provider\.terraform-provider-conn3x: GetProviderSchema finished: .*milliseconds=\d/,
     );
     expect(stderr).toMatch(/\[ERROR\] provider\.terraform-provider-conn3x: PlanResourceChange failed/);
   });

@@ -296,7 +296,7 @@ resource "conn3x_file" "note" {
     const applied = await apply();
     expect(applied.status).toBe(1);
     expect(applied.stderr).toContain(join(host.root, "site"));
-    expect(applied.stderr).not.toContain("has a defect");
+    expect(applied.stderr).not.toContain("Internal error");
     rmSync(join(host.root, "site"));
     await fine(apply());
     expect((await plan()).status).toBe(0);

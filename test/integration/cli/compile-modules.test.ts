@@ -142,7 +142,7 @@ test("says which setting of a host is misspelt, wherever the host comes from", a
   const { status, stderr } = await compile();
   expect(status).toBe(1);
   expect(stderr).toContain(
-    'Error: Unknown setting "prt"\n\n  in prt, on host web1,\n  on main.circuit.hcl line 2, in locals:',
+    'Error: Unknown setting "prt"\n\n  in setting prt, on host web1,\n  on main.circuit.hcl line 2, in locals:',
   );
   expect(stderr).toContain('Did you mean "port"?');
   expect(names("root")).toEqual(["main.circuit.hcl", "modules"]);

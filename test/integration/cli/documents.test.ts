@@ -22,8 +22,8 @@ const conn3x = (...args: string[]) => program.run(args, { cwd: site.directory, i
 const page = () => readFileSync(join(site.directory, "page.html"), "utf8");
 
 test.each([
-  [["-format=html", "-out=missing/page.html"], "Page cannot be written"],
-  [["-out=saved"], "-out needs -format=html"],
+  [["-format=html", "-out=missing/page.html"], "Failed to write HTML report"],
+  [["-out=saved"], "-out requires -format=html"],
 ])("apply %j is refused before anything is done", async (options, error) => {
   expect(await conn3x("apply", ...options)).toMatchObject({
     status: 1,

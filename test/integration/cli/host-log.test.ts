@@ -158,7 +158,7 @@ test("a host that refuses the login says what was tried", async () => {
   expect(refused.status).toBe(1);
   expect(log()).toMatch(/offers password$/m);
   expect(log()).toMatch(/the host accepts /);
-  expect(log()).toMatch(/not logged in after \d/);
+  expect(log()).toMatch(/login failed after \d/);
   expect(log()).not.toContain("pl4nted");
 });
 
@@ -167,6 +167,6 @@ test("a directory that cannot be had ends the command before any host is asked",
   writeFileSync(join(site.directory, "file"), "");
   const refused = await run("plan", "-log=file");
   expect(refused.status).toBe(1);
-  expect(refused.stderr).toContain("Log cannot be written");
+  expect(refused.stderr).toContain("Failed to write log");
   expect(existsSync(logs())).toBe(false);
 });

@@ -106,9 +106,9 @@ describe("the main job", () => {
   test("an apply makes it and runs the handler", async () => {
     const { status, stdout, stderr } = await conn3x("apply", "-auto-approve");
     expect([status, stderr]).toEqual([0, ""]);
-    expect(stdout).toContain('conn3x_file.web__page["web1"]: Creating...\n');
-    expect(stdout).toMatch(/^conn3x_file\.web__page\["web1"\]: Created after \d+\.\ds$/m);
-    expect(stdout).toMatch(/^conn3x_service_action\.web__restart\["web1"\]: Ran after \d+\.\ds$/m);
+    expect(stdout).toContain("web / page on web1: Creating...\n");
+    expect(stdout).toMatch(/^web \/ page on web1: Created after \d+\.\ds$/m);
+    expect(stdout).toMatch(/^web \/ restart on web1: Ran after \d+\.\ds$/m);
     expect(stdout).toMatch(
       /\nApply complete! 1 of 1 host changed\. 2 new; 1 handler ran\.\n\nOutputs:\n\nrevision = "[0-9a-f]{16}"\n$/,
     );
@@ -189,14 +189,14 @@ describe("^C", () => {
     const { status, stdout, stderr } = await program.run(["apply", "-auto-approve"], {
       cwd: directory,
       watch: (text) => {
-        if (sent || !text.includes('conn3x_directory.web__site["web1"]: Creating...')) return undefined;
+        if (sent || !text.includes("web / site on web1: Creating...")) return undefined;
         sent = true;
         return "SIGINT";
       },
     });
     expect(status).toBe(1);
-    expect(stderr).toContain("Stopping: what is running finishes, nothing new starts.");
-    expect(stdout).toMatch(/^conn3x_directory\.web__site\["web1"\]: Created after/m);
+    expect(stderr).toContain("Stopping after the running operations finish.");
+    expect(stdout).toMatch(/^web \/ site on web1: Created after/m);
     expect(stdout).toContain("\nApply stopped: 2 not done. 1 of 1 host changed. 1 new.");
     expect(existsSync(file())).toBe(false);
     expect(readdirSync(directory).filter((name) => name.includes("lock"))).toEqual([]);
@@ -217,9 +217,9 @@ describe("what is not ours", () => {
     );
     expect(planned.stdout).toContain("1 removed, 1 left on the host, 1 forgotten.");
     const { stdout } = await conn3x("destroy", "-auto-approve");
-    expect(stdout).toContain('conn3x_directory.web__site["web1"]: Forgetting...\n');
-    expect(stdout).not.toContain('conn3x_directory.web__site["web1"]: Deleting...\n');
-    expect(stdout).toMatch(/^conn3x_directory\.web__site\["web1"\]: Kept on the host, and forgotten, after/m);
+    expect(stdout).toContain("web / site on web1: Removing from state...\n");
+    expect(stdout).not.toContain("web / site on web1: Deleting...\n");
+    expect(stdout).toMatch(/^web \/ site on web1: Removed from state \(kept on the host\) after/m);
     expect(stdout).toContain("1 removed, 1 left on the host, 1 forgotten.");
     expect(existsSync(join(host.root, "srv/site/theirs"))).toBe(true);
     expect(existsSync(file())).toBe(false);
@@ -243,10 +243,10 @@ describe("output that cannot be written", () => {
   test("a reader that goes away stops an apply as ^C does", async () => {
     const { status, stderr } = await program.run(["apply", "-auto-approve"], {
       cwd: directory,
-      close: (stdout) => stdout.includes('conn3x_directory.web__site["web1"]: Creating...'),
+      close: (stdout) => stdout.includes("web / site on web1: Creating..."),
     });
     expect(status).toBe(1);
-    expect(stderr).toContain("Nobody reads the output any more.\nStopping: what is running finishes");
+    expect(stderr).toContain("Standard output was closed.\nStopping after the running operations finish");
     expect(left()).toEqual([]);
     const shown = await conn3x("show");
     expect(shown.stdout).toContain('# conn3x_directory.web__site["web1"]:');
@@ -260,7 +260,9 @@ describe("output that cannot be written", () => {
   test("a full disk is said, and leaves no lock", async () => {
     const { status, stderr } = await program.run(["plan"], { cwd: directory, stdout: "/dev/full" });
     expect(status).toBe(1);
-    expect(stderr).toContain("Error: Output cannot be written\n\nStandard output: there is no space left");
+    expect(stderr).toContain(
+      "Error: Failed to write output\n\nConn3x cannot write to standard output: no space left",
+    );
     expect(stderr).not.toContain("defect");
     expect(left()).toEqual([]);
   });
@@ -275,7 +277,7 @@ describe("approval", () => {
     const applied = await program.run(["apply"], { cwd: directory, input });
     expect(applied.stdout).toContain(text);
     expect(applied.status).toBe(status);
-    expect(applied.stderr.includes("Apply needs somebody to approve it")).toBe(input === "");
+    expect(applied.stderr.includes("Apply requires approval")).toBe(input === "");
     expect(existsSync(file())).toBe(status === 0);
   });
 
@@ -284,7 +286,7 @@ describe("approval", () => {
       cwd: directory,
       input: "yes\n",
     });
-    expect([status, stderr.includes("Destroy needs somebody to approve it")]).toEqual([1, true]);
+    expect([status, stderr.includes("Destroy requires approval")]).toEqual([1, true]);
     expect(await conn3x("destroy", "-auto-approve")).toMatchObject({ status: 0 });
   });
 });

@@ -230,7 +230,7 @@ describe("a saved plan", () => {
     expect([again.status, again.stderr.includes("Saved plan is stale")]).toEqual([1, true]);
     expect((await conn3x("apply", "key")).stderr).toContain("key is no plan to apply");
     const { stderr } = await conn3x("show", "none");
-    expect(stderr).toContain("none: there is no such file or directory. conn3x plan -out=FILE saves one.");
+    expect(stderr).toContain("none: no such file or directory. conn3x plan -out=FILE saves one.");
   });
 });
 

@@ -36,7 +36,7 @@ test.runIf(hasScript)("an apply shows what each host is at, and leaves only what
   expect(stdout).toContain("Enter a value:");
   // Drawn while it ran, with colours, and taken away again.
   expect(stdout).toMatch(/Hosts:\S* 0 done, 1 running of 1; steps: 1 of 5; /);
-  expect(stdout).toMatch(/ {2}web1: step slow 0\.\ds/);
+  expect(stdout).toMatch(/ {2}web \/ slow on web1 \(0\.\ds\)/);
   // From the first column: after the echo of a ^C, half a word would stay otherwise.
   expect(stdout.replaceAll("\x1b", "␛")).not.toMatch(/[^\r]␛\[\d+A/);
   const shown = screen(stdout);
@@ -59,7 +59,7 @@ test.runIf(hasScript)("^C at the question cancels, and says nothing of what woul
   );
   expect(status).toBe(1);
   expect(stdout).toContain("Apply cancelled.");
-  expect(stdout).not.toContain("what is running");
+  expect(stdout).not.toContain("running operations");
 });
 
 /** What is left on a terminal that is high enough: the two sequences that a live view needs, and colours. */

@@ -78,7 +78,7 @@ describe("force-unlock", () => {
     const nobody = await unlock(undefined);
     expect([nobody.status, nobody.stderr]).toEqual([
       1,
-      expect.stringContaining("Force-unlock needs somebody to approve it"),
+      expect.stringContaining("Force-unlock requires approval"),
     ]);
     expect(nobody.stderr).toContain("-force");
   });
@@ -219,7 +219,7 @@ describe("drift", () => {
     write("web.circuit.hcl", circuit);
     mkdirSync(join(directory, "other.tfstate"));
     const { status, stderr } = await conn3x(["drift", `-engine=${engine}`, "-state=other.tfstate"]);
-    expect([status, stderr]).toEqual([1, expect.stringContaining("other.tfstate: it is a directory")]);
+    expect([status, stderr]).toEqual([1, expect.stringContaining("other.tfstate: the path is a directory")]);
   });
 });
 

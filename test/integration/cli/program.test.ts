@@ -188,12 +188,9 @@ test("compile says when the directory of the outputs cannot be made", async () =
 
 describe("files that cannot be read or written", () => {
   test.each<[string[], string]>([
-    [["plan", "-var-file=no"], "Cannot read no There is no such file or directory."],
-    [
-      ["plan", "-state=nowhere/x"],
-      "nowhere/.x.lock.info cannot be made: there is no such file or directory.",
-    ],
-    [["state", "list", "-state=."], ".: it is a directory."],
+    [["plan", "-var-file=no"], "Failed to read no No such file or directory."],
+    [["plan", "-state=nowhere/x"], "nowhere/.x.lock.info cannot be made: no such file or directory."],
+    [["state", "list", "-state=."], ".: the path is a directory."],
   ])("%j", async (args, text) => {
     writeFileSync(join(directory, "web.circuit.hcl"), good);
     const { status, stderr } = await conn3x(...args);

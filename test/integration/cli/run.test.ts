@@ -215,9 +215,7 @@ describe("on a directory", () => {
     expect(await conn3x(["fmt", "-"], "a=1\n")).toMatchObject({ status: 0, stdout: "a = 1\n" });
     const wrong = await conn3x(["fmt", "-"], "a =\n");
     expect([wrong.status, wrong.stdout, wrong.stderr.includes("on <stdin> line 1")]).toEqual([1, "", true]);
-    expect((await conn3x(["fmt", "nowhere"])).stderr).toContain(
-      "nowhere: there is no such file or directory.",
-    );
+    expect((await conn3x(["fmt", "nowhere"])).stderr).toContain("nowhere: no such file or directory.");
   });
 
   test("where there is no configuration, one to begin with is offered", async () => {

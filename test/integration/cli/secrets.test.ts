@@ -166,7 +166,7 @@ test.runIf(hasScript)(
       { cwd: site.directory, env: { ...environment, TERM: "xterm" } },
     );
     expect(seen.status, seen.stdout).toBe(1);
-    expect(seen.stdout).toMatch(/web1: step slow/);
+    expect(seen.stdout).toMatch(/ \/ slow on web1 \(/);
     expect(seen.stdout).toContain("not shown");
     expectNothingOf(seen, "a terminal");
     site.write(circuit(site));

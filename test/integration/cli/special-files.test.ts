@@ -60,7 +60,7 @@ test.each([
   execFileSync("mkfifo", [join(pipe, name)]);
   for (const cwd of [device, pipe]) {
     const { status, stderr } = await run(args, cwd);
-    expect([status, stderr]).toEqual([1, expect.stringMatching(/it is no regular file/i)]);
+    expect([status, stderr]).toEqual([1, expect.stringMatching(/the path is not a regular file/i)]);
   }
 });
 

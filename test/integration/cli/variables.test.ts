@@ -147,7 +147,7 @@ describe("a mistake in a variables file", () => {
   it("hides nothing when the file cannot be read at all, and what it would give is not guessed", async () => {
     const { all } = await reported(["-var-file=missing.tfvars"], { TF_VAR_size: "x" });
     expect(all).toEqual([
-      "Cannot read missing.tfvars",
+      "Failed to read missing.tfvars",
       'Variable "size" cannot have this value',
       ofConfiguration,
     ]);
@@ -157,7 +157,7 @@ describe("a mistake in a variables file", () => {
     );
     try {
       expect((await reported(["-var-file=missing.tfvars"])).all).toEqual([
-        "Cannot read missing.tfvars",
+        "Failed to read missing.tfvars",
         ofConfiguration,
       ]);
     } finally {

@@ -34,11 +34,11 @@ test("a program that is not there ends with status 127", async () => {
   expect(await runEngine({ program, args: [], environment: {} })).toMatchObject({ status: 127 });
 });
 
-test("more arguments than the system takes are a failure like others", async () => {
+test("argument list is too long than the system takes are a failure like others", async () => {
   const args = Array.from({ length: 100_000 }, (_, place) => `-target=conn3x_file.web__page["host${place}"]`);
   const ended = await running("exit 0", { args });
   expect(ended.status).toBe(127);
-  expect(ended.stderr).toContain("more arguments");
+  expect(ended.stderr).toContain("argument list is too long");
 });
 
 test("it is asked to stop, and is not started when that was wanted before", async () => {

@@ -118,7 +118,7 @@ describe("values of hosts", () => {
       'Invalid value | address must be without a port: set port = 22, and address to "h". | d | "h:22"',
       `Invalid value | address ${ofShells} | e | "a$(id)"`,
       `Invalid value | user ${ofShells} | f | "a;id"`,
-      "Invalid value | ssh.keepalive must not be negative: it is a number of seconds.\n\nThe same on 5 more hosts: b, c, d, e, f. | a | -1",
+      "Invalid value | ssh.keepalive must not be negative: it is a number of seconds.\n\nThis also affects 5 more hosts: b, c, d, e, f. | a | -1",
     ]);
   });
 

@@ -138,21 +138,21 @@ describe("a value that is not what it should be", () => {
       typeName,
       config: misfit({ content: ["a list"] }),
     });
-    expect(shown(answer.diagnostics)).toEqual(["Value cannot be used @ content"]);
+    expect(shown(answer.diagnostics)).toEqual(["Invalid value @ content"]);
     const planned = await client.call(planResourceChange, {
       typeName,
       priorState: nothing,
       config: misfit({ ssh: "no block" }),
       priorPrivate: none,
     });
-    expect(shown(planned.diagnostics)).toEqual(["Value cannot be used @ ssh"]);
+    expect(shown(planned.diagnostics)).toEqual(["Invalid value @ ssh"]);
   });
 
   it("and unknown, where a host is to be asked or acted on, names its attribute", async () => {
     const { client } = await start();
     const unknown = file({ path: "/srv/a", content: new Unknown() });
     const read = await client.call(readResource, { typeName, currentState: unknown, private: none });
-    expect(shown(read.diagnostics)).toEqual(["Value cannot be used @ content"]);
+    expect(shown(read.diagnostics)).toEqual(["Invalid value @ content"]);
     const deep = file({ path: "/srv/a", content: "a", ssh: { address: new Unknown() } });
     const applied = await client.call(applyResourceChange, {
       typeName,
@@ -161,7 +161,7 @@ describe("a value that is not what it should be", () => {
       config: deep,
       plannedPrivate: none,
     });
-    expect(shown(applied.diagnostics)).toEqual(["Value cannot be used @ ssh.address"]);
+    expect(shown(applied.diagnostics)).toEqual(["Invalid value @ ssh.address"]);
     expect(applied.newState).toBeUndefined();
     const planned = await client.call(planResourceChange, {
       typeName,
@@ -169,7 +169,7 @@ describe("a value that is not what it should be", () => {
       config: file({ path: "/srv/a" }),
       priorPrivate: none,
     });
-    expect(shown(planned.diagnostics)).toEqual(["Value cannot be used @ content"]);
+    expect(shown(planned.diagnostics)).toEqual(["Invalid value @ content"]);
     // In a configuration that is planned or validated anything may be unknown.
     const valid = await client.call(validateResourceConfig, {
       clientCapabilities: undefined,
@@ -259,7 +259,7 @@ describe("what comes on the socket", () => {
     const { client } = await start();
     for (const { name } of [validateResourceConfig, readResource, planResourceChange, applyResourceChange]) {
       const answer = await client.raw(`/tfplugin6.Provider/${name}`, Buffer.from("0aff", "hex"));
-      expect(answer.toString("utf8"), name).toContain("Conn3x has a defect");
+      expect(answer.toString("utf8"), name).toContain("Internal error in Conn3x");
     }
     expect((await client.call(getProviderSchema, {})).diagnostics).toEqual([]);
   });

@@ -187,7 +187,7 @@ describe("what goes wrong inside", () => {
       typeName,
       config,
     });
-    expect(diagnostics).toMatchObject([{ severity: 1, summary: "Conn3x has a defect" }]);
+    expect(diagnostics).toMatchObject([{ severity: 1, summary: "Internal error in Conn3x" }]);
     expect(diagnostics[0]?.detail).toMatch(/while answering ValidateResourceConfig: TypeError at \w+/);
     expect(diagnostics[0]?.detail).not.toContain("asked to");
     // And the process goes on.
@@ -197,7 +197,7 @@ describe("what goes wrong inside", () => {
   it("is answered also when the request is not a message, or a value not of its type", async () => {
     const { client } = await start();
     const garbage = await client.raw("/tfplugin6.Provider/ReadResource", Buffer.from("ff", "hex"));
-    expect(readResource.response.decode(garbage).diagnostics[0]?.detail).toContain("ends too early");
+    expect(readResource.response.decode(garbage).diagnostics[0]?.detail).toContain("is truncated");
     const { diagnostics } = await client.call(validateResourceConfig, {
       clientCapabilities: undefined,
       typeName,
@@ -209,7 +209,7 @@ describe("what goes wrong inside", () => {
       currentState: noNote,
       private: none,
     });
-    expect(unknown.diagnostics[0]?.detail).toContain('there is no resource type "conn3x_x"');
+    expect(unknown.diagnostics[0]?.detail).toContain('unknown resource type "conn3x_x"');
   });
 
   it("fails the waiting call when an event threw that no call caught", async () => {
@@ -251,7 +251,7 @@ describe("what there is none of", () => {
     expect((await client.call(validateDataResourceConfig, data)).diagnostics[0]?.severity).toBe(1);
     const move = { sourceTypeName: "conn3x_file", targetTypeName: typeName };
     expect((await client.call(moveResourceState, move)).diagnostics[0]?.summary).toBe(
-      "A conn3x_file cannot become a conn3x_note",
+      "Cannot move to a different resource type",
     );
   });
 });

@@ -19,7 +19,7 @@ describe("started by hand", () => {
     const { status, stdout, stderr } = spawnSync(process.execPath, [program()], { encoding: "utf8" });
     expect(status).toBe(1);
     expect(stdout).toBe("");
-    expect(stderr).toContain("Conn3x's provider for OpenTofu and Terraform, version test");
+    expect(stderr).toContain("the Conn3x provider for OpenTofu and Terraform, version test");
   });
 });
 
@@ -60,7 +60,7 @@ describe("the handshake", () => {
   it("lets a client that speaks other versions only find out itself", async () => {
     const { line, stderr } = await start({ environment: { PLUGIN_PROTOCOL_VERSIONS: "4,5" } });
     expect(line).toMatch(/^1\|6\|/);
-    expect(stderr()).toContain("it is too old");
+    expect(stderr()).toContain("upgrade OpenTofu or Terraform");
   });
 
   it("puts the socket where the client wants it, and into /tmp when the path would be too long", async () => {

@@ -14,7 +14,7 @@ const invalid = (host: string, detail = "Not octal.") =>
 
 test("an error that several hosts have is reported once, and names them", () => {
   expect(withHostsFolded([invalid("h3"), invalid("h2"), invalid("h4")])).toEqual([
-    invalid("h2", "Not octal.\n\nThe same on 2 more hosts: h3, h4."),
+    invalid("h2", "Not octal.\n\nThis also affects 2 more hosts: h3, h4."),
   ]);
 });
 

@@ -70,11 +70,12 @@ export async function applyInStages(options: StagedApply): Promise<ApplyOutcome>
 }
 
 function skipped(
-  { address, host, circuit, member }: PlannedChange,
+  { address, host, circuit, member, ownKey }: PlannedChange,
   because: string,
   events: EventSink,
 ): void {
-  events({ kind: "apply_skipped", subject: { address, host, circuit, member }, because, at: now() });
+  const subject = { address, host, circuit, member, ...(ownKey === undefined ? {} : { ownKey }) };
+  events({ kind: "apply_skipped", subject, because, at: now() });
 }
 
 interface StageResult {

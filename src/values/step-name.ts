@@ -1,0 +1,28 @@
+/**
+ * @module The names under which the plan, progress lines and diagnostics show steps and handlers.
+ */
+import { withKey } from "./address.ts";
+
+/** The position of an instance in its circuit. A resource outside of circuits has only an address. */
+export interface StepIdentity {
+  readonly address: string;
+  readonly circuit?: string | undefined;
+  /** The step or handler, preceded by the module calls that contain it: `nginx/site`. */
+  readonly member?: string | undefined;
+  /** The key in the step's own `for_each`. */
+  readonly ownKey?: string | undefined;
+  readonly host?: string | undefined;
+}
+
+/** Formats `nginx/site` as `nginx / site`. A slash inside the key of a module call is not changed. */
+export const memberText = (member: string): string =>
+  member.replace(/"(?:[^"\\]|\\.)*"|\//g, (part) => (part === "/" ? " / " : part));
+
+/** Returns a name such as `web / nginx / site["blog"] on web1`, or undefined for a resource outside of circuits. */
+export function stepName({ circuit, member, ownKey, host }: StepIdentity): string | undefined {
+  if (circuit === undefined || member === undefined) return undefined;
+  return `${circuit} / ${withKey(memberText(member), ownKey)}${host === undefined ? "" : ` on ${host}`}`;
+}
+
+/** Returns the name of an instance for human-readable output: its {@link stepName} if it has one, and otherwise its address. */
+export const displayName = (instance: StepIdentity): string => stepName(instance) ?? instance.address;
