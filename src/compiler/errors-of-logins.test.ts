@@ -43,8 +43,8 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a bastion without an address": {
     text: inCircuit(`  ssh {\n    «bastion» {\n      user = "x"\n    }\n  }\n  ${goodStep("a")}`),
-    summary: "This bastion has no address",
-    detail: "Give it one",
+    summary: "Missing bastion address",
+    detail: "Set a DNS name or an IP address",
   },
   "a bastion with a setting that it cannot have": {
     text: inCircuit(
@@ -60,13 +60,13 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a host's bastion that is an address": {
     text: `circuit "web" {\n  hosts = { a = { address = "10.0.0.1", bastion = [«"gate"»] } }\n  ${goodStep("a")}\n}\n`,
-    summary: "This is not a bastion",
+    summary: "Invalid bastion",
     detail: "{ address",
   },
   "bastions that are no list": {
     text: inCircuit(`  ssh = { bastion = «{ address = "x" }» }\n  ${goodStep("a")}`),
-    summary: '"bastion" is an object',
-    detail: "one object for each hop",
+    summary: "Invalid bastion list",
+    detail: "is an object, but it must be a list with one object for each jump host",
   },
   "bastions as blocks and as a list": {
     text: inCircuit(
@@ -79,27 +79,27 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     text: inCircuit(
       `  ssh {\n    proxy_jump = "x"\n    «bastion» {\n      address = "x"\n    }\n  }\n  ${goodStep("a")}`,
     ),
-    summary: '"bastion" and "proxy_jump" exclude each other',
+    summary: 'Conflicting settings "bastion" and "proxy_jump"',
     detail: "only one",
   },
   "the same bastion twice": {
     text: inCircuit(
       `  ssh {\n    bastion {\n      address = "x"\n      port    = 22\n    }\n    bastion {\n      address = "x"\n    }\n    bastion {\n      address = «"x"»\n    }\n  }\n  ${goodStep("a")}`,
     ),
-    summary: 'The jump path leads through "x" twice',
-    detail: "Remove one of them",
+    summary: 'Duplicate jump host "x"',
+    detail: "Remove one of the entries",
     severity: "warning",
   },
   "the same bastion twice in a host's list": {
     text: `circuit "web" {\n  hosts = { a = { address = "y", bastion = [{ address = "x" }, { address = «"x"» }] } }\n  ${goodStep("a")}\n}\n`,
-    summary: 'The jump path leads through "x" twice',
-    detail: "Remove one of them",
+    summary: 'Duplicate jump host "x"',
+    detail: "Remove one of the entries",
     severity: "warning",
   },
   "the same jump host twice": {
     text: inCircuit(`  ssh {\n    proxy_jump = «"a@x:22,y,b@x:22"»\n  }\n  ${goodStep("a")}`),
-    summary: 'The jump path leads through "x:22" twice',
-    detail: "Remove one of them",
+    summary: 'Duplicate jump host "x:22"',
+    detail: "Remove one of the entries",
     severity: "warning",
   },
   "a bastion's secret from a resource of ours": {
@@ -110,7 +110,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "the entry's name written by hand": {
     text: inCircuit(`  ssh {\n    «login» = "x"\n  }\n  ${goodStep("a")}`),
     summary: 'Unknown argument "login"',
-    detail: "The compiler sets it",
+    detail: "Conn3x sets it automatically",
   },
   "logins written by hand beside the compiler's": {
     text: `${inCircuit(`  ssh {\n    password = "x"\n  }\n  ${goodStep("a")}`)}provider "conn3x" {\n  «circuit_logins» = {}\n}\n`,
@@ -119,13 +119,13 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "hosts that are sensitive as a whole": {
     text: `circuit "web" {\n  hosts = «var.hosts»\n  ${goodStep("a")}\n}\nvariable "hosts" {\n  sensitive = true\n}\n`,
-    summary: "Hosts cannot be sensitive as a whole",
-    detail: "their passwords",
+    summary: "Invalid sensitive value for hosts",
+    detail: "such as passwords",
   },
   "hosts made of something sensitive": {
     text: `circuit "web" {\n  hosts = «{ for k, v in local.all : k => v }»\n  ${goodStep("a")}\n}\nlocals {\n  all = merge({ a = "10.0.0.1" }, sensitive({}))\n}\n`,
-    summary: "Hosts cannot be sensitive as a whole",
-    detail: "their passwords",
+    summary: "Invalid sensitive value for hosts",
+    detail: "such as passwords",
   },
 };
 
@@ -147,7 +147,7 @@ describe("secrets in a module", () => {
     const file = new SourceFile("main.circuit.hcl", text);
     const { diagnostics } = compileFiles([file], { directory: ".", kinds: testKinds, isModule: true });
     expect(diagnostics.map(({ severity, summary }) => [severity, summary])).toEqual([
-      ["error", "A module cannot have login secrets"],
+      ["error", "Login secrets are not allowed in a module"],
     ]);
     expect(diagnostics[0]!.range).toMatchObject(expected);
   });
@@ -158,7 +158,7 @@ describe("secrets in a module", () => {
     const file = new SourceFile("main.circuit.hcl", text);
     const compiled = compileFiles([file], { directory: ".", kinds: testKinds, isModule: true });
     expect(compiled.diagnostics).toMatchObject([
-      { severity: "error", summary: "A module cannot have login secrets", range: expected },
+      { severity: "error", summary: "Login secrets are not allowed in a module", range: expected },
     ]);
     const ssh = compiled.resources[0]!.body.items.find(
       (item) => item.kind === "block" && item.type === "ssh",

@@ -45,8 +45,8 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "run_on without an address": {
     text: step("    run_on = «{ port = 22 }»"),
-    summary: "This host has no address",
-    detail: "Give it one",
+    summary: "Missing host address",
+    detail: "Set a DNS name or an IP address",
   },
   "run_on with vars": {
     text: step('    run_on = { address = "10.0.0.9", vars = «{}» }'),
@@ -95,8 +95,8 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "run_on with an address that is null": {
     text: step("    run_on = { address = «null» }"),
-    summary: "This is not an address",
-    detail: "It is null.",
+    summary: "Invalid host address",
+    detail: "The address of this host is null,",
   },
   "a handler that is not there, named twice": {
     text: inCircuit(`  ${goodStep("a", "notify = [«handler.nope», handler.nope]")}`),

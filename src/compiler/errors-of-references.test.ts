@@ -113,6 +113,6 @@ describe("keys that are words of the language or numbers", () => {
 
   it("are told apart from a null", () => {
     const [problem] = compileText('circuit "web" {\n  hosts = { (null) = "a" }\n}\n').diagnostics;
-    expect(problem?.summary).toBe("This host has no name");
+    expect(problem?.summary).toBe("Missing host name");
   });
 });

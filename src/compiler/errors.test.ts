@@ -120,23 +120,23 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a host that is null": {
     text: 'circuit "web" {\n  hosts = { a = «null» }\n}\n',
-    summary: "This is not a host",
-    detail: "A host is its address",
+    summary: "Invalid host",
+    detail: "This host is null, but it must be an address",
   },
   "a host whose address is null": {
     text: 'circuit "web" {\n  hosts = { a = { address = «null» } }\n}\n',
-    summary: "This is not an address",
-    detail: "It is null.",
+    summary: "Invalid host address",
+    detail: "The address of this host is null,",
   },
   "a host that is empty": {
     text: 'circuit "web" {\n  hosts = { a = «""» }\n}\n',
-    summary: "This host has an empty address",
-    detail: "Give it one",
+    summary: "Empty host address",
+    detail: "Set a DNS name or an IP address",
   },
   "a host whose address is empty": {
     text: 'circuit "web" {\n  hosts = { a = { address = «""» } }\n}\n',
-    summary: "This host has an empty address",
-    detail: "Give it one",
+    summary: "Empty host address",
+    detail: "Set a DNS name or an IP address",
   },
   "a step as an argument": {
     text: inCircuit("  «step» = {}"),
@@ -366,7 +366,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a host's name with a slash": {
     text: 'circuit "web" {\n  hosts = { «"a/b"» = "10.0.0.1" }\n}\n',
-    summary: '"a/b" cannot name a host',
+    summary: 'Invalid host name "a/b"',
     detail: "letters, digits, dots, underscores and dashes",
   },
   "a host listed twice": {
@@ -376,13 +376,13 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a host without an address": {
     text: 'circuit "web" {\n  hosts = { a = «{ port = 22 }» }\n}\n',
-    summary: "This host has no address",
+    summary: "Missing host address",
     detail: 'address = "10.0.1.5"',
   },
   "a host that is a number": {
     text: 'circuit "web" {\n  hosts = { a = «22» }\n}\n',
-    summary: "This is not a host",
-    detail: "its address",
+    summary: "Invalid host",
+    detail: "must be an address",
   },
   "an unknown setting of a host": {
     text: 'circuit "web" {\n  hosts = { a = { address = "10.0.0.1", «prot» = 22 } }\n}\n',
@@ -407,7 +407,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "an address for all hosts": {
     text: inCircuit('  ssh {\n    «address» = "a"\n  }'),
     summary: 'Unknown argument "address"',
-    detail: "given in the circuit's hosts",
+    detail: `in the circuit's "hosts" argument`,
   },
   "ssh as a block and an argument": {
     text: inCircuit('  ssh = { user = "a" }\n  «ssh» {\n  }'),
@@ -595,7 +595,7 @@ describe("several errors at once", () => {
 describe("names that are no line", () => {
   it.each([
     ['circuit "a\\nb" {\n}\n', '"a\\nb" cannot name a circuit'],
-    ['circuit "a" {\n  hosts = { "x\\u001b[2J" = "h" }\n}\n', '"x\\u001b[2J" cannot name a host'],
+    ['circuit "a" {\n  hosts = { "x\\u001b[2J" = "h" }\n}\n', 'Invalid host name "x\\u001b[2J"'],
     ['circuit "a" {\n  hosts = { x = { address = "h", "po\\nrt" = 1 } }\n}\n', 'Unknown setting "po\\nrt"'],
     ['resource "conn3x_a\\nb" "x" {\n}\n', 'Unknown resource type "conn3x_a\\nb"'],
   ])("%j", (text, summary) => {

@@ -477,9 +477,9 @@ describe("addresses", () => {
 
   test.each([
     ["", /must not be empty/],
-    ["deploy@10.0.0.1", /set user, and address to "10.0.0.1"/],
-    ["10.0.0.1:2222", /set port = 2222, and address to "10.0.0.1"/],
-    ["10.0.0.1\n", /white space or control characters/],
+    ["deploy@10.0.0.1", /Use the user setting instead, and set address to "10.0.0.1"/],
+    ["10.0.0.1:2222", /port = 2222 and address = "10.0.0.1"/],
+    ["10.0.0.1\n", /whitespace or control characters/],
     ["-oProxyCommand=x", /must not start with "-"/],
   ])("%j is refused without a host", (address, reason) => {
     const found = provider.validateResourceConfig("conn3x_file", fromPlain(withAddress(address), type()));

@@ -28,7 +28,7 @@ const cases: readonly Case[] = [
   ['"order" in a circuit without hosts', "outermost", calling(), role('«order» = "host"')],
   ['"on_failure" in a circuit without hosts', "outermost", calling(), role('«on_failure» = "stop"')],
   ['"on_host_gone" in a circuit without hosts', "outermost", calling(), role('«on_host_gone» = "forget"')],
-  ["A module cannot have login secrets", "circuit of the root module", calling(), role('ssh {\n password = «"x"»\n}')],
+  ["Login secrets are not allowed in a module", "circuit of the root module", calling(), role('ssh {\n password = «"x"»\n}')],
   ["conn3x_file.x is outside of the module's circuit", "as a step", calling(), `${role()}«resource "conn3x_file" "x"» {\n path = "/x"\n}\n`],
   ['"tags" cannot name a variable of this module', "another name", calling(), `${role()}«variable "tags"» {\n}\n`],
   ['A module in a circuit takes no "count"', "for_each", calling("«count» = 2")],

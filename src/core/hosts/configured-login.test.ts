@@ -57,14 +57,14 @@ describe("loginOf", () => {
   });
 
   test("bastions that are not known yet", () => {
-    const problem = { problem: expect.stringContaining("not known yet"), unknown: true };
+    const problem = { problem: expect.stringContaining("known only after apply"), unknown: true };
     expect(loginOf(block({ address: "a", bastion: new Unknown() }))).toMatchObject(problem);
     expect(loginOf(block({ address: "a", bastion: [{ address: new Unknown() }] }))).toMatchObject(problem);
   });
 
   test.each([
-    [{}, "no address"],
-    [{ address: "a", user: new Unknown() }, "not known yet"],
+    [{}, "No address"],
+    [{ address: "a", user: new Unknown() }, "known only after apply"],
   ] as const)("%j: %s", (settings, problem) => {
     expect(loginOf(block(settings))).toMatchObject({ problem: expect.stringContaining(problem) });
   });

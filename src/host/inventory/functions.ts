@@ -45,7 +45,7 @@ const expandHome = (path: string): string => path.replace(/^~(?=\/|$)/, homedir(
 const ansibleInventory: ProviderFunction = {
   name: "ansible_inventory",
   description:
-    "The hosts of an Ansible inventory, with their groups and variables. `group_vars` and `host_vars` beside it, and those beside the playbooks, are merged with Ansible's precedence. Connection variables (`ansible_host`, `ansible_user`, `ansible_become` …) become login settings, all others `vars`. Unquoted values that would change as numbers (`0400`, `1.10`, `22:22`) stay strings, unlike in Ansible; `yes` and `no` are booleans in YAML, as in Ansible. What cannot be taken over (plug-ins, scripts, Jinja, login passwords, vaulted values without a password) is an error that names file and line.",
+    "Returns the hosts of an Ansible inventory with their groups and variables. The `group_vars` and `host_vars` directories next to the inventory and next to the playbooks are merged using Ansible's precedence rules. Connection variables such as `ansible_host`, `ansible_user` and `ansible_become` are converted to login settings, and all other variables are returned in `vars`. Unlike in Ansible, unquoted values that would change if they were parsed as numbers (`0400`, `1.10`, `22:22`) remain strings. As in Ansible, `yes` and `no` are booleans in YAML. Inventory plug-ins, inventory scripts, Jinja templates and login passwords are not supported, and vaulted values require a password. Each of these causes an error that includes the file and line.",
   example: `locals {
   inventory = provider::conn3x::ansible_inventory("inventory/production", { ignore = ["ansible_become_pass"] })
   web       = { for name, host in local.inventory : name => host if contains(host.groups, "web") }
@@ -54,7 +54,8 @@ const ansibleInventory: ProviderFunction = {
     {
       name: "path",
       type: stringType,
-      description: "An INI, YAML or JSON inventory, or a directory of them.",
+      description:
+        "The path of an INI, YAML or JSON inventory file, or of a directory that contains such files.",
     },
   ],
   variadic: {
@@ -63,7 +64,7 @@ const ansibleInventory: ProviderFunction = {
     // An object has attributes, a map keys.
     neverQuoted: [at("vault_password"), at({ key: "vault_password" })],
     description:
-      "An object. `ignore`: names of variables to leave out, with `*` and `?`. `playbook_dir`: where the playbooks are, by default the root module's directory. `skip_vaulted`: whether vaulted files and values are left out. `vault_password`: decrypts them; take it from a sensitive variable, which makes the whole result sensitive. `hosts` cannot be that: take them from a call with `skip_vaulted`, and secrets from a second one with the password, as `local.vaulted[host.name].vars.NAME`.",
+      "An object with optional attributes. `ignore` lists the names of variables to skip, and supports the wildcards `*` and `?`. `playbook_dir` is the directory that contains the playbooks, and defaults to the root module's directory. If `skip_vaulted` is true, files and values that are encrypted with Ansible Vault are skipped. `vault_password` decrypts them instead. Pass the password in a sensitive variable, which makes the whole result sensitive. Because a circuit's `hosts` cannot be sensitive, call the function twice: once with `skip_vaulted` for the hosts, and once with the password for the secrets, which you can then reference as `local.vaulted[host.name].vars.NAME`.",
   },
   hosts: ([path, ...options], directory) =>
     ansibleHosts(expandHome(String(path)), directory, hostOptions(options)),
@@ -72,17 +73,17 @@ const ansibleInventory: ProviderFunction = {
 const sshConfigHosts: ProviderFunction = {
   name: "ssh_config_hosts",
   description:
-    "The hosts that an `ssh_config` file names in `Host` lines, included files too. Each has its name as `address` and the file as `ssh_config_file`, so that it is reached exactly as `ssh -F FILE NAME` reaches it.",
+    "Returns the hosts that are listed in the `Host` lines of an `ssh_config` file and the files that it includes. Each host has `address` set to its name and `ssh_config_file` set to the file, so Conn3x connects to it in the same way as `ssh -F FILE NAME`.",
   example: `locals {
   web = provider::conn3x::ssh_config_hosts("~/.ssh/config", "web*,!web-old")
 }`,
   params: [
-    { name: "path", type: stringType, description: "The file." },
+    { name: "path", type: stringType, description: "The path of the `ssh_config` file." },
     {
       name: "pattern",
       type: stringType,
       description:
-        "Patterns as in ssh_config(5), separated by commas or spaces: `*`, `?`, and `!` to exclude.",
+        "The host patterns to match, separated by commas or spaces. As in ssh_config(5), `*` and `?` are wildcards, and a leading `!` excludes hosts.",
     },
   ],
   hosts([path, pattern], directory) {
@@ -111,12 +112,12 @@ export function callProviderFunction(
 
 function hostOptions([options = {}, ...more]: readonly Plain[]): HostOptions {
   if (!isPlainObject(options) || more.length > 0)
-    throw new InventoryError('the options must be one object, such as { ignore = ["name"] }');
+    throw new InventoryError('the options must be a single object, such as { ignore = ["name"] }');
   const names = ["ignore", "playbook_dir", "skip_vaulted", "vault_password"];
   const unknown = Object.keys(options).find((name) => !names.includes(name));
   if (unknown !== undefined)
     throw new InventoryError(
-      `there is no option "${unknown}".${didYouMean(unknown, names)} The options are ${names.join(", ")}`,
+      `unsupported option "${unknown}".${didYouMean(unknown, names)} The supported options are ${names.join(", ")}`,
     );
   const ignore = options.ignore ?? [];
   const playbookDirectory = options.playbook_dir ?? ".";

@@ -48,10 +48,15 @@ describe("the entry that an ssh block names", () => {
   });
 
   it.each([
-    ["a host", "app/app1", "app/app1 is not in", '-circuit=app -limit=app1"'],
-    ["a step", "app/app1/deploy", "deploy of app/app1 is not in", '-circuit=app -limit=app1 -step=deploy"'],
-    ["a handler", "app/app1/handler.web", "app/app1 is not in", '-step=web"'],
-    ["one whose name only starts the same", "webs/web1", "webs/web1 is not in", "-circuit=webs"],
+    ["a host", "app/app1", "app/app1 was removed from", '-circuit=app -limit=app1"'],
+    [
+      "a step",
+      "app/app1/deploy",
+      "deploy of app/app1 was removed from",
+      '-circuit=app -limit=app1 -step=deploy"',
+    ],
+    ["a handler", "app/app1/handler.web", "app/app1 was removed from", '-step=web"'],
+    ["one whose name only starts the same", "webs/web1", "webs/web1 was removed from", "-circuit=webs"],
   ])(
     "is none where there is none of its circuit, and who is refused then is told how to remove %s",
     (_, name, what, how) => {
@@ -70,7 +75,7 @@ describe("the entry that an ssh block names", () => {
   });
 
   it("is not known where its secrets are not", () => {
-    const problem = { unknown: true, problem: expect.stringContaining("not known yet") };
+    const problem = { unknown: true, problem: expect.stringContaining("known only after apply") };
     expect(circuitLogin(logins, named("db/db1"))).toEqual(problem);
     expect(circuitLogin(unknownValue(mapOf(mapOf(stringType))), named("web/web1"))).toEqual(problem);
   });

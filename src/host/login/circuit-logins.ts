@@ -38,7 +38,7 @@ export function missingEntryAdvice(logins: Value | undefined, ssh: Value | undef
   const { circuit, host, member } = entryParts(name);
   const what = member === undefined ? `${circuit}/${host}` : `${member} of ${circuit}/${host}`;
   const narrowed = member === undefined ? "" : ` -step=${memberOf(member)}`;
-  return `${what} is not in the configuration any more, and its login secrets went with it: they are not stored. Put it back, run "conn3x destroy -circuit=${circuit} -limit=${host}${narrowed}", and remove it then; or set the secret for all hosts, in the ssh block of the circuit or of the provider.`;
+  return `${what} was removed from the configuration together with its login secrets, which are not stored in the state. Restore it, run "conn3x destroy -circuit=${circuit} -limit=${host}${narrowed}", and then remove it again. Alternatively, set the secret for all hosts in the ssh block of the circuit or the provider.`;
 }
 
 function nameIn(ssh: Value | undefined): string | undefined {
@@ -58,7 +58,8 @@ const entriesIn = ({ data }: Value): ReadonlyMap<string, Value> | undefined =>
   isEntries(data) ? data : undefined;
 
 const notKnown: NoLogin = {
-  problem: "How the host is logged in to is not known yet: a secret of its login is known only after apply.",
+  problem:
+    "Conn3x cannot log in to the host yet, because one of its login secrets is known only after apply.",
   unknown: true,
 };
 
@@ -69,7 +70,7 @@ export const refusedEntry = "(secret in a module)";
 export const secretInModule = (location: Pick<Diagnostic, "range" | "attribute">): Diagnostic =>
   errorDiagnostic(
     "login-secret-in-module",
-    "A module cannot have login secrets",
-    'A password, passphrase or private_key here would be stored in the state with every step. Set it in a circuit of the root module, and call the module in that circuit: circuit "web" { hosts = …  ssh { … }  module "NAME" { … } }. Or set it in provider "conn3x" { ssh { … } }, or use a key file or an agent.',
+    "Login secrets are not allowed in a module",
+    'A password, passphrase or private_key that is set in a module would be stored in the state with every step. Set it in a circuit of the root module and call the module from that circuit: circuit "web" { hosts = …  ssh { … }  module "NAME" { … } }. Alternatively, set it in provider "conn3x" { ssh { … } }, or use a key file or an SSH agent.',
     location,
   );

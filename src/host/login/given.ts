@@ -34,7 +34,9 @@ export interface GivenEntry {
 export function givenValue(given: Value, range: SourceRange): Given {
   const value = unmark(given);
   const { data, type } = value;
-  const about = { called: isNull(value) ? "null" : friendlyName(type), isWritten: false, range };
+  const name = friendlyName(type);
+  const called = isNull(value) ? "null" : `${name === "object" ? "an" : "a"} ${name}`;
+  const about = { called, isWritten: false, range };
   if (isUnknown(value)) return { kind: "unknown", ...about };
   if (data === null) return { kind: "null", ...about };
   if (typeof data === "string") return { kind: "string", text: data, ...about };

@@ -14,16 +14,16 @@ export const isHostName = (name: string): boolean => hostName.test(name);
 export const badHostName = (name: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-host-name",
-    `${quoted(name)} cannot name a host`,
-    "A host's name has letters, digits, dots, underscores and dashes only. Its address goes to the right of it.",
+    `Invalid host name ${quoted(name)}`,
+    'A host name may contain only letters, digits, dots, underscores and dashes. Use the name as the key and the address as the value, as in web1 = "10.0.1.5".',
     location,
   );
 
 export const namelessHost = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "missing-host-name",
-    "This host has no name",
-    "Its name is null. Give it one: it is the key in hosts.",
+    "Missing host name",
+    'The key of this entry in "hosts" is null. The key is the host name, so it must be a string such as "web1".',
     location,
   );
 
@@ -31,24 +31,24 @@ export const namelessHost = (location: DiagnosticLocation): Diagnostic =>
 export const notAHost = (what: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-host",
-    "This is not a host",
-    `It is ${what}. A host is its address ("10.0.1.5") or an object with an address ({ address = "10.0.1.5", port = 2222 }).`,
+    "Invalid host",
+    `This host is ${what}, but it must be an address, such as "10.0.1.5", or an object with an address, such as { address = "10.0.1.5", port = 2222 }.`,
     location,
   );
 
 export const noAddress = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "missing-host-address",
-    "This host has no address",
-    'Give it one: address = "10.0.1.5".',
+    "Missing host address",
+    'This host has no address. Set a DNS name or an IP address, such as address = "10.0.1.5".',
     location,
   );
 
 export const emptyAddress = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "missing-host-address",
-    "This host has an empty address",
-    'Give it one: address = "10.0.1.5".',
+    "Empty host address",
+    'The address of this host is empty. Set a DNS name or an IP address, such as address = "10.0.1.5".',
     location,
   );
 
@@ -56,8 +56,8 @@ export const emptyAddress = (location: DiagnosticLocation): Diagnostic =>
 export const notAnAddress = (what: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-host-address",
-    "This is not an address",
-    `It is ${what}. Write a string: address = "10.0.1.5".`,
+    "Invalid host address",
+    `The address of this host is ${what}, but it must be a string, such as address = "10.0.1.5".`,
     location,
   );
 
@@ -66,7 +66,7 @@ export const nameAsSetting = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "unsupported-argument",
     'Unknown setting "name"',
-    "A host's name is its key in hosts.",
+    'A host has no "name" setting, because its name is its key in "hosts". Remove the setting.',
     location,
   );
 
@@ -74,8 +74,8 @@ export const nameAsSetting = (location: DiagnosticLocation): Diagnostic =>
 export const notGroups = (what: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-host-groups",
-    "This is not a list of groups",
-    `It is ${what}. Write the names of the host's groups: groups = ["web"].`,
+    "Invalid host groups",
+    `The setting "groups" is ${what}, but it must be a list of group names, such as groups = ["web"].`,
     location,
   );
 
@@ -83,15 +83,15 @@ export const notGroups = (what: string, location: DiagnosticLocation): Diagnosti
 export const badGroup = (what: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-group-name",
-    "This cannot name a group",
-    `It is ${what}. A group's name is a string of letters, digits, dots, underscores and dashes only.`,
+    "Invalid group name",
+    `This group name is ${what}, but it must be a string that contains only letters, digits, dots, underscores and dashes.`,
     location,
   );
 
 export const sensitiveHosts = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "sensitive-hosts",
-    "Hosts cannot be sensitive as a whole",
-    "Their names are part of every address that is shown. What is in them may be sensitive, such as their passwords: mark just that, or use nonsensitive(…).",
+    "Invalid sensitive value for hosts",
+    'The value of "hosts" cannot be sensitive as a whole, because host names appear in plans and resource addresses. Mark only individual settings, such as passwords, as sensitive, or wrap the value in nonsensitive(…).',
     location,
   );

@@ -52,8 +52,8 @@ export function checkJumpHosts(given: Given, report: Report, reportName: Report 
     report(
       errorDiagnostic(
         "invalid-bastion",
-        `"bastion" is ${given.called}`,
-        'It is a list with one object for each hop, in order: bastion = [{ address = "10.0.1.9" }].',
+        "Invalid bastion list",
+        `The setting "bastion" is ${given.called}, but it must be a list with one object for each jump host, in connection order, such as bastion = [{ address = "10.0.1.9" }].`,
         { range: given.range },
       ),
     );
@@ -64,8 +64,8 @@ function checkJumpHost(jumpHost: Given, report: Report, reportName: Report): voi
   if (jumpHost.kind === "unknown") return;
   const { entries } = jumpHost;
   if (entries === undefined) {
-    const detail = `It is ${jumpHost.called}. Write { address = "10.0.1.9" }.`;
-    report(errorDiagnostic("invalid-bastion", "This is not a bastion", detail, { range: jumpHost.range }));
+    const detail = `This bastion is ${jumpHost.called}, but it must be an object such as { address = "10.0.1.9" }.`;
+    report(errorDiagnostic("invalid-bastion", "Invalid bastion", detail, { range: jumpHost.range }));
     return;
   }
   for (const { name, nameRange } of entries) {
@@ -79,8 +79,8 @@ function checkJumpHost(jumpHost: Given, report: Report, reportName: Report): voi
 export const jumpHostWithoutAddress = (range: SourceRange): Diagnostic =>
   errorDiagnostic(
     "missing-bastion-address",
-    "This bastion has no address",
-    'Give it one: address = "10.0.1.9".',
+    "Missing bastion address",
+    'This bastion has no address. Set a DNS name or an IP address, such as address = "10.0.1.9".',
     { range },
   );
 
@@ -98,8 +98,8 @@ export function checkOneJumpPath(
   report(
     errorDiagnostic(
       "conflicting-settings",
-      `"${second}" and "${first}" exclude each other`,
-      "Each says how the host is reached. Set only one of them.",
+      `Conflicting settings "${second}" and "${first}"`,
+      "Both settings specify how to reach the host. Set only one of them.",
       { range: set.get(second)!.range },
     ),
     second,
@@ -125,8 +125,8 @@ export function warnOfRepeatedJumpHosts(settings: readonly GivenEntry[], report:
 const repeated = (name: string, range: SourceRange): Diagnostic =>
   warningDiagnostic(
     "jump-path-loop",
-    `The jump path leads through ${quoted(name)} twice`,
-    "Each hop is passed in the order in which it is written. Remove one of them.",
+    `Duplicate jump host ${quoted(name)}`,
+    "This jump host is listed twice, so the connection passes through it twice. Remove one of the entries unless this is intended.",
     { range },
   );
 

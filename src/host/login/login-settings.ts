@@ -34,7 +34,7 @@ export function loginSettings(...blocks: readonly (Value | undefined)[]): GivenL
   ) {
     return {
       problem:
-        "How the host is reached is not known yet: a setting of the ssh block is known only after apply.",
+        "Conn3x cannot connect to the host yet, because a setting in the ssh block is known only after apply.",
       unknown: true,
     };
   }
@@ -42,7 +42,7 @@ export function loginSettings(...blocks: readonly (Value | undefined)[]): GivenL
   if (address === undefined) {
     return {
       problem:
-        "The ssh block has no address, and neither has the provider's. Set address to a host name or IP address.",
+        "No address is set in the ssh block of the resource or the provider. Set address to a host name or IP address.",
       unknown: false,
     };
   }

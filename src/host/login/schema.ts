@@ -15,37 +15,36 @@ import { mapOf, stringType } from "../../values/type.ts";
 import { badHostName, badUserName } from "../shell/login-names.ts";
 
 /** Seconds: not negative. */
-const seconds = (value: number) =>
-  value >= 0 ? undefined : "must not be negative: it is a number of seconds";
+const seconds = (value: number) => (value >= 0 ? undefined : "must be a non-negative number of seconds");
 
 /** What is no name of a host: an empty one would be this machine, and a user or port belongs into a setting of its own. */
 function badAddress(address: string, show: Show): string | undefined {
   const bad = badHostName(address);
   if (bad !== undefined) return bad;
   if (address.includes("@"))
-    return `must be without a user: set user${show(`, and address to "${address.split("@").at(-1)}"`)}`;
+    return `must not include a user name. Use the user setting instead${show(`, and set address to "${address.split("@").at(-1)}"`)}`;
   const port = /^([^:[\]]+):(\d+)$/.exec(address);
   return port === null
     ? undefined
-    : `must be without a port: set port${show(` = ${port[2]}, and address to "${port[1]}"`)}`;
+    : `must not include a port. Use the port setting instead${show(`: port = ${port[2]} and address = "${port[1]}"`)}`;
 }
 
 /** Says what is wrong with the first jump host of `proxy_jump` that ssh(1) would not understand. */
 function badJump(jump: string, show: Show): string | undefined {
   if (jump.toLowerCase() === "none") return undefined;
-  const form = "must be [user@]host[:port], several with commas between them, or none";
+  const form = 'must be a comma-separated list of [user@]host[:port] entries, or "none"';
   for (const jumpHost of jump.split(",")) {
     const parts = /^(?:ssh:\/\/)?(?:(.+)@)?(?:\[([^\]\s]+)\]|([^:@/\s]+))(?::(\d+))?\/?$/.exec(
       jumpHost.trim(),
     );
-    if (parts === null) return `${form}${show(`: "${jumpHost.trim()}" is not`)}`;
+    if (parts === null) return `${form}${show(`, but it contains "${jumpHost.trim()}"`)}`;
     const [, user, bracketed, plain, written] = parts;
     const badUser = user === undefined ? undefined : badUserName(user);
-    if (badUser !== undefined) return `${badUser}, in the name of a user`;
+    if (badUser !== undefined) return `has an invalid user name, which ${badUser}`;
     const badHost = badHostName(bracketed ?? plain!);
-    if (badHost !== undefined) return `${badHost}, in the name of a host`;
+    if (badHost !== undefined) return `has an invalid host name, which ${badHost}`;
     const port = Number(written ?? 22);
-    if (port < 1 || port > 65535) return `must have ports from 1 to 65535${show(`, not ${port}`)}`;
+    if (port < 1 || port > 65535) return `must use ports from 1 to 65535${show(`, not ${port}`)}`;
   }
   return undefined;
 }
@@ -55,16 +54,18 @@ const algorithms = (keyword: string, purpose: string): AttributeSchema =>
   string({
     optional: true,
     hostEffect: false,
-    description: `Algorithms for ${purpose}, as \`${keyword}\` of \`ssh_config\`: \`a,b\`, or \`+a\` to add to the default, \`-a\` to remove from it, \`^a\` to prefer. Default: those of OpenSSH without SHA-1. Others give a warning.`,
+    description: `The algorithms that are allowed for ${purpose}, in the syntax of \`${keyword}\` in \`ssh_config\`. Use \`a,b\` to replace the default list, \`+a\` to add to it, \`-a\` to remove from it, or \`^a\` to prefer an algorithm. Defaults to OpenSSH's algorithms without those that use SHA-1. Allowing a weaker algorithm causes a warning.`,
     check: (list) =>
-      /^[-+^]?[!-+.-~]+(,[!-+.-~]+)*$/.test(list) ? undefined : "must be names with commas between them",
+      /^[-+^]?[!-+.-~]+(,[!-+.-~]+)*$/.test(list)
+        ? undefined
+        : "must be a comma-separated list of algorithm names",
   });
 
 /** Settings of a login on a host, whether it is the one that is worked on or a jump host. */
 const loginSettings: Readonly<Record<string, AttributeSchema>> = {
   port: number({
     optional: true,
-    description: "TCP port of sshd. Default 22.",
+    description: "The TCP port of the SSH server. Defaults to 22.",
     check: (port, show) =>
       Number.isInteger(port) && port >= 1 && port <= 65535
         ? undefined
@@ -73,88 +74,92 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
   user: string({
     optional: true,
     hostEffect: false,
-    description: "User to log in as. Default: the user running Conn3x.",
+    description: "The user to log in as. Defaults to the user who runs Conn3x.",
     check: badUserName,
   }),
   private_key_file: string({
     optional: true,
     hostEffect: false,
     description:
-      "Path of the private key on the controller. Default: `~/.ssh/id_ed25519`, `id_ecdsa`, `id_rsa` where they exist.",
+      "The path of the private key file on the controller. By default, Conn3x tries `id_ed25519`, `id_ecdsa` and `id_rsa` in `~/.ssh`.",
   }),
   private_key: string({
     optional: true,
     sensitive: true,
     hostEffect: false,
     description:
-      "Text of the private key (OpenSSH or PEM). A resource that sets it stores it; circuits put it into the provider's `circuit_logins` instead.",
+      "The contents of the private key, in OpenSSH or PEM format. If it is set directly on a resource, it is stored in the state. Circuits pass it through the provider's `circuit_logins` instead, so it is not stored.",
   }),
   passphrase: string({
     optional: true,
     sensitive: true,
     hostEffect: false,
-    description: "Passphrase of the private key. Stored as `private_key` is.",
+    description:
+      "The passphrase of the private key. Like `private_key`, it is stored in the state only if it is set directly on a resource.",
   }),
   password: string({
     optional: true,
     sensitive: true,
     hostEffect: false,
-    description: "Password to log in with. Stored as `private_key` is.",
+    description:
+      "The SSH login password. Like `private_key`, it is stored in the state only if it is set directly on a resource.",
   }),
   certificate_file: string({
     optional: true,
     hostEffect: false,
     description:
-      "Path of the certificate for the key, `…-cert.pub`, on the controller. The transport is then `openssh`, also if there is one next to `private_key_file`.",
+      "The path of the SSH user certificate (`…-cert.pub`) on the controller. Setting it selects the `openssh` transport, as does a certificate that is found next to `private_key_file`.",
   }),
   agent: bool({
     optional: true,
     hostEffect: false,
-    description: "Whether keys of the agent at `SSH_AUTH_SOCK` are offered. Default true.",
+    description:
+      "Whether to authenticate with the keys in the SSH agent at `SSH_AUTH_SOCK`. Defaults to true.",
   }),
   identities_only: bool({
     optional: true,
     hostEffect: false,
-    description: "Whether only the named keys are offered, even if the agent has others. Default false.",
+    description:
+      "Whether to offer only the configured keys, even if the SSH agent holds other keys. Defaults to false.",
   }),
   host_key: string({
     optional: true,
     hostEffect: false,
     description:
-      "The only host key to accept: a public key line such as `ssh-ed25519 AAAA…`, or its `SHA256:…` fingerprint.",
+      "The expected host key, either as a public key such as `ssh-ed25519 AAAA…` or as a `SHA256:…` fingerprint. Any other host key is rejected.",
   }),
   known_hosts_file: string({
     optional: true,
     hostEffect: false,
-    description: "Path of the known hosts file on the controller. Default `~/.ssh/known_hosts`.",
+    description: "The path of the known hosts file on the controller. Defaults to `~/.ssh/known_hosts`.",
   }),
   host_key_checking: oneOf(["strict", "accept-new", "off"], {
     optional: true,
     hostEffect: false,
     description:
-      "`strict` (default) refuses a host whose key is not known, `accept-new` records it, `off` accepts any key. A changed key is refused by the first two.",
+      "The policy for verifying host keys. `strict` (the default) rejects unknown keys, `accept-new` adds them to the known hosts file, and `off` accepts any key. Both `strict` and `accept-new` reject a key that has changed.",
   }),
-  host_key_algorithms: algorithms("HostKeyAlgorithms", "the host's key"),
-  kex_algorithms: algorithms("KexAlgorithms", "the exchange of keys"),
+  host_key_algorithms: algorithms("HostKeyAlgorithms", "host keys"),
+  kex_algorithms: algorithms("KexAlgorithms", "key exchange"),
   ciphers: algorithms("Ciphers", "encryption"),
-  macs: algorithms("MACs", "the integrity of what is sent"),
-  pubkey_accepted_algorithms: algorithms("PubkeyAcceptedAlgorithms", "the keys that are offered"),
+  macs: algorithms("MACs", "message authentication"),
+  pubkey_accepted_algorithms: algorithms("PubkeyAcceptedAlgorithms", "public key authentication"),
   required_rsa_size: number({
     optional: true,
     hostEffect: false,
     description:
-      "Bits that keys of RSA must have, the host's and those that are offered. Default 2048. Fewer give a warning.",
+      "The minimum size of RSA keys in bits, for both host keys and user keys. Defaults to 2048. A lower value causes a warning.",
     check: (bits, show) =>
       Number.isInteger(bits) && bits >= 1024
         ? undefined
-        : `must be a whole number from 1024 on${show(`, not ${bits}`)}`,
+        : `must be a whole number of at least 1024${show(`, not ${bits}`)}`,
   }),
 };
 
 /** The settings that only a jump host has. */
 const bastionBlock: BlockSchema = {
   description:
-    "A jump host: one block for each hop, in the order of the jump path. Port and user default to those of the `ssh_config` file, otherwise to 22 and the user of the `ssh` block. Other settings default to those of the `ssh` block, except `password`, `host_key` and the algorithms.",
+    "A jump host to connect through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file, and otherwise to 22 and the user of the `ssh` block. All other settings except `password`, `host_key` and the algorithms are inherited from the `ssh` block.",
   repeated: true,
   oneOf: "jump path",
   hostEffect: false,
@@ -162,7 +167,7 @@ const bastionBlock: BlockSchema = {
     address: string({
       required: true,
       description:
-        "Host name or IP address as seen from the hop before it, or a name in the `ssh_config` file.",
+        "The host name or IP address of the jump host, as seen from the previous hop, or a `Host` alias from the `ssh_config` file.",
       check: badAddress,
     }),
     ...loginSettings,
@@ -173,11 +178,11 @@ const bastionBlock: BlockSchema = {
 /** The `ssh` block of a resource, of a circuit, of a step, and of the provider (as defaults). */
 export const sshBlock: BlockSchema = {
   description:
-    "Login of the host. The controller is the machine that Conn3x runs on. Settings default to those of the provider's `ssh` block.",
+    "The settings for connecting and logging in to the host. Settings that are omitted default to the values in the provider's `ssh` block. The controller is the machine that runs Conn3x.",
   attributes: {
     address: string({
       optional: true,
-      description: "Host name or IP address, or a name in the `ssh_config` file.",
+      description: "The host name or IP address to connect to, or a `Host` alias from the `ssh_config` file.",
       check: badAddress,
     }),
     ...loginSettings,
@@ -185,14 +190,14 @@ export const sshBlock: BlockSchema = {
     ssh_config_file: string({
       optional: true,
       description:
-        "Path of the `ssh_config` file on the controller. It is used as by `ssh`; settings here take precedence. `none` reads no file. Default `~/.ssh/config` and `/etc/ssh/ssh_config`.",
+        "The path of the `ssh_config` file on the controller. Conn3x interprets the file as `ssh` does, and the settings in this block take precedence over it. Set it to `none` to read no file. Defaults to `~/.ssh/config` and `/etc/ssh/ssh_config`.",
     }),
     proxy_jump: string({
       optional: true,
       oneOf: "jump path",
       hostEffect: false,
       description:
-        "Jump hosts, as for `ssh -J`: `[user@]host[:port]`, separated by commas; `none` for none. Their settings default to those of the `ssh_config` file, then to those of this block (except `password`, `host_key` and the algorithms).",
+        "A comma-separated list of jump hosts in the `[user@]host[:port]` format of `ssh -J`, or `none` to connect directly. The jump hosts use their settings from the `ssh_config` file, and otherwise inherit the settings of this block, except `password`, `host_key` and the algorithms.",
       check: badJump,
     }),
     proxy_command: string({
@@ -200,70 +205,71 @@ export const sshBlock: BlockSchema = {
       oneOf: "jump path",
       hostEffect: false,
       description:
-        "Command on the controller whose streams are the connection, as `ProxyCommand` of `ssh_config`; `none` for none.",
+        "A command to run on the controller, whose standard input and output carry the SSH connection, like `ProxyCommand` in `ssh_config`. Set it to `none` to connect directly.",
     }),
     connect_timeout: number({
       optional: true,
       hostEffect: false,
-      description: "Seconds for connecting and logging in. Default 10.",
+      description: "The timeout in seconds for connecting and logging in. Defaults to 10.",
       check: seconds,
     }),
     retries: number({
       optional: true,
       hostEffect: false,
       description:
-        "How many more times connecting is tried, with growing pauses, within `connect_timeout`. Default: a connection that is closed before keys are exchanged (a busy sshd, `MaxStartups`) is retried during that time, a refused one is not. With a number both are retried up to that often; 0 tries once.",
+        "The maximum number of times to retry a failed connection, with increasing delays and within `connect_timeout`. By default, a connection that is closed before the key exchange (for example, by a busy sshd that has reached `MaxStartups`) is retried until the timeout, and a refused connection is not retried. If a number is set, it applies to both cases. Set it to 0 to disable retries.",
       check: (count, show) =>
         Number.isInteger(count) && count >= 0
           ? undefined
-          : `must be a whole number from 0 on${show(`, not ${count}`)}`,
+          : `must be a whole number of at least 0${show(`, not ${count}`)}`,
     }),
     command_timeout: number({
       optional: true,
       hostEffect: false,
-      description: "Seconds that one command may take. Default 0: no limit.",
+      description: "The timeout in seconds for a single command. Defaults to 0, which means no timeout.",
       check: seconds,
     }),
     keepalive: number({
       optional: true,
       hostEffect: false,
       description:
-        "Seconds between keep-alive messages. The connection counts as lost after four times that, when three messages are unanswered. Default 15, so that a dead host is noticed within 60 seconds; 0 turns them off.",
+        "The interval in seconds between keep-alive messages. The connection is considered lost after four intervals, when three messages have received no response. Defaults to 15, so an unresponsive host is detected within 60 seconds. Set it to 0 to disable keep-alive messages.",
       check: seconds,
     }),
     become: bool({
       optional: true,
       hostEffect: false,
-      description: "Whether everything on the host runs as `become_user`. Default false.",
+      description:
+        "Whether to use privilege escalation, so that all operations on the host run as `become_user`. Defaults to false.",
     }),
     become_user: string({
       optional: true,
       hostEffect: false,
-      description: "User to become. Default `root`.",
+      description: "The user that operations run as when `become` is true. Defaults to `root`.",
     }),
     become_method: oneOf(["sudo", "doas", "su"], {
       optional: true,
       hostEffect: false,
-      description: "How it becomes that user: `sudo` (default), `doas` or `su`.",
+      description: "The privilege escalation method: `sudo` (the default), `doas` or `su`.",
     }),
     become_password: string({
       optional: true,
       sensitive: true,
       hostEffect: false,
       description:
-        "Password that `become_method` asks for: the login user's for sudo and doas, the other user's for su. Sent once, and only if it is asked for. Stored as `private_key` is.",
+        "The password for privilege escalation. `sudo` and `doas` require the login user's password, and `su` requires the password of `become_user`. It is sent only once, and only in response to a password prompt. Like `private_key`, it is stored in the state only if it is set directly on a resource.",
     }),
     transport: oneOf(["ssh2", "openssh", "local"], {
       optional: true,
       hostEffect: false,
       description:
-        "`ssh2` (default) speaks SSH itself; `openssh` runs the system's `ssh`, for certificates, hardware keys and GSSAPI; `local` is this machine, without SSH.",
+        "The connection method. `ssh2` (the default) uses the built-in SSH client. `openssh` runs the system's `ssh` program, which supports certificates, hardware keys and GSSAPI. `local` manages the controller itself, without SSH.",
     }),
     login: string({
       optional: true,
       hostEffect: false,
       description:
-        "Entry of the provider's `circuit_logins` with the login's secrets: `CIRCUIT/HOST`, or `CIRCUIT/HOST/STEP`. Set by the compiler.",
+        "The key of the entry in the provider's `circuit_logins` that contains the secrets for this login, in the form `CIRCUIT/HOST` or `CIRCUIT/HOST/STEP`. Conn3x sets it when it compiles a circuit.",
     }),
   },
   blocks: { bastion: bastionBlock },
@@ -271,13 +277,13 @@ export const sshBlock: BlockSchema = {
 
 /** The `provider "conn3x"` block. */
 export const providerBlock: BlockSchema = {
-  description: "Defaults for all resources.",
+  description: "The default settings for all resources.",
   attributes: {
     circuit_logins: ofType(mapOf(mapOf(stringType)), {
       optional: true,
       sensitive: true,
       description:
-        "Login secrets of circuits' hosts, by `CIRCUIT/HOST`: written by the compiler, so that they are not stored with the resources. An `ssh` block's `login` names an entry.",
+        "The login secrets for the hosts of circuits, keyed by `CIRCUIT/HOST`. Conn3x generates this map when it compiles circuits, so that the secrets are not stored in the state. The `login` setting of an `ssh` block selects an entry.",
     }),
   },
   blocks: { ssh: sshBlock },

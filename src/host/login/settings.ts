@@ -40,9 +40,9 @@ export const laterSettings: readonly string[] = ["connect_wait"].filter(
 /** What to do about a name that has a meaning elsewhere. */
 export const adviceOf = (name: string): string | undefined =>
   name === "address"
-    ? "The address of a host is given in the circuit's hosts."
+    ? 'Set the address of each host in the circuit\'s "hosts" argument.'
     : name === "login"
-      ? "The compiler sets it, where there are secrets."
+      ? "Conn3x sets it automatically for logins that have secrets."
       : undefined;
 
 /**
@@ -71,7 +71,7 @@ export const unknownSetting = (name: string, of: string, advice: string, range: 
   errorDiagnostic(
     "unsupported-argument",
     `Unknown setting ${quoted(name)}`,
-    `There is no setting of that name in ${of}. ${advice}`,
+    `This setting is not supported in ${of}. ${advice}`,
     {
       range,
     },

@@ -10,8 +10,8 @@
 export function badHostName(name: string): string | undefined {
   if (name === "") return "must not be empty";
   if (name.startsWith("-")) return 'must not start with "-"';
-  if (/[\s\p{Cc}]/u.test(name)) return "must not hold white space or control characters";
-  if (/['"`$\\;&<>|(){},]/.test(name)) return `must be without ${ofShells}`;
+  if (/[\s\p{Cc}]/u.test(name)) return "must not contain whitespace or control characters";
+  if (/['"`$\\;&<>|(){},]/.test(name)) return `must not contain ${ofShells}`;
   return undefined;
 }
 
@@ -23,11 +23,11 @@ export function badHostName(name: string): string | undefined {
 export function badUserName(name: string): string | undefined {
   if (name === "") return "must not be empty";
   if (name.startsWith("-")) return 'must not start with "-"';
-  if (/\p{Cc}/u.test(name)) return "must not hold control characters";
-  if (/\s-/.test(name)) return 'must not have a "-" after white space';
+  if (/\p{Cc}/u.test(name)) return "must not contain control characters";
+  if (/\s-/.test(name)) return 'must not contain "-" after whitespace';
   if (name.endsWith("\\")) return "must not end with a backslash";
-  if (/['"`;&<>|(){}]/.test(name)) return `must be without ${ofShells}`;
+  if (/['"`;&<>|(){}]/.test(name)) return `must not contain ${ofShells}`;
   return undefined;
 }
 
-const ofShells = "quotes, brackets and other characters that mean something to a shell";
+const ofShells = "quotes, brackets or other shell metacharacters";

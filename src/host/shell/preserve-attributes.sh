@@ -29,7 +29,7 @@ c3x_has_acl() {
 # Ends the script if the old file belongs to a trusted user and is in a shared directory, where it may have been moved to.
 c3x_require_trusted_acl() {
   [ -z "$c3x_shared" ] || ! c3x_is_trusted "${old_owner%:*}" ||
-    refuse 'it has an access control list, and may be another file that somebody moved to there: others can write to its directory. Remove the list with setfacl -b'
+    refuse 'it has an ACL and is in a directory that other users can modify, so one of them may have moved it there. Remove the ACL with setfacl -b'
 }
 
 # c3x_copy_acl FILE [closed]

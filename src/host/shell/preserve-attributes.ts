@@ -13,7 +13,7 @@ export const preserveFunctions: Script = lines([raw(printXattrsLibrary), raw(pre
 /** Defines `c3x_clone_file FROM TO`, which copies a file with its ACL and extended attributes. It needs no other definitions. */
 export const cloneFile: Script = lines([raw(printXattrsLibrary), raw(cloneFileLibrary)]);
 
-const aclLost = raw("c3x_refuse_loss 'access control list' 'Install the package acl, or remove the list'");
+const aclLost = raw("c3x_refuse_loss 'access control list' 'Install the acl package, or remove the ACL'");
 
 /**
  * Copies the attributes to the temporary file. Run it after chown, which clears capabilities, and before chmod, so that the mode
@@ -34,7 +34,7 @@ export function dropInheritedAcl({ mode, owner }: PutRequest): Script {
     return raw("");
   return script`if c3x_is_trusted "$c3x_owner"; then user=\${c3x_writer_uid#'*'}; else user=$c3x_owner; fi
 [ -n "$like_owner" ] || [ -z "$user" ] || [ "$(c3x_exec_stat %u -L "$held")" = "$user" ] ||
-  (name=/dev/null; c3x_copy_acl "$held") || refuse "the default ACL of another user's directory cannot be removed from it"`;
+  (name=/dev/null; c3x_copy_acl "$held") || refuse "the ACL that it inherited from another user's directory cannot be removed"`;
 }
 
 /**
@@ -49,13 +49,13 @@ export const copyAclToBackup = (args: Script): Script =>
 export function verifyModeAndOwner({ mode, owner, group }: PutRequest): Script {
   const expectSame = (what: string, actual: string, expected: string) =>
     raw(
-      `[ "${actual}" = "${expected}" ] || c3x_refuse_loss ${what} "The new file got ${actual} instead of ${expected}"`,
+      `[ "${actual}" = "${expected}" ] || c3x_refuse_loss ${what} "The new file has ${actual} instead of ${expected}"`,
     );
   return script`if [ -n "$like_owner" ]; then
   # shellcheck disable=SC2046 # Each field of the output is an argument.
   set -- $(c3x_exec_stat "%u %g $c3x_f_perms" -L "$held") ${mode === undefined ? raw('"$like_mode"') : mode.toString(8)}
   # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
-  [ $# = 4 ] && [ $((0$3)) = $((0$4)) ] || c3x_refuse_loss mode "The new file got $3 instead of $4"
+  [ $# = 4 ] && [ $((0$3)) = $((0$4)) ] || c3x_refuse_loss mode "The new file has $3 instead of $4"
   ${owner === undefined ? expectSame("owner", "$1", "${like_owner%:*}") : raw("")}
   ${group === undefined ? expectSame("group", "$2", "${like_owner#*:}") : raw("")}
 fi`;

@@ -58,7 +58,7 @@ export function putCommands(
   return replaceFile(
     request,
     script`${write(source, temporaryName(request.path, run), request)}
-sum=$(c3x_sha256 exec <"$held") || refuse 'the host has none of sha256sum, shasum, openssl'
+sum=$(c3x_sha256 exec <"$held") || refuse 'the host needs sha256sum, shasum or openssl'
 [ "\${sum%%[ *]*}" = ${sha256} ] || exit ${damagedStatus}`,
   );
 }
@@ -121,7 +121,7 @@ export const hashOf = (content: Expected): string =>
   Buffer.isBuffer(content) ? createHash("sha256").update(content).digest("hex") : content.sha256;
 
 const refuseInPlace = raw(
-  `[ -z "$c3x_shared" ] || [ -z "$old" ] || refuse 'others can write to its directory, where it cannot be written over safely: without unsafe_write it is replaced'`,
+  `[ -z "$c3x_shared" ] || [ -z "$old" ] || refuse 'overwriting it in place is unsafe because other users can write to its directory. Remove unsafe_write'`,
 );
 
 /**
@@ -135,7 +135,7 @@ exec 4>"$temp" || { temp=; exit 1; }
 set +C
 held=/proc/self/fd/4
 if ! [ -e "$held" ]; then
-  [ -z "$c3x_shared" ] || refuse 'others can write to its directory, where nothing can be written safely without /proc'
+  [ -z "$c3x_shared" ] || refuse 'other users can write to its directory, so a safe write requires /proc'
   held=$temp
 fi
 case $c3x_shared:${mode === undefined ? raw("$like_mode") : octal(mode)} in : | :*[4-7]) ;; *) c3x_make_private "$temp" "$held"; esac
@@ -178,7 +178,7 @@ const keepOld = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
     # shellcheck disable=SC2046 # Each field of the output is an argument.
     set -- $(c3x_stat_fd)
     # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
-    [ "$1 $2 $3 $4 $6" = "$old" ] && c3x_is_fd_safe_to touch "$@" || c3x_refuse 'was changed while it was looked at'
+    [ "$1 $2 $3 $4 $6" = "$old" ] && c3x_is_fd_safe_to touch "$@" || c3x_refuse 'changed while it was being checked'
     set -C
     exec 4>"$kept" || exit 1
     set +C
@@ -205,7 +205,7 @@ function overwriteOr({ mode, owner, group }: PutRequest, rename: Script): Script
   return script`if [ -n "$old" ]; then
   ( : >>"$name" ) || exit 1
   c3x_save_caps "$name"
-  cat <"$held" >"$name" || refuse 'it could only be written over in part and is damaged now: the disk is full, or fails. Apply again when that is mended'
+  cat <"$held" >"$name" || refuse 'it was only partially overwritten and is now corrupt. The disk may be full or failing. Fix it and apply again'
   ${chown}
   ${chmod}
   c3x_restore_caps "$name" || exit 1
@@ -231,7 +231,7 @@ const keepLabel = sentOnce(script`if ${hasSelinux}; then
   elif context=$(matchpathcon -n "$c3x_reached/$c3x_name" 2>/dev/null); then messages=$(chcon -- "$context" "$held" 2>&1)
   fi || case $messages in
     *'not supported'*) ;;
-    *) refuse "it cannot be given its SELinux label: $messages" ;;
+    *) refuse "its SELinux label cannot be set: $messages" ;;
   esac
 fi`);
 
@@ -250,7 +250,7 @@ const strangers = (
 ${
   owner === undefined
     ? raw(
-        `  [ "\${old_owner%:*}" = "$c3x_owner" ] || refuse "it belongs to user \${old_owner%:*}, who may have put it there to get what is written: set owner, or give it to root by hand"`,
+        `  [ "\${old_owner%:*}" = "$c3x_owner" ] || refuse "it is owned by user \${old_owner%:*}, who may have planted it to read the new content. Set owner, or chown it to root manually"`,
       )
     : script`  chown -- ${owner} "$held" || exit 1
   [ "$(c3x_exec_stat %u -L "$held")" = "\${old_owner%:*}" ] || like_owner="" like_mode=`

@@ -7,7 +7,7 @@ if [ -n "$c3x_shared" ]; then
   c3x_rename "$temp" "$name" || exit 1
   # Another user may have replaced the temporary file, so the result is compared with the open file.
   # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
-  [ "$name" -ef "$held" ] || refuse 'it was changed while it was written'
+  [ "$name" -ef "$held" ] || refuse 'it was replaced during the write'
 elif [ -L "$name" ]; then
   c3x_rename "$temp" "$name" 2>/dev/null || { rm -f -- "$name" && mv -f -- "$temp" "$name"; }
 else

@@ -57,7 +57,7 @@ export const lines = (scripts: readonly Script[]): Script =>
  * @throws RangeError when `text` holds a NUL character, which no shell word can
  */
 export function quote(text: string): string {
-  if (text.includes("\0")) throw new RangeError("a shell word cannot hold a NUL character");
+  if (text.includes("\0")) throw new RangeError("a shell word cannot contain a NUL character");
   return /^[A-Za-z0-9_./:=@%+,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 

@@ -50,7 +50,7 @@ c3x_undo ${tokenOf(id)}`;
  */
 export const beginTrial = (trial: Trial): Script => script`${undoFunction}
 if [ -d ${directory} ]; then
-  echo 'another change is on trial on this host. Try again in a minute; if no other run is at work, remove' ${directory} >&2
+  echo 'Another unconfirmed change is in progress on this host. Try again in a minute. If no other run is active, remove' ${directory} >&2
   exit 1
 fi
 trap '' HUP PIPE
@@ -68,7 +68,7 @@ ${trial.change}
 )
 c3x_changed=$?
 if [ $c3x_changed -eq 0 ]; then : >${directory}/made
-elif c3x_undo ${tokenOf(trial.id)}; then echo 'The change was undone.' >&2; fi
+elif c3x_undo ${tokenOf(trial.id)}; then echo 'The change was rolled back.' >&2; fi
 exit $c3x_changed`;
 
 /** Keeps the change. Fails when it has been undone. */

@@ -82,8 +82,8 @@ export const programRefused = (host: string, what: string): HostError =>
   new HostError(
     "program_refused",
     host,
-    `${what} would start a program on this machine, which -no-exec does not allow`,
-    "Look at what it runs, then leave -no-exec out; or reach the host without it.",
+    `${what} requires running a local program, which -no-exec does not allow`,
+    "Review the program and then run without -no-exec, or configure another way to reach the host.",
   );
 
 /** sudo wants a terminal (`requiretty`): with one, the same may succeed. */
@@ -95,7 +95,7 @@ export class SilentHost extends HostError {}
 /** A request of a chain did not run: an earlier one has failed, or ran in a shell that has ended. */
 export class ChainBroken extends HostError {
   constructor(host: string) {
-    super("lost", host, `the shell on ${host} ended in the middle of a change`);
+    super("lost", host, `The shell on ${host} exited while a change was being applied`);
   }
 }
 
@@ -104,7 +104,7 @@ export class LockedKey extends HostError {}
 
 /** Advice for a host that is not heard of any more. */
 export const lookAtIt =
-  "Look whether the host is up and can be reached. keepalive says for how long it may be silent.";
+  "Check that the host is running and reachable. The keepalive setting controls how long Conn3x waits for a response.";
 
 /** The host sent more than an answer may have. @param what it did, one line */
 export const tooMuch = (host: string, what: string, advice = ""): HostError =>

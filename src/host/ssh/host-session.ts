@@ -30,8 +30,8 @@ function notRead({ host }: Login, first?: HostError): HostError {
   return new HostError(
     "unreachable",
     host,
-    first?.message ?? `${host} did not answer in time`,
-    `${host} is not read any more in this run. command_timeout changes the limit.`,
+    first?.message ?? `${host} did not respond in time`,
+    `Conn3x will not query ${host} again in this run. Increase command_timeout to wait longer.`,
     false,
     { cause: first },
   );
@@ -101,7 +101,7 @@ export function createHostSession(
   });
   const leftovers = createLeftovers(run, ({ text }) => queue.ask(text));
   const closedError = (): HostError =>
-    new HostError("closed", login.host, `the session with ${login.host} was closed`);
+    new HostError("closed", login.host, `The session with ${login.host} was closed`);
   const refuseWhenClosed = (): void => {
     if (closed) throw closedError();
     if (given) throw withStarted(given, false);
@@ -111,7 +111,7 @@ export function createHostSession(
   };
   /** Before anything is queued: no shell could be given it. */
   const refuseNul = (script: string): void => {
-    if (script.includes("\0")) throw new RangeError("a script cannot hold a NUL character");
+    if (script.includes("\0")) throw new RangeError("a script cannot contain a NUL character");
   };
 
   const runOn = async (

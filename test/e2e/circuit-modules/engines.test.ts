@@ -188,7 +188,7 @@ circuit "web" {
         `variable "login" {}\ncircuit "old" {\n hosts = { a = ${host(0)} }\n ssh = var.login\n step "s" {\n command {\n run = "true"\n }\n }\n}\n`,
       );
       const text = `module "old" {\n source = "./old"\n login = { password = "${password}" }\n}\n`;
-      expect(await run(1, text, "plan", ...options)).toContain("A module cannot have login secrets");
+      expect(await run(1, text, "plan", ...options)).toContain("Login secrets are not allowed in a module");
     });
   });
 });

@@ -158,7 +158,7 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
       "-auto-approve",
       "-step=firewall",
     );
-    expect(output).toContain("The change was undone.");
+    expect(output).toContain("The change was rolled back.");
     await check({ [reach(22)]: "open" });
     await place().apply("-step=firewall");
     await check({ [reach(22)]: /timed out/ });

@@ -64,7 +64,7 @@ describeLab("left running on a host", () => {
     await lab.hosts[0].cut();
     const { status, output } = await cut;
     expect(status).toBe(1);
-    expect(output).toContain("the next apply waits for it");
+    expect(output).toContain("The next apply waits for it");
     await lab.hosts[0].mend();
     const again = await apply();
     expect(again.status, again.output).toBe(0);

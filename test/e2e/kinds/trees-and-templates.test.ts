@@ -83,7 +83,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
     expect(await again("fragments", settings, first)).toBe("none");
     await host().must("runuser -u plain -- ln -s /etc/shadow /srv/f/d");
     expect((await planProblems("fragments", settings))[0]?.detail).toContain(
-      'its part "/srv/f/d" leads through the symbolic link',
+      'its part "/srv/f/d" resolves through the symbolic link',
     );
     expect((await planProblems("fragments", { ...settings, directory: "/srv/none" }))[0]?.detail).toContain(
       "/srv/none does not exist",

@@ -30,8 +30,8 @@ describeLab("plans with unsafe paths", () => {
     ["git", { url: "https://example.com/a.git" }],
   ])("%s warns of a user's link, and of a path from one user to another", async (kind, settings) => {
     for (const [path, why] of [
-      ["/home/plain/link/a", "leads through the symbolic link /home/plain/link"],
-      ["/home/plain/theirs/a", "cannot be reached safely"],
+      ["/home/plain/link/a", "resolves through the symbolic link /home/plain/link"],
+      ["/home/plain/theirs/a", "has an unsafe path"],
     ] as const)
       expect(await afterAnother(kind, { path, ...settings })).toMatchObject([
         { severity: "warning", detail: expect.stringContaining(why) },

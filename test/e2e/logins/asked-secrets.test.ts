@@ -94,7 +94,7 @@ circuit "web" {
     );
 
   const become = ["Become password: ", word] as const;
-  const passphrase = (): readonly [string, string] => [`Passphrase of ${locked}: `, phrase];
+  const passphrase = (): readonly [string, string] => [`Enter passphrase for ${locked}: `, phrase];
   const count = (text: string, part: string): number => text.split(part).length - 1;
 
   test.runIf(hasScript).each(["ssh2", "openssh"])(
@@ -106,7 +106,7 @@ circuit "web" {
       expect({ status, shown }).toMatchObject({ status: 0 });
       expect(count(shown, "root")).toBe(2);
       expect(count(shown, "Become password: ")).toBe(1);
-      expect(count(shown, "Passphrase of")).toBe(1);
+      expect(count(shown, "Enter passphrase for")).toBe(1);
       expect(shown).not.toContain(word);
       expect(shown).not.toContain(phrase);
     },
@@ -116,8 +116,8 @@ circuit "web" {
     "plan, apply, drift and destroy take them, too; a wrong passphrase is asked for again",
     async () => {
       write("");
-      const wrong = [`Passphrase of ${locked}: `, "wrong"] as const;
-      const again = [`Wrong. Passphrase of ${locked}: `, phrase] as const;
+      const wrong = [`Enter passphrase for ${locked}: `, "wrong"] as const;
+      const again = [`Incorrect passphrase. Enter passphrase for ${locked}: `, phrase] as const;
       for (const [words, status] of [
         ["plan -detailed-exitcode", 2],
         ["apply -auto-approve", 0],
@@ -144,7 +144,7 @@ circuit "web" {
     const unasked = await program.run(directory, ["run", "--", "id"]);
     expect(unasked).toMatchObject({ status: 1 });
     expect(unasked.output).toContain("is encrypted");
-    expect(unasked.output).not.toContain("Passphrase of");
+    expect(unasked.output).not.toContain("Enter passphrase for");
   });
 
   test("a become password from a circuit is in no state and no output", async () => {

@@ -149,8 +149,8 @@ circuit "web" {
         expect(stderr).toMatch(/^one: logged in after /m);
         expect(stderr).toMatch(/^two: logged in after /m);
       }
-      expect(logOf("one")).toContain("offers key SHA256:");
-      expect(logOf("two")).toContain("offers password");
+      expect(logOf("one")).toContain("trying key SHA256:");
+      expect(logOf("two")).toContain("trying password");
       for (const text of [logOf("one"), logOf("two")]) {
         expect(text).toContain(" port 22 as plain (become user: root with sudo)");
         expect(text).toContain("host key SHA256:");
@@ -171,8 +171,8 @@ circuit "web" {
       const reported = stderr.split("\n").filter((line) => /^(one|two): /.test(line));
       expectNothingOf(reported.join("\n"), "apply");
       for (const text of [logOf("one"), logOf("two")]) expect(text).not.toContain("qz-");
-      expect(logOf("one")).toContain("did not accept the become_password of plain");
-      expect(logOf("two")).toMatch(/offers password\n/);
+      expect(logOf("one")).toContain("rejected the become_password for plain");
+      expect(logOf("two")).toMatch(/trying password\n/);
       expect(logOf("two")).toMatch(/login failed after .* refused the login as plain/);
     } finally {
       env.TF_VAR_password = secrets.password;

@@ -134,7 +134,7 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     const before = await sh(sshdFiles);
     const failure = problem(await apply("sshd", { name: "a", settings, ssh: ssh({ transport }) }));
     expect(failure).toContain(reason);
-    expect(failure).toContain("The change was undone.");
+    expect(failure).toContain("The change was rolled back.");
     expect(await sh(sshdFiles)).toBe(before);
     expect(await asDeploy("echo in")).toBe("in");
   });
@@ -196,7 +196,7 @@ sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_co
       { severity: "error", summary: "The setting would have no effect" },
     ]);
     expect(problem(await apply("sshd", { name: "a", settings: { DenyUsers: "deploy" } }))).toContain(
-      "The change was undone.",
+      "The change was rolled back.",
     );
     await made("sshd", { name: "a", settings: { SetEnv: "FROM=sshd" } });
     expect(await asDeploy("echo $FROM")).toBe("sshd");

@@ -85,7 +85,7 @@ describeLab("an account", () => {
       const before = await refusals();
       const error = await failure(says(connect("expired", { ...key(), transport, connectTimeout: 5 })));
       expect(error).toMatchObject({ code: "unreachable", hostDown: true });
-      expect(error.message).toContain("closed the connection while logging in");
+      expect(error.message).toContain("closed the connection during authentication");
       expect(error.message + error.advice).toContain("Your account has expired");
       expect(await refusals()).toBe(before + 1);
     }
@@ -97,7 +97,9 @@ describeLab("an account", () => {
     for (const transport of transports) {
       const error = await failure(says(connect("both", { ...key(), transport })));
       expect(error).toMatchObject({ code: "no_shell" });
-      expect(error.message).toMatch(/^the account both on web1 has no shell; it said: .*not available/);
+      expect(error.message).toMatch(
+        /^The account both on web1 has no login shell\. Server message: .*not available/,
+      );
     }
     await host().must("usermod -s /bin/bash both");
     for (const pam of ["yes", "no"]) {
@@ -108,7 +110,7 @@ describeLab("an account", () => {
       );
       const error = await failure(says(connect("both", key())));
       expect(error.message).toContain("maintenance until noon");
-      expect(error.message).not.toContain("something else than a shell");
+      expect(error.message).not.toContain("did not start a shell");
     }
     await host().must("rm /etc/nologin");
     await sshd("");
@@ -120,15 +122,13 @@ describeLab("an account", () => {
       const error = await failure(says(connect("forced", { ...key(), transport })));
       expect(error).toMatchObject({ code: "login_refused" });
       expect(error.message).toMatch(
-        /^the password of forced on web1 has expired; it said: .*Password change required/,
+        /^The password of forced on web1 has expired\. Server message: .*Password change required/,
       );
     }
     await sshd("PasswordAuthentication no\nKbdInteractiveAuthentication yes\n");
     const before = await host().must("getent shadow forced");
     const asked = await failure(says(connect("forced", { password })));
-    expect(asked.advice).toMatch(
-      /an answer to "You are required to change your password.*Current password:"/,
-    );
+    expect(asked.advice).toMatch(/the prompt "You are required to change your password.*Current password:"/);
     expect(asked.advice).not.toContain(password);
     expect(await failure(says(connect("forced", { password, transport: "openssh" })))).toMatchObject({
       code: "login_refused",

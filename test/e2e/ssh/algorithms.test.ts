@@ -88,7 +88,7 @@ describeLab("a host that has only what is weak", () => {
     for (const transport of ["ssh2", "openssh"] as const) {
       expect(await login({ ...widened, transport })).toBe("deploy");
       expect(warnings).toEqual([
-        expect.stringContaining(`algorithms: The login on ${host().name} allows ${name}`),
+        expect.stringContaining(`algorithms: The SSH configuration for ${host().name} allows ${name}`),
       ]);
       warnings = [];
       // The same by a configuration file, said once and not of each host.
@@ -108,7 +108,7 @@ describeLab("a host that has only what is weak", () => {
     const refused = await failure({ hostKeyChecking: "accept-new", knownHostsFile, password: "hush" });
     expect(refused).toMatchObject({
       code: "algorithms",
-      message: expect.stringContaining("1024 bits: 2048 are required"),
+      message: expect.stringContaining("1024 bits, but at least 2048 are required"),
     });
     expect(() => readFileSync(knownHostsFile)).toThrow("ENOENT");
     expect(await login({ requiredRsaSize: 1024 })).toBe("deploy");
@@ -132,17 +132,19 @@ describeLab("a host that has only what is weak", () => {
     expect(warnings).toEqual([expect.stringContaining("ssh-rsa (pubkey_accepted_algorithms)")]);
     await sshd("RequiredRSASize 1024\n");
     const tooSmall = await failure({ privateKeyFile: small });
-    expect(tooSmall.advice).toContain("it has 1024 bits, and required_rsa_size is 2048");
+    expect(tooSmall.advice).toContain("it has 1024 bits, but required_rsa_size is 2048");
     expect(await login({ privateKeyFile: small, requiredRsaSize: 1024 })).toBe("deploy");
     expect(await failure({ privateKeyFile: rsa, pubkeyAcceptedAlgorithms: "ssh-ed25519" })).toMatchObject({
-      advice: expect.stringContaining("pubkey_accepted_algorithms leaves ssh-rsa out"),
+      advice: expect.stringContaining("pubkey_accepted_algorithms does not allow ssh-rsa"),
     });
   });
 
   test("a list that leaves nothing is a mistake", async () => {
     expect(await failure({ ciphers: "none-such" })).toMatchObject({
       code: "login_settings",
-      message: expect.stringContaining('ciphers leaves no algorithm for web1 that transport "ssh2" has'),
+      message: expect.stringContaining(
+        'ciphers allows no algorithm for web1 that the "ssh2" transport supports',
+      ),
     });
   });
 });

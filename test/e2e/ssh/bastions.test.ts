@@ -128,16 +128,22 @@ describeLab("a bastion", () => {
       seen(login({ bastions: [{ address, knownHostsFile: join(directory, "nothing") }] })),
     );
     expect(unknown).toMatchObject({ code: "host_key_unknown", host: "target" });
-    expect(unknown.message).toContain(`on the way to target: the host key of ${address} is not known`);
+    expect(unknown.message).toContain(
+      `Cannot reach target through its jump host: The host key of ${address} is unknown`,
+    );
     const changed = await failure(seen(login({ bastions: [{ address, hostKey: innerKey }] })));
     expect(changed).toMatchObject({ code: "host_key_changed", hostDown: true });
-    expect(changed.message).toContain(`on the way to target: ${address} showed the host key`);
+    expect(changed.message).toContain(
+      `Cannot reach target through its jump host: ${address} presented the host key`,
+    );
     const refused = await failure(seen(login({ bastions: [{ address, user: "nobody" }] })));
     expect(refused).toMatchObject({ code: "login_refused", hostDown: true });
-    expect(refused.message).toBe(`on the way to target: ${address} refused the login as nobody`);
+    expect(refused.message).toBe(
+      `Cannot reach target through its jump host: ${address} refused the login as nobody`,
+    );
     const nothing = await failure(seen(login({ address: "127.0.0.1", port: 9, bastions: [{ address }] })));
     expect(nothing).toMatchObject({ code: "unreachable", hostDown: true });
-    expect(nothing.message).toContain(`${address} made no connection to 127.0.0.1 port 9`);
+    expect(nothing.message).toContain(`${address} could not connect to 127.0.0.1 port 9`);
   });
 
   test("that forwards nothing is told", async () => {
@@ -199,7 +205,7 @@ Host outer
     );
     expect(bad).toMatchObject({ code: "login_settings" });
     expect(bad.message).toBe(
-      `the jump path to jump is a loop: deploy@${target().address}:22, through deploy@${address}:22, through deploy@${address}:22`,
+      `The jump hosts for jump form a loop: deploy@${target().address}:22 via deploy@${address}:22 via deploy@${address}:22`,
     );
     const growing = await failure(
       seen(login({ address: "target", ...plain, ...(await config("ProxyJump %h-x\n")) })),
@@ -223,9 +229,11 @@ describeLab("a proxy command", () => {
   test("that fails is told with its words, and ends with the connection", async () => {
     const error = await failure(seen(login({ proxyCommand: "sh -c 'echo no way >&2; exit 3'" })));
     expect(error).toMatchObject({ code: "unreachable", hostDown: true });
-    expect(error.message).toBe("proxy_command of target failed: it ended with status 3 and said: no way");
+    expect(error.message).toBe(
+      "The proxy command for target failed: it exited with status 3. Output: no way",
+    );
     const silent = await failure(seen(login({ proxyCommand: "sleep 61", connectTimeout: 1 })));
-    expect(silent.message).toContain("did not answer while exchanging keys within 1 s");
+    expect(silent.message).toContain("did not finish the key exchange within 1 s");
     expect((await failure(seen(login({ proxyCommand: "/no/such/program" })))).message).toContain(
       "status 127",
     );

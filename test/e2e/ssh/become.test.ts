@@ -116,7 +116,7 @@ describeLab("sudo with a password", () => {
       await host().must("journalctl --rotate; journalctl --vacuum-time=1s; true");
       const error = await failure(connect({ becomePassword: "open barley" }).ask(script`true`));
       expect(error).toMatchObject({ code: "become_refused", started: false, hostDown: true });
-      expect(error.message).toContain("did not accept the become_password of plain");
+      expect(error.message).toContain("rejected the become_password for plain");
       expect(JSON.stringify(error) + error.message + error.advice).not.toContain("barley");
       const log = await host().must(
         "journalctl -q _COMM=sudo -o cat | grep -c 'authentication failure'; true",
@@ -144,14 +144,14 @@ describeLab("sudo with a password", () => {
     expect(unknown.message).toContain("not in sudoers");
     await sudoers("plain ALL=(ALL) /usr/bin/apt-get");
     const other = await failure(connect().ask(script`true`));
-    expect(other.message).toContain("other commands only");
+    expect(other.message).toContain("only other commands");
   });
 
   test("none given where one is asked for is told", async () => {
     await sudoers("plain ALL=(ALL) ALL");
     const { becomePassword: _none, ...login } = connect().login;
     const error = await failure(pools[0]!.session(login).ask(script`true`));
-    expect(error.message).toContain("asks for a password");
+    expect(error.message).toContain("a password is required");
     expect(error.advice).toContain("become_password");
   });
 });
@@ -247,11 +247,11 @@ describeLab("doas", () => {
     await doas("permit plain");
     const wrong = await failure(connect({ ...more, becomePassword: "open barley" }).ask(script`true`));
     expect(wrong).toMatchObject({ code: "become_refused" });
-    expect(wrong.message).toContain(`doas on ${host().name} did not accept the become_password of plain`);
+    expect(wrong.message).toContain(`doas on ${host().name} rejected the become_password for plain`);
     expect(wrong.message + wrong.advice).not.toContain("barley");
     const { becomePassword: _none, ...login } = connect(more).login;
     const missing = await failure(pools.at(-1)!.session(login).ask(script`true`));
-    expect(missing.message).toContain("asks for a password");
+    expect(missing.message).toContain("a password is required");
     await doas("permit deploy");
     expect(await failure(connect(more).ask(script`true`))).toMatchObject({ code: "become_refused" });
   });
@@ -280,11 +280,11 @@ describeLab("su", () => {
   test("refuses a wrong one and a missing one", async () => {
     const wrong = await failure(connect({ ...more, becomePassword: "open barley" }).ask(script`true`));
     expect(wrong).toMatchObject({ code: "become_refused", started: false });
-    expect(wrong.message).toContain("did not accept the become_password");
+    expect(wrong.message).toContain("rejected the become_password");
     expect(wrong.message + wrong.advice).not.toContain("barley");
     const { becomePassword: _none, ...login } = connect(more).login;
     const missing = await failure(pools.at(-1)!.session(login).ask(script`true`));
-    expect(missing.message).toBe(`su on ${host().name} asks plain for a password`);
+    expect(missing.message).toBe(`su on ${host().name} requires a password for plain`);
   });
 
   test("in another language asks all the same", async () => {

@@ -79,7 +79,7 @@ describeLab("a frozen sshd", () => {
     await host().freeze();
     const error = await running;
     expect(error).toMatchObject({ code: "timeout", started: true });
-    expect(error.message).toContain("nothing was heard of the command");
+    expect(error.message).toContain("the host sent no result");
     expect(error.message).not.toContain("was stopped");
   });
 

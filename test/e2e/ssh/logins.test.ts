@@ -136,7 +136,7 @@ describeLab("an agent", () => {
       expect(error.code).toBe("login_refused");
       expect(error.message).toMatch(/^web1 accepted key SHA256:/);
       expect(error.message).toContain(source);
-      expect(error.message).toContain("wants another proof besides");
+      expect(error.message).toContain("requires further authentication");
       expect(error.advice).toBe("The host accepts: password.");
     }
     await sshd("");
@@ -210,11 +210,11 @@ describeLab("known hosts", () => {
     );
     expect(revoked).toMatchObject({
       code: "host_key_changed",
-      message: expect.stringContaining("line 2 revokes"),
+      message: expect.stringMatching(/is revoked in .* line 2$/),
     });
     const authority = await failure(says(connect(file(`@cert-authority *,other ${hostKey}\n`))));
     expect(authority).toMatchObject({ code: "host_key_unknown" });
-    expect(authority.advice).toContain('certificates need transport = "openssh"');
+    expect(authority.advice).toContain('certificates require transport = "openssh"');
     expect(authority.advice).toContain(`\n    ${address} ${hostKey.split(" ").slice(0, 2).join(" ")}\n`);
   });
 
@@ -263,7 +263,9 @@ describeLab("certificates, by the system's ssh", () => {
     const { knownHostsFile } = lab.lab;
     const unseen = await failure(says(connect({ ...beside, knownHostsFile, transport: "ssh2" })));
     expect(unseen).toMatchObject({ code: "login_refused" });
-    expect(unseen.advice).toContain(`${user}-cert.pub was not shown: transport = "openssh"`);
+    expect(unseen.advice).toContain(
+      `${user}-cert.pub was not used, because certificates require transport = "openssh"`,
+    );
     await sshd("");
   });
 });

@@ -133,10 +133,10 @@ describeLab("a key as text", () => {
   test("that cannot be used is told as with the other transport", async () => {
     expect(await failure(seen(connect({ ...asText(), passphrase: "wrong" })))).toMatchObject({
       code: "login_settings",
-      message: "the passphrase does not open the private key private_key",
+      message: "The passphrase for the private key private_key is incorrect",
     });
     expect(await failure(seen(connect({ ...asText(), passphrase: undefined })))).toMatchObject({
-      message: "the private key private_key is encrypted",
+      message: "The private key private_key is encrypted",
     });
     expect(await failure(seen(connect({ ...asText(), privateKey: "nonsense" })))).toMatchObject({
       code: "login_settings",
@@ -207,11 +207,15 @@ describeLab("bastions", () => {
   test("are named when they refuse, or have another key", async () => {
     const refused = await failure(seen(connect({ bastions: [{ address: gate().address, user: "nobody" }] })));
     expect(refused).toMatchObject({ code: "login_refused", host: "target" });
-    expect(refused.message).toContain(`on the way to target: ${gate().address} refused the login`);
+    expect(refused.message).toContain(
+      `Cannot reach target through its jump host: ${gate().address} refused the login`,
+    );
     const changed = await failure(
       seen(connect({ bastions: [{ address: gate().address, hostKey: fingerprintOf(target().hostKey) }] })),
     );
-    expect(changed.message).toContain(`on the way to target: the host key of ${gate().address}`);
+    expect(changed.message).toContain(
+      `Cannot reach target through its jump host: The host key of ${gate().address}`,
+    );
     const nothing = await failure(
       seen(connect({ address: "127.0.0.1", port: 9, bastions: [{ address: gate().address }] })),
     );

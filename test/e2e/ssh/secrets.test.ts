@@ -129,7 +129,8 @@ describeLab("secrets", () => {
     expect(succeeded).toBe(6);
     expect(messages.filter((text) => /zq-/.test(text))).toEqual([]);
     expect(
-      messages.filter((text) => /did not accept|refused the login|passphrase/.test(text)).length,
+      messages.filter((text) => /rejected the become_password|refused the login|passphrase/.test(text))
+        .length,
     ).toBeGreaterThan(5);
     expect(stop()).toEqual([]);
     expect(await host().must("cat /root/watched")).toBe("");

@@ -197,9 +197,9 @@ describeLab("sudo", () => {
       );
 
   test.each([
-    ["plain ALL=(ALL) ALL", "plain", "asks for a password"],
+    ["plain ALL=(ALL) ALL", "plain", "a password is required"],
     ["plain ALL=(ALL) NOPASSWD: /usr/bin/apt-get", "plain", "password"],
-    ["Defaults:deploy rootpw\ndeploy ALL=(ALL) PASSWD: ALL", "deploy", "asks for a password"],
+    ["Defaults:deploy rootpw\ndeploy ALL=(ALL) PASSWD: ALL", "deploy", "a password is required"],
   ])("with %s", async (line, user, reported) => {
     await sudoers(line);
     const error = await refusal(user);
@@ -211,7 +211,7 @@ describeLab("sudo", () => {
     await sudoers("# nothing");
     expect(await refusal("plain")).toMatchObject({
       code: "become_refused",
-      message: expect.stringContaining("sudo refused /bin/sh as root for plain"),
+      message: expect.stringMatching(/^sudo on .* did not allow plain to run \/bin\/sh as root/),
     });
   });
 

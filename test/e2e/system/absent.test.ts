@@ -33,7 +33,7 @@ describeLab("absent", () => {
       true,
       "link",
     ],
-    ["what may not be seen", "chmod 700 kept", "/srv/a/kept/file", false, "may not"],
+    ["what may not be seen", "chmod 700 kept", "/srv/a/kept/file", false, "cannot access"],
   ])("%s is an error", async (_, script, target, become, text) => {
     await prepare(script);
     // Beside another change the plan leaves the error to the apply.

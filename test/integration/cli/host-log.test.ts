@@ -119,7 +119,7 @@ test("X11: every command that asks hosts writes what it asked and what they answ
     for (const word of [
       "connecting to",
       "host key SHA256:",
-      "offers key",
+      "trying key",
       "logged in",
       "channel opened",
       ...says,
@@ -156,7 +156,7 @@ test("a host that refuses the login says what was tried", async () => {
   site.write(site.circuit.replace('private_key_file = "key"', 'password = "pl4nted-wrong"'));
   const refused = await run("apply", "-auto-approve", "-log=logs");
   expect(refused.status).toBe(1);
-  expect(log()).toMatch(/offers password$/m);
+  expect(log()).toMatch(/trying password$/m);
   expect(log()).toMatch(/the host accepts /);
   expect(log()).toMatch(/login failed after \d/);
   expect(log()).not.toContain("pl4nted");

@@ -153,8 +153,8 @@ describe("with -no-exec", () => {
   test("every host whose login starts a program is an error that says so", async () => {
     const { status, stderr } = await run("plan", "-no-exec");
     expect(status).toBe(1);
-    for (const what of ["its proxy command", 'transport "local"', 'transport "openssh"'])
-      expect(stderr.replace(/\s+/g, " ")).toContain(`${what} would start a program on this machine`);
+    for (const what of ["The proxy command", 'The "local" transport', 'The "openssh" transport'])
+      expect(stderr.replace(/\s+/g, " ")).toContain(`${what} requires running a local program`);
     for (const host of Object.keys(logins)) expect(stderr).toContain(host);
     expect([recorded().filter((one) => one !== "connection"), traps()]).toEqual([[], []]);
   });

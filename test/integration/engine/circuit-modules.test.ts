@@ -291,7 +291,7 @@ test("when turns false: the plan says what stays, and a directory that is not em
 test("hosts that a function makes sensitive are one error, where they are written", async () => {
   role("m", step("one") + step("two"));
   const text = block('circuit "web"', 'hosts = yamldecode(sensitive("a: b"))', call("m"));
-  await expect(apply(text)).rejects.toThrow(/^\S*main.circuit.hcl: Hosts cannot be sensitive as a whole$/);
+  await expect(apply(text)).rejects.toThrow(/^\S*main.circuit.hcl: Invalid sensitive value for hosts$/);
 });
 
 test("a when that fails on some hosts names them", async () => {

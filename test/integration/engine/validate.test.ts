@@ -40,7 +40,7 @@ const step = 'step "a" {\n    file {\n      path    = "/a"\n      content = "x"\
 const circuit = (hosts: string, more = "") => `circuit "web" {\n  hosts = ${hosts}\n${more}\n  ${step}\n}\n`;
 
 const unknownPort =
-  'Unknown setting "prt" | There is no setting of that name in a host. Did you mean "port"? | web1 | ';
+  'Unknown setting "prt" | This setting is not supported in a host. Did you mean "port"? | web1 | ';
 
 describe("misspelt settings of hosts", () => {
   it.each([
@@ -103,7 +103,7 @@ describe("misspelt settings of hosts", () => {
 });
 
 describe("values of hosts", () => {
-  const ofShells = "must be without quotes, brackets and other characters that mean something to a shell.";
+  const ofShells = "must not contain quotes, brackets or other shell metacharacters.";
 
   it("point to the host, each of them, and name it; so do those of ssh and of steps at their own places", () => {
     const hosts =
@@ -113,12 +113,12 @@ describe("values of hosts", () => {
     expect(lines(values)).toEqual([
       "Invalid value | port must be a whole number from 1 to 65535, not 0. | a | 0",
       '"become" has a value of the wrong type | For "become": a bool is required. | b | "maybe"',
-      'Invalid value | address must be without a user: set user, and address to "z". | c | "u@z"',
-      "Invalid value | connect_timeout must not be negative: it is a number of seconds. | c | -3",
-      'Invalid value | address must be without a port: set port = 22, and address to "h". | d | "h:22"',
+      'Invalid value | address must not include a user name. Use the user setting instead, and set address to "z". | c | "u@z"',
+      "Invalid value | connect_timeout must be a non-negative number of seconds. | c | -3",
+      'Invalid value | address must not include a port. Use the port setting instead: port = 22 and address = "h". | d | "h:22"',
       `Invalid value | address ${ofShells} | e | "a$(id)"`,
       `Invalid value | user ${ofShells} | f | "a;id"`,
-      "Invalid value | ssh.keepalive must not be negative: it is a number of seconds.\n\nThis also affects 5 more hosts: b, c, d, e, f. | a | -1",
+      "Invalid value | ssh.keepalive must be a non-negative number of seconds.\n\nThis also affects 5 more hosts: b, c, d, e, f. | a | -1",
     ]);
   });
 
@@ -134,7 +134,7 @@ describe("values of hosts", () => {
       '{ for n in ["a"] : n => { address = "x", bastion = [merge({ address = "y", port = 0, usr = "z" }, {})] } }';
     expect(lines(validate(circuit(hosts)).values).map((line) => line.split(" | ").slice(0, 3))).toEqual([
       ["Invalid value", "bastion[0].port must be a whole number from 1 to 65535, not 0.", "a"],
-      ['Unknown setting "usr"', 'There is no setting of that name in a bastion. Did you mean "user"?', "a"],
+      ['Unknown setting "usr"', 'This setting is not supported in a bastion. Did you mean "user"?', "a"],
     ]);
   });
 
@@ -151,19 +151,19 @@ describe("values of hosts", () => {
   });
 
   it.each([
-    ['{ for n in ["a b"] : n => "x" }', '"a b" cannot name a host'],
-    ['merge({ "a\\nb" = "x" }, {})', '"a\\nb" cannot name a host'],
-    ['{ for n in ["a"] : n => 5 }', "This is not a host"],
-    ['{ for n in ["a"] : n => null }', "This is not a host"],
-    ['{ for n in ["a"] : n => merge({ port = 1 }, {}) }', "This host has no address"],
-    ['{ for n in ["a"] : n => merge({ address = "" }, {}) }', "This host has an empty address"],
-    ['{ for n in ["a"] : n => merge({ address = [] }, {}) }', "This is not an address"],
-    ['{ for n in ["a"] : n => merge({ address = null }, {}) }', "This host has no address"],
-    ['{ for n in ["a"] : n => merge({ address = "x", bastion = [{}] }, {}) }', "This bastion has no address"],
-    ['{ for n in ["a"] : n => merge({ address = "x", bastion = 5 }, {}) }', '"bastion" is number'],
+    ['{ for n in ["a b"] : n => "x" }', 'Invalid host name "a b"'],
+    ['merge({ "a\\nb" = "x" }, {})', 'Invalid host name "a\\nb"'],
+    ['{ for n in ["a"] : n => 5 }', "Invalid host"],
+    ['{ for n in ["a"] : n => null }', "Invalid host"],
+    ['{ for n in ["a"] : n => merge({ port = 1 }, {}) }', "Missing host address"],
+    ['{ for n in ["a"] : n => merge({ address = "" }, {}) }', "Empty host address"],
+    ['{ for n in ["a"] : n => merge({ address = [] }, {}) }', "Invalid host address"],
+    ['{ for n in ["a"] : n => merge({ address = null }, {}) }', "Missing host address"],
+    ['{ for n in ["a"] : n => merge({ address = "x", bastion = [{}] }, {}) }', "Missing bastion address"],
+    ['{ for n in ["a"] : n => merge({ address = "x", bastion = 5 }, {}) }', "Invalid bastion list"],
     [
       '{ for n in ["a"] : n => merge({ address = "x", proxy_command = "y", proxy_jump = "z" }, {}) }',
-      '"proxy_command" and "proxy_jump" exclude each other',
+      'Conflicting settings "proxy_command" and "proxy_jump"',
     ],
   ])("%s: %s", (hosts, summary) => {
     const { text, values } = validate(circuit(hosts));
@@ -518,38 +518,38 @@ describe("a way to hosts with a wrong value is told where the value is", () => {
     [
       "a bastion's address",
       reached('bastion {\n      address = "g h"\n    }'),
-      "bastion[0].address must not hold white space or control characters.",
+      "bastion[0].address must not contain whitespace or control characters.",
       '"g h"',
     ],
     [
       "a bastion's user",
       reached('bastion {\n      address = "g"\n      user    = "$(id)"\n    }'),
-      "bastion[0].user must be without quotes, brackets and other characters that mean something to a shell.",
+      "bastion[0].user must not contain quotes, brackets or other shell metacharacters.",
       '"$(id)"',
     ],
     ["a user", reached('user = "-oProxyCommand=id"'), 'user must not start with "-".', '"-oProxyCommand=id"'],
     [
       "a jump host's user",
       reached('proxy_jump = "g,`id`@h"'),
-      "proxy_jump must be without quotes, brackets and other characters that mean something to a shell, in the name of a user.",
+      "proxy_jump has an invalid user name, which must not contain quotes, brackets or other shell metacharacters.",
       '"g,`id`@h"',
     ],
     [
       "a jump host's name",
       reached('proxy_jump = "g,h;id"'),
-      "proxy_jump must be without quotes, brackets and other characters that mean something to a shell, in the name of a host.",
+      "proxy_jump has an invalid host name, which must not contain quotes, brackets or other shell metacharacters.",
       '"g,h;id"',
     ],
     [
       "a jump host",
       reached('proxy_jump = "u@g,h i"'),
-      'proxy_jump must be [user@]host[:port], several with commas between them, or none: "h i" is not.',
+      'proxy_jump must be a comma-separated list of [user@]host[:port] entries, or "none", but it contains "h i".',
       '"u@g,h i"',
     ],
     [
       "a jump host's port",
       reached('proxy_jump = "g:99999"'),
-      "proxy_jump must have ports from 1 to 65535, not 99999.",
+      "proxy_jump must use ports from 1 to 65535, not 99999.",
       '"g:99999"',
     ],
     [
@@ -567,7 +567,7 @@ describe("a way to hosts with a wrong value is told where the value is", () => {
         'proxy_jump = "g:0"',
         '{ web1 = { address = "a", bastion = [{ address = "x" }] }, web2 = "b" }',
       ),
-      "proxy_jump must have ports from 1 to 65535, not 0.",
+      "proxy_jump must use ports from 1 to 65535, not 0.",
       '"g:0"',
     ],
   ])("%s", (_, text, detail, underlined) => {

@@ -77,7 +77,7 @@ afterAll(() => {
 
 const reworded = (script: string): string =>
   script.replace(
-    /may not search|which is not followed|cannot be reached safely|both podman and docker/g,
+    /may not search|user cannot access|which is not followed|has an unsafe path|both podman and docker/g,
     "is reworded",
   );
 

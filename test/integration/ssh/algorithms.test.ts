@@ -106,7 +106,7 @@ describe("what is weak is warned of", () => {
     const inLogin = await of({ ...setting, sshConfigFile: "none" });
     expect(inLogin).toHaveLength(1);
     expect(inLogin[0]).toContain(what);
-    expect(inLogin[0]).toMatch(/^The login on web1 allows /);
+    expect(inLogin[0]).toMatch(/^The SSH configuration for web1 allows /);
     const inFile = await of({ sshConfigFile });
     expect(inFile).toHaveLength(1);
     expect(inFile[0]).toContain(what);

@@ -159,7 +159,7 @@ describe("a question that does not end", () => {
     await own.close();
   });
 
-  it("is the last one: a host that did not answer in time is not read any more, until it is reset", async () => {
+  it("is the last one: a host that did not respond in time is not read any more, until it is reset", async () => {
     const own = createSessionPool({ reading: 1 });
     const asked = own.session(resolveLogin(host.login));
     const [first, second, third] = await Promise.allSettled([
@@ -173,8 +173,8 @@ describe("a question that does not end", () => {
     const query = asked.ask(script`echo more`);
     const command = asked.run({ script: "true", reads: true });
     expect(await settlesImmediately(Promise.allSettled([query, command]))).toBe(true);
-    await expect(query).rejects.toThrow(/did not answer in time/);
-    await expect(command).rejects.toThrow(/did not answer in time/);
+    await expect(query).rejects.toThrow(/did not respond in time/);
+    await expect(command).rejects.toThrow(/did not respond in time/);
     expect((await asked.act(script`echo done`)).stdout.toString()).toBe("done\n");
     await asked.reset();
     expect((await asked.ask(script`echo again`)).stdout.toString()).toBe("again\n");

@@ -220,7 +220,7 @@ describe("keys and passwords", () => {
     process.env.SSH_AUTH_SOCK = socket;
     try {
       const agentOnly = { privateKey: undefined, agent: true };
-      expect((await failure(agentOnly)).advice).toContain("agent: it holds no key");
+      expect((await failure(agentOnly)).advice).toContain("agent: it has no keys");
       const add = (key: string): void =>
         void execFileSync("ssh-add", ["-q", "-"], { input: key, stdio: ["pipe", "ignore", "ignore"] });
       add(other.private);
@@ -271,7 +271,7 @@ describe("hosts that do not answer", () => {
     await withPort(undefined, async (port) => {
       const error = await failure({ port, connectTimeout: 1 });
       expect(error).toMatchObject({ code: "unreachable", hostDown: true, started: false });
-      expect(error.message).toContain("did not answer while exchanging keys within 1 s");
+      expect(error.message).toContain("did not finish the key exchange within 1 s");
     });
   });
 

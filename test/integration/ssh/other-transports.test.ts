@@ -74,7 +74,10 @@ describe("an address", () => {
     ["web1:2222", 'Set port = 2222 and address = "web1".'],
     ["[2001:db8::1]:2222", 'Set port = 2222 and address = "2001:db8::1".'],
     ["[2001:db8::1]", 'Set address = "2001:db8::1".'],
-    ["ssh://web1", "Set address to the host name in it, and port and user where they differ."],
+    [
+      "ssh://web1",
+      "Set address to the host name only, and use the port and user settings for the other parts.",
+    ],
     ["", "Set address to a host name or IP address."],
   ])("that holds more than one is refused with what to set: %s", async (address, advice) => {
     const work = createTransport().connect(resolveLogin({ address }), new AbortController().signal);

@@ -181,7 +181,7 @@ describe("mode and owner", () => {
     writeFileSync(join(dir, "f"), "old");
     const error = await refused(put(join(dir, "f"), "new", { owner: "no-such-user" }));
     expect(error).toMatchObject({ code: "write", host: "127.0.0.1" });
-    expect(error.message).toMatch(/cannot write .*\/f on 127.0.0.1: .*(invalid user|no-such-user)/);
+    expect(error.message).toMatch(/Failed to write .*\/f on 127.0.0.1: .*(invalid user|no-such-user)/);
     expect(readFileSync(join(dir, "f"), "utf8")).toBe("old");
     expect(readdirSync(dir)).toEqual(["f"]);
   });
@@ -265,7 +265,7 @@ describe("a symbolic link", () => {
     for (const content of ["x", Buffer.alloc(1_000_000)]) {
       const { failureCause, message } = await refused(put(join(dir, "link/a"), content));
       expect(failureCause).toBe("unsafe-path");
-      expect(message).toMatch(/: it leads through the symbolic link .* can change it$/);
+      expect(message).toMatch(/: it resolves through the symbolic link .* can change it$/);
     }
   });
 
@@ -323,7 +323,7 @@ describe("a backup", () => {
       chownSync(dir, 4321, 4321);
       const validate = `ln -sf ${secret} ${path}`;
       const { message } = await refused(put(path, "new", { follow: false, backup: true, validate }));
-      expect(message).toContain("was changed while it was looked at");
+      expect(message).toContain("changed while it was being checked");
       const kept = readdirSync(dir).filter((name) => name.endsWith("~"));
       expect(kept.map((name) => readFileSync(join(dir, name), "utf8"))).toEqual([]);
     },
@@ -392,11 +392,13 @@ describe("writing", () => {
     try {
       for (const content of ["new", "new".repeat(30_000)]) {
         expect((await refused(put(join(dir, "f"), content))).message).toContain(
-          "not the ones that were sent",
+          "checksum of the received content does not match",
         );
       }
       writeFileSync(join(demo.host.root, "bin/cat"), "#!/bin/sh\nhead -c 2\n", { mode: 0o755 });
-      expect((await refused(put(join(dir, "f"), "new"))).message).toContain("not the ones that were sent");
+      expect((await refused(put(join(dir, "f"), "new"))).message).toContain(
+        "checksum of the received content does not match",
+      );
     } finally {
       execFileSync("rm", [join(demo.host.root, "bin/cat")]);
     }
@@ -429,7 +431,7 @@ describe("writing", () => {
     const work = own
       .session(resolveLogin(bare.login))
       .put({ path: join(bare.root, "f"), content: Buffer.from("x"), follow: true });
-    expect((await refused(work)).message).toContain("none of sha256sum, shasum, openssl");
+    expect((await refused(work)).message).toContain("needs sha256sum, shasum or openssl");
     await own.close();
     await bare.close();
   });

@@ -89,7 +89,7 @@ it("that cannot be made are the reason", async () => {
   const error = await refused(put("file/a/f", "x"));
   expect(error).toMatchObject({ code: "write", started: false });
   expect(error.message).toMatch(
-    /cannot write .*\/file\/a\/f on 127\.0\.0\.1: it cannot be there: .*\/file is not a directory/,
+    /Failed to write .*\/file\/a\/f on 127\.0\.0\.1: it is inaccessible: .*\/file is not a directory/,
   );
 });
 

@@ -59,7 +59,7 @@ describe.runIf(process.getuid?.() === 0)("a file that is there", () => {
   ])("keeps nobody else, %s", async (_, directory, mode) => {
     const path = there({ directory, mode, file: user, bits: 0o600 });
     await expect(put(path)).rejects.toThrow(
-      `cannot write ${path} on 127.0.0.1: it belongs to user ${user}, who may have put it there to get what is written: set owner`,
+      `Failed to write ${path} on 127.0.0.1: it is owned by user ${user}, who may have planted it to read the new content. Set owner`,
     );
     expect(found(path)).toEqual([user, user, "600", "old"]);
     expect(readdirSync(join(path, ".."))).toEqual(["f"]);

@@ -73,7 +73,7 @@ it.each(["ssh2", "openssh"] as const)("%s: as many attempts as the login allows"
   const { port } = proxy;
   await expect(connect(port, {})).rejects.toMatchObject({ message: expect.not.stringContaining("times") });
   await expect(connect(port, { retries: 1 })).rejects.toMatchObject({
-    message: expect.stringMatching(/refused.*, 2 times$/),
+    message: expect.stringMatching(/refused.* \(tried 2 times\)$/),
   });
   const late = createServer((near) => near.destroy());
   setTimeout(() => late.listen(port, "127.0.0.1"), 400);
@@ -97,7 +97,7 @@ it("a host that answers nothing is lost after four keep-alives", { timeout: 10_0
   await vi.advanceTimersByTimeAsync(1);
   expect(await connection.ended).toMatchObject({
     code: "lost",
-    message: expect.stringContaining("no answer to keep-alive messages for 4 s"),
+    message: expect.stringContaining("no response to keep-alive messages for 4 s"),
   });
   await proxy.close();
   await host.close();

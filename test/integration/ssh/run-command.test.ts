@@ -208,12 +208,12 @@ describe("the content of a file of ours", () => {
   };
 
   it.each([
-    ["is not taken", "sleep 4", 9, "took none of the content for 120 s"],
+    ["is not taken", "sleep 4", 9, "stalled for 120 s"],
     [
       "is taken, and not put in place",
       "cat >/dev/null; sleep 4",
       0.5,
-      "did not put it in place within 0.5 s",
+      "did not finish writing the file within 0.5 s",
     ],
   ])("that %s is not waited for without end", async (_, text, afterInput, message) => {
     // Through pipes, which hold no more than is taken.

@@ -95,11 +95,11 @@ describe("become", () => {
   });
 
   const refusals = {
-    "sudo: a password is required": "it asks for a password",
+    "sudo: a password is required": "as app: a password is required",
     "sudo: sorry, you must have a tty to run sudo": "requiretty",
     "deploy is not in the sudoers file.": "not in sudoers",
     "Sorry, user deploy is not allowed to execute '/bin/sh' as app on web1.":
-      "sudoers allows other commands only",
+      "sudoers allows only other commands",
     "sudo: unknown user app": "unknown user app",
   };
   for (const [messages, reported] of Object.entries(refusals)) {
@@ -112,7 +112,10 @@ describe("become", () => {
 
   it("tells a sudo that is not there from one that does not end, as on a host that answers no more", async () => {
     const missing = await withSudo("exec /no/such/sudo");
-    expect(missing).toMatchObject({ code: "become_refused", message: expect.stringContaining("no sudo") });
+    expect(missing).toMatchObject({
+      code: "become_refused",
+      message: expect.stringContaining("sudo was not found"),
+    });
     expect(await withSudo("sleep 30", 2)).toMatchObject({
       code: "unreachable",
       message: expect.stringContaining("within 2 s"),

@@ -253,17 +253,17 @@ describe("what is not honoured", () => {
     );
     const [settings, { warnings }] = await ofOurs(file, "web1");
     expect(settings.port).toBe("22");
-    expect(warnings).toEqual([`"Match exec" in ${file} line 1 is not honoured: its block is passed over.`]);
+    expect(warnings).toEqual([`"Match exec" in ${file} line 1 is not supported, so its block is ignored.`]);
     const [, second] = await ofOurs(config("Host web1\nBindAddress ::1\nPKCS11Provider none\n"), "web1");
     expect(second.warnings).toEqual([
-      `BindAddress in ${file} line 2 is not honoured (transport = "openssh" would).`,
+      `BindAddress in ${file} line 2 is ignored by the built-in SSH client. Set transport = "openssh" to use it.`,
     ]);
   });
 
   it("is an error where a value means nothing", async () => {
     await expect(ofOurs(config("\nPort ssh\n"), "web1")).rejects.toMatchObject({
       code: "login_settings",
-      message: `${at("config")} line 2: "ssh" is no value of this keyword`,
+      message: `${at("config")} line 2: "ssh" is not a valid number or duration`,
     });
   });
 
@@ -272,16 +272,16 @@ describe("what is not honoured", () => {
     [
       "a line that ends in a quotation",
       () => config('Host *\nUser "x\n'),
-      "config line 2 cannot be understood",
+      "config line 2 is missing a closing quote",
     ],
-    ["a match without an end", () => config("Match bad syntax here\n"), "config line 1 cannot be understood"],
+    ["a match without an end", () => config("Match bad syntax here\n"), "config line 1 requires an argument"],
     [
       "one of them in a file that is included",
       () => {
         writeFileSync(at("conf.d/bad"), '# first\nUser "x\n');
         return config(`Include ${at("conf.d/bad")}\n`);
       },
-      "conf.d/bad line 2 cannot be understood",
+      "conf.d/bad line 2 is missing a closing quote",
     ],
   ])("is an error of the host: %s", async (_, file, message) => {
     const login = resolveLogin({ address: "web", sshConfigFile: file() });
@@ -339,7 +339,7 @@ describe("what nobody reads", () => {
 
   it("is told, unless it is meant for others", async () => {
     expect(await warningsOf("Host web1\n  Hostnmae x\n  Compression yes\n")).toEqual([
-      `"hostnmae" in ${at("odd")} line 2 is no keyword of ssh_config, and says nothing.`,
+      `"hostnmae" in ${at("odd")} line 2 is not a known ssh_config keyword and is ignored.`,
     ]);
     expect(await warningsOf("IgnoreUnknown Use*,hostn*\nUseFoo yes\nHostnmae x\n")).toEqual([]);
     expect(await warningsOf("Host other\n  Hostnmae x\n")).toEqual([]);

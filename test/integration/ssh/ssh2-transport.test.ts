@@ -59,9 +59,9 @@ it("gives up on a channel that the host does not open", async () => {
 });
 
 it.each([
-  ["Not allowed at this time\r\n", "it said: Not allowed at this time"],
-  ["Exceeded MaxStartups\r\n", "it said: Exceeded MaxStartups"],
-  ["busy \u001b[31mred\n", "it said: busy  [31mred"],
+  ["Not allowed at this time\r\n", "Server message: Not allowed at this time"],
+  ["Exceeded MaxStartups\r\n", "Server message: Exceeded MaxStartups"],
+  ["busy \u001b[31mred\n", "Server message: busy  [31mred"],
 ])("what a server says in place of SSH reaches the message: %j", async (line, reported) => {
   const server = createServer((socket) => {
     socket.on("error", () => {});

@@ -4,13 +4,14 @@ import { expect, test } from "vitest";
 import { inventoriesFolder } from "../../../host/inventory/testing/captured.ts";
 import { memoryProject } from "../../testing/memory-project.ts";
 
-const undecrypted = "host_vars/a:1: vault_password does not decrypt it";
+const undecrypted =
+  "host_vars/a:1: decryption failed. Either vault_password is wrong or the encrypted data is corrupt";
 const hidden = "the reason is not shown";
 
 test.each([
   ['"hosts", { vault_password = sensitive("hunter2") }', undecrypted],
   ['"hosts", tomap({ vault_password = sensitive("hunter2") })', undecrypted],
-  ['"hosts", { vault_password = sensitive("fixture") }', "group_vars/all:1: url has Jinja"],
+  ['"hosts", { vault_password = sensitive("fixture") }', "group_vars/all:1: url contains a Jinja template"],
   ['sensitive("hunter2"), { vault_password = sensitive("fixture") }', hidden],
   ['"hosts", { playbook_dir = sensitive("hunter2") }', hidden],
   ['"hosts", sensitive({ hunter2 = 1 })', hidden],

@@ -35,7 +35,7 @@ const plugin =
 const secret =
   (setting: string): Translate =>
   () =>
-    `is a login secret, which a function cannot keep out of plans: set ${setting} in the circuit's ssh block`;
+    `is a secret, and a function result cannot be hidden from plans. Set ${setting} in the circuit's ssh block instead`;
 
 const unneeded: Translate = () => ({});
 const hostKeyChecking = flag("host_key_checking", "strict", "off");
@@ -69,7 +69,7 @@ const sshArguments: Translate = (value, location) => {
     const name = option?.[1]?.toLowerCase() ?? word.slice(0, 2);
     const translated = sshOptions.get(name)?.(option?.[2] ?? given, location);
     if (typeof translated !== "object")
-      return `has ${option?.[1] ?? name}, which is no login setting: move it to an ssh_config file`;
+      return `contains the unsupported option ${option?.[1] ?? name}. Move that option to an ssh_config file`;
     // As with ssh, the first value counts.
     settings = { ...translated, ...settings };
   }

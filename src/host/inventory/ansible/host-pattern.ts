@@ -29,16 +29,18 @@ export function expandHostPattern(
 function expandRange(range: string, most: number, location: string): readonly string[] {
   const invalid = (why: string) => errorAt(location, `the range [${range}] ${why}`);
   if (!/^(\d*:\d+|[a-z]:[a-z])(:[1-9]\d*)?$/i.test(range))
-    throw invalid("must be [BEGIN:END] or [BEGIN:END:STEP], of numbers or of letters");
+    throw invalid(
+      "must have the form [BEGIN:END] or [BEGIN:END:STEP], where both bounds are numbers or both are letters",
+    );
   const [begin = "", end = "", step = "1"] = range.split(":");
   const isNumeric = /\d/.test(end);
   const position = (bound: string): number => (isNumeric ? Number(bound) : letters.indexOf(bound));
   const width = /^0\d/.test(begin) ? begin.length : 0;
   if (width > 0 && end.length !== width)
-    throw invalid("must have bounds of equal length, since it begins with 0");
+    throw invalid("is zero-padded, so both bounds must have the same number of digits");
   const length = Math.floor((position(end) - position(begin)) / Number(step)) + 1;
-  if (length < 1) throw invalid("ends before it begins");
-  if (length > most) throw invalid(`gives more than ${mostHosts} hosts`);
+  if (length < 1) throw invalid("is empty because its end is lower than its start");
+  if (length > most) throw invalid(`expands to more than ${mostHosts} hosts`);
   return Array.from({ length }, (_, index) => {
     const at = position(begin) + index * Number(step);
     return isNumeric ? String(at).padStart(width, "0") : letters.charAt(at);

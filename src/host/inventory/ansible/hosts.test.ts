@@ -88,31 +88,31 @@ test.each([
 test.each<[Record<string, string>, string]>([
   [{ hosts: "# none" }, "hosts: the inventory has no hosts"],
   [{ hosts: "a\nb hunter2" }, "hosts:2: a variable must be written as NAME=VALUE"],
-  [{ hosts: "a x='hunter2" }, "hosts:1: a quote is not closed"],
-  [{ hosts: "a\n[web:var]" }, "hosts:2: a section must be"],
+  [{ hosts: "a x='hunter2" }, "hosts:1: a closing quote is missing"],
+  [{ hosts: "a\n[web:var]" }, "hosts:2: a section header must be"],
   [{ hosts: "a\n[wbe:vars]\nx=1" }, 'hosts:2: the group "wbe" is not declared'],
   [{ hosts: "[a:children]\nb\n[b:children]\na" }, 'hosts:4: the group "a" would contain itself'],
-  [{ hosts: "a[3:1]" }, "ends before it begins"],
-  [{ hosts: "a[01:100]" }, "bounds of equal length"],
-  [{ hosts: "a[1-3]" }, "must be [BEGIN:END]"],
+  [{ hosts: "a[3:1]" }, "its end is lower than its start"],
+  [{ hosts: "a[01:100]" }, "the same number of digits"],
+  [{ hosts: "a[1-3]" }, "must have the form [BEGIN:END]"],
   [{ hosts: "a[1:999][1:999]" }, "more than 100000 hosts"],
-  [{ hosts: "../../etc/passwd" }, "hosts:1: names of hosts and groups"],
-  [{ hosts: "a ansible_become_pass=hunter2" }, "hosts:1: ansible_become_pass is a login secret"],
+  [{ hosts: "../../etc/passwd" }, "hosts:1: host and group names"],
+  [{ hosts: "a ansible_become_pass=hunter2" }, "hosts:1: ansible_become_pass is a secret"],
   [{ hosts: "a ansible_connection=winrm" }, "ansible_connection must be one of"],
   [{ hosts: "a ansible_port=hunter2" }, "ansible_port must be a whole number"],
-  [{ hosts: "a ansible_ssh_extra_args='-o SetEnv=hunter2'" }, "has SetEnv, which is no login setting"],
+  [{ hosts: "a ansible_ssh_extra_args='-o SetEnv=hunter2'" }, "contains the unsupported option SetEnv"],
   [
     { hosts: "a", "group_vars/all.yml": "x: 1\ny: [{ z: '{{ hunter2 }}' }]" },
-    "group_vars/all.yml:2: y has Jinja",
+    "group_vars/all.yml:2: y contains a Jinja template",
   ],
-  [{ hosts: "a", "host_vars/a": "x=hunter2" }, "host_vars/a: a mapping"],
+  [{ hosts: "a", "host_vars/a": "x=hunter2" }, "host_vars/a: expected a mapping"],
   [{ hosts: "a", "host_vars/a": "x: 1\ny: hunter2: z" }, "host_vars/a:2: invalid YAML"],
-  [{ hosts: "a", "host_vars/a": "x: &x [*x]" }, "aliases expand without end"],
-  [{ hosts: "a", "host_vars/a": "x: *hunter2" }, "an alias has no anchor"],
-  [{ "aws.yml": "---\nplugin: amazon.aws.aws_ec2" }, "aws.yml:2: inventory plug-ins are not run"],
-  [{ "cloud.py": "#!/usr/bin/python3" }, "cloud.py:1: inventory scripts are not run"],
-  [{ "h.yml": "web:\n  host:\n    a:" }, 'h.yml:2: a group has "hosts"'],
-  [{ "h.yml": "web:\n  hosts: [a]" }, "h.yml:2: a mapping"],
+  [{ hosts: "a", "host_vars/a": "x: &x [*x]" }, "aliases are recursive"],
+  [{ hosts: "a", "host_vars/a": "x: *hunter2" }, "refers to an undefined anchor"],
+  [{ "aws.yml": "---\nplugin: amazon.aws.aws_ec2" }, "aws.yml:2: inventory plug-ins are not supported"],
+  [{ "cloud.py": "#!/usr/bin/python3" }, "cloud.py:1: inventory scripts are not supported"],
+  [{ "h.yml": "web:\n  host:\n    a:" }, 'h.yml:2: unsupported key "host"'],
+  [{ "h.yml": "web:\n  hosts: [a]" }, "h.yml:2: expected a mapping"],
 ])("%j is refused with its location and without its values", (files, message) => {
   expect(() => read(files)).toThrow(message);
   expect(() => read(files)).not.toThrow("hunter2");
@@ -131,7 +131,7 @@ describe.each(["vault/group_vars/all/vault.yml", "vaulted-value.yml"])("%s, from
 
   test("needs its password", () => {
     expect(() => read(files)).toThrow(/host_vars\/a:1: .* is encrypted with Ansible Vault/);
-    expect(() => read(files, { vaultPassword: "wrong" })).toThrow("vault_password does not decrypt it");
+    expect(() => read(files, { vaultPassword: "wrong" })).toThrow("Either vault_password is wrong");
     expect(read(files, { vaultPassword: "fixture" }).a).toHaveProperty(
       "vars.token",
       expect.stringMatching(/^from-a-(file|value)$/),

@@ -35,7 +35,7 @@ export function ansibleHosts(path: string, directory: string, options: HostOptio
     if (!isHostName(name))
       throw errorAt(
         location,
-        'names of hosts and groups have letters, digits, ".", "_" and "-"; an IPv6 address goes into ansible_host',
+        'host and group names may contain only letters, digits, ".", "_" and "-". To use an IPv6 address, set it in ansible_host',
       );
   const problems: Problems = new Set();
   const hosts = [...inventory.hosts.values()].map((host) => {
@@ -82,7 +82,9 @@ function usable(
     if (matchesPatterns(ignore, name)) continue;
     if (unresolved === undefined) kept.set(name, variable);
     else if (unresolved === "jinja")
-      problems.add(`${location}: ${name} has Jinja, which is not evaluated: compute it in HCL`);
+      problems.add(
+        `${location}: ${name} contains a Jinja template, which Conn3x does not evaluate. Compute the value in HCL instead`,
+      );
     else if (!skipVaulted) problems.add(`${location}: ${name} ${vaultedProblem}`);
   }
   return kept;
@@ -104,6 +106,6 @@ function notTakenOver(problems: Problems): InventoryError {
   const lines = [...problems].slice(0, mostProblems);
   if (problems.size > mostProblems) lines.push(`and ${problems.size - mostProblems} more`);
   return new InventoryError(
-    `variables of the inventory cannot be taken over:\n${lines.map((line) => `  ${line}\n`).join("")}To leave variables out, name them in a second argument: { ignore = ["NAME", "PREFIX_*"] }`,
+    `some inventory variables cannot be converted:\n${lines.map((line) => `  ${line}\n`).join("")}To skip variables, list them in the second argument: { ignore = ["NAME", "PREFIX_*"] }`,
   );
 }

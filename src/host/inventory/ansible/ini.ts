@@ -20,7 +20,7 @@ export function addIniInventory(inventory: Inventory, text: string, file: string
       section = header[2] ?? "hosts";
       if (section !== "vars") declared.add(group.name);
     } else if (/^\[.*\]$/.test(line)) {
-      throw errorAt(location, "a section must be [GROUP], [GROUP:vars] or [GROUP:children]");
+      throw errorAt(location, "a section header must be [GROUP], [GROUP:vars] or [GROUP:children]");
     } else if (section === "vars") {
       group.variables.set(...assignment(line.replace(/\s*=\s*/, "="), location));
     } else if (section === "children") {
@@ -34,7 +34,7 @@ export function addIniInventory(inventory: Inventory, text: string, file: string
   if (missing !== undefined)
     throw errorAt(
       missing.location,
-      `the group "${missing.name}" is not declared: add a section [${missing.name}]`,
+      `the group "${missing.name}" is not declared. Add a [${missing.name}] section`,
     );
 }
 
@@ -63,7 +63,7 @@ export function shellWords(line: string, location: string): readonly string[] {
     if (token === "#") break;
     const text = single ?? double?.replace(/\\(["\\])/g, "$1") ?? escaped ?? bare;
     if (text !== undefined) words.push(inWord ? words.pop() + text : text);
-    else if (token.trim() !== "") throw errorAt(location, "a quote is not closed");
+    else if (token.trim() !== "") throw errorAt(location, "a closing quote is missing");
     inWord = text !== undefined;
   }
   return words;

@@ -60,8 +60,9 @@ export class InventoryFiles {
   #addSource(file: string): void {
     const text = this.#text(file);
     const extension = extname(file);
-    if (text.startsWith("#!")) throw errorAt(`${file}:1`, `inventory scripts are not run: ${exportAdvice}`);
-    if (extension === ".toml") throw errorAt(file, `TOML inventories are not read: ${exportAdvice}`);
+    if (text.startsWith("#!"))
+      throw errorAt(`${file}:1`, `inventory scripts are not supported. ${exportAdvice}`);
+    if (extension === ".toml") throw errorAt(file, `TOML inventories are not supported. ${exportAdvice}`);
     const yaml = yamlExtensions.includes(extension)
       ? new YamlFile(text, file, this.#vault.vaultPassword)
       : undefined;

@@ -12,7 +12,7 @@ export interface VaultOptions {
 }
 
 export const vaultedProblem =
-  "is encrypted with Ansible Vault: set the option vault_password, or skip_vaulted = true";
+  "is encrypted with Ansible Vault. Set the vault_password option to decrypt it, or skip_vaulted = true to skip it";
 
 export const isVaulted = (text: string): boolean => text.startsWith("$ANSIBLE_VAULT;");
 
@@ -20,13 +20,16 @@ export const isVaulted = (text: string): boolean => text.startsWith("$ANSIBLE_VA
 export function decryptVault(text: string, password: string, location: string): string {
   const [header = "", ...lines] = text.trim().split(/\s*\n\s*/);
   if (!/^\$ANSIBLE_VAULT;1\.[12];AES256(;|$)/.test(header))
-    throw errorAt(location, "only Ansible Vault's formats 1.1 and 1.2 can be decrypted");
+    throw errorAt(location, "unsupported Ansible Vault format. Only formats 1.1 and 1.2 can be decrypted");
   const [salt = "", mac, payload = ""] = Buffer.from(lines.join(""), "hex").toString().split("\n");
   // Ansible strips a password, so that a file with it may end with a newline.
   const keys = pbkdf2Sync(password.trim(), Buffer.from(salt, "hex"), 10_000, 80, "sha256");
   const encrypted = Buffer.from(payload, "hex");
   if (createHmac("sha256", keys.subarray(32, 64)).update(encrypted).digest("hex") !== mac)
-    throw errorAt(location, "vault_password does not decrypt it");
+    throw errorAt(
+      location,
+      "decryption failed. Either vault_password is wrong or the encrypted data is corrupt",
+    );
   const padded = createDecipheriv("aes-256-ctr", keys.subarray(0, 32), keys.subarray(64)).update(encrypted);
   return padded.subarray(0, padded.length - (padded.at(-1) ?? 0)).toString();
 }

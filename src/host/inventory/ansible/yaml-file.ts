@@ -68,12 +68,15 @@ export class YamlFile {
     const node = this.#resolve(entry);
     if (!yaml().isMap(node)) {
       if (this.variable(entry).value === null) return new Map();
-      throw errorAt(entry.location, "a mapping (NAME: VALUE) is expected");
+      throw errorAt(entry.location, "expected a mapping (NAME: VALUE)");
     }
     const entries = new Map<string, YamlEntry>();
     for (const { key, value } of node.items) {
       if (!yaml().isScalar(key))
-        throw errorAt(entry.location, "a key must be a string; Jinja at the start of a value needs quotes");
+        throw errorAt(
+          entry.location,
+          "a mapping key must be a string. If a value starts with a Jinja expression, put it in quotes",
+        );
       const inner = { node: value, location: this.#location(key.range?.[0] ?? 0), depth: entry.depth + 1 };
       if (key.value !== "<<") entries.set(String(scalarValue(key)), inner);
       else
@@ -122,11 +125,14 @@ export class YamlFile {
 
   #resolve({ node, location, depth }: YamlEntry): unknown {
     if (depth > limits.depth || ++this.#nodes > limits.nodes)
-      throw errorAt(location, "aliases expand without end");
+      throw errorAt(location, "YAML aliases are recursive or expand to too many values");
     if (!yaml().isAlias(node)) return node;
     const target = this.#targets.get(node);
     if (target === undefined)
-      throw errorAt(location, "an alias has no anchor; a value that starts with * needs quotes");
+      throw errorAt(
+        location,
+        "a YAML alias refers to an undefined anchor. If a value starts with *, put it in quotes",
+      );
     return target;
   }
 

@@ -5,13 +5,15 @@ import { errorAt } from "../inventory-error.ts";
 import type { Inventory, Member } from "./inventory.ts";
 import type { YamlEntry, YamlFile } from "./yaml-file.ts";
 
-export const exportAdvice = "write its hosts to a file with `ansible-inventory --list --yaml`, and read that";
+export const exportAdvice =
+  "Export the hosts to a file with `ansible-inventory --list --yaml` and use that file instead";
 
 /** @throws InventoryError */
 export function addYamlInventory(inventory: Inventory, file: YamlFile): void {
   const groups = file.entries(file.root);
   const plugin = groups.get("plugin");
-  if (plugin !== undefined) throw errorAt(plugin.location, `inventory plug-ins are not run: ${exportAdvice}`);
+  if (plugin !== undefined)
+    throw errorAt(plugin.location, `inventory plug-ins are not supported. ${exportAdvice}`);
   for (const [name, entry] of groups) addGroup(inventory, file, name, entry);
 }
 
@@ -25,7 +27,11 @@ function addGroup(inventory: Inventory, file: YamlFile, name: string, entry: Yam
     else if (key === "children")
       for (const [childName, child] of members(file, section))
         inventory.addChild(group, addGroup(inventory, file, childName, child), child.location);
-    else throw errorAt(section.location, `a group has "hosts", "vars" and "children", and no "${key}"`);
+    else
+      throw errorAt(
+        section.location,
+        `unsupported key "${key}". A group may contain only "hosts", "vars" and "children"`,
+      );
   }
   return group;
 }

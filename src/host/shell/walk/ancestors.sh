@@ -65,7 +65,7 @@ c3x_check_ancestors() {
     c3x_d=${c3x_d%/*} c3x_up=$c3x_up/..
     set -- "$@" "$c3x_up"
   done
-  c3x_levels=$# c3x_reason='cannot be reached: the directories above it cannot be looked at' c3x_cause=
+  c3x_levels=$# c3x_reason='is inaccessible: its parent directories cannot be inspected' c3x_cause=
   # shellcheck disable=SC2046 # The output is three numbers for each directory.
   set -- $(c3x_exec_stat "$c3x_f_uid_mode %g" "$@")
   [ $# -eq $((3 * c3x_levels)) ] || return 1
@@ -76,7 +76,7 @@ c3x_check_ancestors() {
     if ! c3x_is_trusted "$1"; then
       c3x_level_writer=$1
       if [ -n "$c3x_below" ] && [ "$c3x_below" != "$1" ] && ! c3x_is_trusted "$c3x_below"; then
-        c3x_unsafe="cannot be reached safely: the path to it leads from a directory of user $1 to one of user $c3x_below"
+        c3x_unsafe="has an unsafe path, which leads from a directory of user $1 into a directory of user $c3x_below"
       fi
     fi
     # 0x12 is write access for the group and for others, and 2 for others alone. 0x200 is the sticky bit.

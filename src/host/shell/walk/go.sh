@@ -31,8 +31,8 @@ c3x_created=0 c3x_links_followed=0 c3x_cause=
 # Enters DIR, which must not contain symbolic links, and sets the variables of c3x_check_ancestors.
 # Returns 1 and sets $c3x_reason if that fails.
 c3x_cd_physical() {
-  c3x_reason='cannot be reached: a directory above it cannot be entered, or was changed meanwhile' c3x_cause=
-  if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_reason='is below a directory that the user may not search' c3x_cause=search-denied; fi
+  c3x_reason='is inaccessible: a parent directory cannot be entered or has just changed' c3x_cause=
+  if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_reason='is in a directory that the user cannot access' c3x_cause=search-denied; fi
   cd -P -- "${1:-/}" 2>/dev/null && [ "$PWD" = "${1:-/}" ] && c3x_check_ancestors "$1" || return 1
 }
 
@@ -65,13 +65,13 @@ c3x_resolve() {
         elif [ -d "$c3x_reached/$c3x_part" ]; then
           c3x_reached=$c3x_reached/$c3x_part
         elif ! [ -x "$c3x_reached/" ]; then
-          c3x_reason='is below a directory that the user may not search' c3x_cause=search-denied
+          c3x_reason='is in a directory that the user cannot access' c3x_cause=search-denied
           return 1
         elif [ -e "$c3x_reached/$c3x_part" ]; then
-          c3x_reason="cannot be there: $c3x_reached/$c3x_part is not a directory"
+          c3x_reason="is inaccessible: $c3x_reached/$c3x_part is not a directory"
           return 2
         else
-          c3x_reason="cannot be there: the directory $c3x_reached/$c3x_part does not exist"
+          c3x_reason="is inaccessible: the directory $c3x_reached/$c3x_part does not exist"
           return 2
         fi ;;
     esac
@@ -83,13 +83,13 @@ c3x_resolve() {
 # Enters the physical path DIR and sets $c3x_link_target to the target of the symbolic link NAME.
 # Returns 1 and sets $c3x_reason if the link is not trusted, or after 40 links, which is the limit of Linux (path_resolution(7)).
 c3x_read_link() {
-  c3x_links_followed=$((c3x_links_followed + 1)) c3x_reason='leads through too many levels of symbolic links'
+  c3x_links_followed=$((c3x_links_followed + 1)) c3x_reason='has too many levels of symbolic links'
   [ $c3x_links_followed -le 40 ] || return 1
   c3x_cd_physical "$1" || return 1
-  c3x_reason="leads through the symbolic link $1/$2, which is not followed"
-  if [ -n "$c3x_shared" ]; then c3x_reason="$c3x_reason, because others than root can change it" c3x_cause=unsafe-path; return 1; fi
+  c3x_reason="resolves through the symbolic link $1/$2, which is not followed"
+  if [ -n "$c3x_shared" ]; then c3x_reason="$c3x_reason because non-root users can change it" c3x_cause=unsafe-path; return 1; fi
   c3x_u=$(c3x_stat %u "./$2") || return 1
-  c3x_is_trusted "$c3x_u" || { c3x_reason="$c3x_reason, because it belongs to user $c3x_u" c3x_cause=unsafe-path; return 1; }
+  c3x_is_trusted "$c3x_u" || { c3x_reason="$c3x_reason because it belongs to user $c3x_u" c3x_cause=unsafe-path; return 1; }
   # The x protects newlines at the end of the target.
   c3x_link_target=$(readlink "./$2" && printf x) || return 1
   c3x_link_target=${c3x_link_target%?x}
@@ -108,7 +108,7 @@ c3x_cd_create() {
   c3x_new_owner=
   if [ "$c3x_euid" = 0 ] && ! c3x_is_trusted "$c3x_owner"; then c3x_new_owner=$(c3x_stat %u:%g .) || return 1; fi
   while [ -n "$c3x_rest" ]; do
-    c3x_part=${c3x_rest%%/*} c3x_rest=${c3x_rest#*/} c3x_reason='cannot have a directory made for it'
+    c3x_part=${c3x_rest%%/*} c3x_rest=${c3x_rest#*/} c3x_reason='needs a directory that could not be created'
     [ -n "$c3x_part" ] || continue
     if c3x_mkdir 022 "./$c3x_part"; then c3x_created=$((c3x_created + 1))
     elif [ -d "./$c3x_part" ]; then c3x_created=0

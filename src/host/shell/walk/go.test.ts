@@ -82,12 +82,12 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
     open("open");
     const inside = link(real, "open", "link");
     expect(run(goTo(`${inside}/x`, true))).toContain(
-      `no: leads through the symbolic link ${inside}, which is not followed`,
+      `no: resolves through the symbolic link ${inside}, which is not followed`,
     );
     const way = link("open/link", "way");
-    expect(run(goTo(`${way}/x`, true))).toContain(`no: leads through the symbolic link ${inside}`);
+    expect(run(goTo(`${way}/x`, true))).toContain(`no: resolves through the symbolic link ${inside}`);
     link("round", "round");
-    expect(run(goTo(`${root}/round/x`, true))).toBe("no: leads through too many levels of symbolic links");
+    expect(run(goTo(`${root}/round/x`, true))).toBe("no: has too many levels of symbolic links");
   });
 
   test("follows a last link only when asked to", () => {
@@ -100,7 +100,7 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
     open("open");
     const inside = link("../real/file", "open", "file");
     expect(run(goTo(inside, false))).toBe(`${root}/open|file|y`);
-    expect(run(goTo(inside, true))).toContain("no: leads through the symbolic link");
+    expect(run(goTo(inside, true))).toContain("no: resolves through the symbolic link");
   });
 
   test.runIf(process.getuid?.() === 0)("what root makes in a user's directory is that user's", () => {
@@ -127,12 +127,12 @@ ${then}`);
     expect(make(script`c3x_remove_created`)).toBe(`${root}|c|`);
     expect(existsSync(join(root, "a"))).toBe(false);
     expect(run(goTo(`${root}/a/b/c`, false))).toBe(
-      `no: cannot be there: the directory ${root}/a does not exist`,
+      `no: is inaccessible: the directory ${root}/a does not exist`,
     );
     rmSync(directory("file"), { recursive: true });
     spawnSync("touch", [join(root, "file")]);
     expect(run(goTo(`${root}/file/b/c`, false, true))).toBe(
-      `no: cannot be there: ${root}/file is not a directory`,
+      `no: is inaccessible: ${root}/file is not a directory`,
     );
   });
 });

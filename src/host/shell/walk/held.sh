@@ -15,13 +15,13 @@
 #   open:BITS  Set its mode to the octal BITS. The owner and group stay, or become root's.
 # Every operation is safe on an object of the only untrusted user who can modify the directory.
 c3x_is_safe_to() {
-  c3x_reason='was changed while it was looked at'
+  c3x_reason='changed while it was being checked'
   [ $# -eq 5 ] || return 1
   case $1 in touch | read | give | open:[0-7]*) ;; *) return 1 ;; esac
   [ -n "$c3x_writer_uid" ] && [ "$3" != "$c3x_writer_uid" ] || return 0
   # 0xf000 masks the file type, and 0x4000 is a directory (inode(7)).
   if [ "$4" -ne 1 ] && [ $((0x$2 & 0xf000)) -ne $((0x4000)) ]; then
-    c3x_reason='is another name (a hard link) of a file elsewhere, in a directory that others can write to, and is not touched'
+    c3x_reason='has multiple hard links and is in a directory that other users can write to, so it was left unchanged'
     return 1
   fi
   case $1 in
@@ -30,7 +30,7 @@ c3x_is_safe_to() {
     open:*) [ $((0${1#open:} & ~0x$2 & 0x3f)) -ne 0 ] || return 0 ;;
   esac
   c3x_is_accessible "$2" "$5" || {
-    c3x_reason="belongs to user $3, and not everybody may read it: somebody who can change its directory may have moved it to there, and it is not touched"
+    c3x_reason="is a private file or directory of user $3 that another user may have moved to this path, so it was left unchanged"
     return 1
   }
 }
@@ -121,7 +121,7 @@ fi
 # Like c3x_is_safe_to, for the regular file that is open as descriptor 5. The fields are the output of c3x_stat_fd.
 # A file of another owner must still have the name "./$c3x_name", because it may have been opened through a symbolic link.
 c3x_is_fd_safe_to() {
-  c3x_reason='was changed while it was looked at'
+  c3x_reason='changed while it was being checked'
   [ $# -gt 5 ] && [ $((0x$2 & 0xf000)) -eq $((0x8000)) ] || return 1
   [ -z "$c3x_writer_uid" ] || [ "$3" = "$c3x_writer_uid" ] || [ "$(c3x_stat %d:%i "./$c3x_name")" = "$6" ] || return 1
   c3x_is_safe_to "$1" "$2" "$3" "$4" "$5"

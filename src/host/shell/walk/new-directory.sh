@@ -22,7 +22,7 @@ c3x_mkdir() (
 # Succeeds if the working directory has the owner and the mode that mkdir(1) gives it under UMASK. Sets $c3x_reason.
 # A default ACL or mount options can override both, so in case of a difference it is compared with a temporary subdirectory.
 c3x_is_new_directory() {
-  c3x_reason='was not created: a new directory on its path was replaced by another one. Find out who renamed it'
+  c3x_reason='was not created because a new directory in its path was replaced. Find out who renamed it'
   # shellcheck disable=SC2046 # The output is two numbers.
   set -- "$1" $(c3x_stat "$c3x_f_uid_mode" .)
   [ $# -eq 3 ] || return 1

@@ -35,14 +35,14 @@ class BoundedAgent extends ssh2.OpenSSHAgent {
 function heldBy(agent: OpenSSHAgent): Promise<readonly ParsedKey[] | NoAgent> {
   return new Promise((done) => {
     const timer = setTimeout(
-      () => done(new NoAgent(`it did not answer within ${patience / 1000} s`)),
+      () => done(new NoAgent(`it did not respond within ${patience / 1000} s`)),
       patience,
     );
     agent.getIdentities((error, keys) => {
       clearTimeout(timer);
       // `ssh2` has no more words for it than these.
       const isThere = error?.message !== "Failed to connect to agent";
-      const why = isThere ? "it did not answer as agents do" : "it cannot be reached";
+      const why = isThere ? "it sent an invalid response" : "it cannot be reached";
       done(error ? new NoAgent(why) : ((keys as ParsedKey[] | undefined) ?? []));
     });
   });

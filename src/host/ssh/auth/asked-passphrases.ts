@@ -41,7 +41,9 @@ interface KeyFile {
 
 async function askFor({ path, text }: KeyFile, ask: Ask): Promise<string | undefined> {
   for (let attempt = 1; attempt <= attempts; attempt++) {
-    const passphrase = await ask(`${attempt === 1 ? "Passphrase" : "Wrong. Passphrase"} of ${path}: `);
+    const passphrase = await ask(
+      `${attempt === 1 ? "" : "Incorrect passphrase. "}Enter passphrase for ${path}: `,
+    );
     if (passphrase === undefined || passphrase === "") return undefined;
     if (!(parseKeyText(text, passphrase) instanceof Error)) return passphrase;
   }

@@ -137,8 +137,9 @@ async function stagesOf(login: ReachedLogin, notes: string[]): Promise<readonly 
       ...(await fromAgent(meant)),
       ...(login.identitiesOnly ? [] : await fromAgent(() => true)),
     ];
-    if (held.length === 0) notes.push("agent: it holds no key");
-    else if (login.identitiesOnly && !held.some(meant)) notes.push("agent: it holds none of the named keys");
+    if (held.length === 0) notes.push("agent: it has no keys");
+    else if (login.identitiesOnly && !held.some(meant))
+      notes.push("agent: it has none of the configured keys");
     return offers;
   });
   const asOne = { asOne: true } as const;

@@ -146,8 +146,8 @@ function noPassword({ host, user, becomeMethod }: Login): HostError {
   return new HostError(
     "become_refused",
     host,
-    `${becomeMethod} on ${host} asks ${user} for a password`,
-    "Give -ask-become-pass (-K), which asks for it once on the terminal, or set become_password.",
+    `${becomeMethod} on ${host} requires a password for ${user}`,
+    "Pass -ask-become-pass (-K) to be prompted for the password once, or set become_password.",
   );
 }
 
@@ -156,9 +156,9 @@ export function refusedPassword({ host, user, becomeMethod }: Login, reported = 
   return new HostError(
     "become_refused",
     host,
-    `${becomeMethod} on ${host} did not accept the become_password of ${user}${reported === "" ? "" : `: ${reported}`}`,
+    `${becomeMethod} on ${host} rejected the become_password for ${user}${reported === "" ? "" : `: ${reported}`}`,
     becomeMethod === "su"
-      ? "su wants the password of the user to become. It was tried once."
-      : `${becomeMethod} wants the password of the user who logs in. It was tried once.`,
+      ? "su requires the password of become_user. Conn3x tried the password only once."
+      : `${becomeMethod} requires the password of the login user. Conn3x tried the password only once.`,
   );
 }

@@ -122,8 +122,8 @@ function pinned(login: Login, hostKey: string): HostKeyPolicy {
     throw new HostError(
       "login_settings",
       login.host,
-      `host_key of ${login.host} is empty`,
-      "Give the host's key, or leave host_key out: then its known_hosts files count.",
+      `The host_key setting of ${login.host} is empty`,
+      "Set it to the host's public key, or remove it to use the known_hosts files.",
     );
   }
   if (words[0]!.startsWith("SHA256:")) {
@@ -139,8 +139,8 @@ function pinned(login: Login, hostKey: string): HostKeyPolicy {
     throw new HostError(
       "login_settings",
       login.host,
-      `host_key of ${login.host} is neither a key nor a fingerprint`,
-      'Give it as "ssh-ed25519 AAAA…" (a line of the host\'s /etc/ssh/ssh_host_*_key.pub) or as "SHA256:…".',
+      `The host_key setting of ${login.host} is neither a public key nor a fingerprint`,
+      'Use the form "ssh-ed25519 AAAA…", as in /etc/ssh/ssh_host_*_key.pub on the host, or "SHA256:…".',
     );
   }
   return {
@@ -157,8 +157,8 @@ function tooSmall(login: ReachedLogin, key: Buffer): HostError | undefined {
   return new HostError(
     "algorithms",
     login.host,
-    `the host key of ${login.host}, ${fingerprint(key)}, is one of RSA with ${bits} bits: ${requiredRsaSize} are required`,
-    `Somebody may have found out its secret part. Make new keys on the host ("ssh-keygen -A" after moving /etc/ssh/ssh_host_rsa_key away). Until then, required_rsa_size = ${Math.max(1024, bits)} in the ssh block of this host accepts it.`,
+    `The RSA host key of ${login.host} (${fingerprint(key)}) has ${bits} bits, but at least ${requiredRsaSize} are required`,
+    `A key of this size can be cracked. To generate a new one, move /etc/ssh/ssh_host_rsa_key aside and run "ssh-keygen -A" on the host. To accept the key until then, set required_rsa_size = ${Math.max(1024, bits)} in the ssh block of this host.`,
   );
 }
 
@@ -166,8 +166,8 @@ function notPinned(login: Login, key: Buffer, wanted: string): HostError {
   return new HostError(
     "host_key_changed",
     login.host,
-    `${login.host} showed the host key ${fingerprint(key)}, but host_key says ${wanted}`,
-    "If the host was installed anew, check its key on the host itself and change host_key. Otherwise somebody may be in between.",
+    `${login.host} presented the host key ${fingerprint(key)}, but host_key is set to ${wanted}`,
+    "If the host was reinstalled, verify the new key on the host itself and update host_key. Otherwise, this may be a man-in-the-middle attack.",
   );
 }
 
@@ -176,10 +176,10 @@ function changed(login: Login, key: Buffer, known: readonly KnownKey[]): HostErr
   return new HostError(
     "host_key_changed",
     login.host,
-    `${login.host} showed the host key ${fingerprint(key)} (${keyType(key)}), but ${fingerprint(first.key)} (${first.type}) is known in ${first.file} line ${first.line}`,
-    `If the host was installed anew, check the new key on the host itself and remove line ${known
+    `${login.host} presented the host key ${fingerprint(key)} (${keyType(key)}), but ${first.file} line ${first.line} lists ${fingerprint(first.key)} (${first.type})`,
+    `If the host was reinstalled, verify the new key on the host itself and remove line ${known
       .map((k) => k.line)
-      .join(", ")} of ${first.file}. Otherwise somebody may be in between.`,
+      .join(", ")} of ${first.file}. Otherwise, this may be a man-in-the-middle attack.`,
   );
 }
 
@@ -187,8 +187,8 @@ function revoked(login: Login, key: Buffer, by: Pick<KnownKey, "file" | "line">)
   return new HostError(
     "host_key_changed",
     login.host,
-    `${login.host} showed the host key ${fingerprint(key)}, which ${by.file} line ${by.line} revokes`,
-    "A revoked key is never accepted: the host needs a new one.",
+    `${login.host} presented the host key ${fingerprint(key)}, which is revoked in ${by.file} line ${by.line}`,
+    "A revoked key is never accepted. Generate a new host key on the host.",
   );
 }
 
@@ -204,7 +204,7 @@ function revokedCertificate(
   return new HostError(
     "host_key_changed",
     login.host,
-    `the host certificate of ${login.host} is revoked: ${revocation.file} line ${revocation.line} revokes its key or authority ${fingerprint(revocation.key)}`,
+    `The host certificate of ${login.host} is revoked: ${revocation.file} line ${revocation.line} revokes its key or authority ${fingerprint(revocation.key)}`,
     "The key was not recorded. Verify the key on the host itself and set host_key, or replace the host's certificate.",
   );
 }
@@ -214,21 +214,21 @@ function unknown(login: ReachedLogin, name: string, key: Buffer, keys: readonly 
   const authority = certifying(keys, name);
   const add =
     file === undefined
-      ? "No known_hosts file is in use: set known_hosts_file or host_key."
+      ? "No known_hosts file is configured. Set known_hosts_file or host_key."
       : [
-          `Compare the fingerprint with "ssh-keygen -lf" on the host, then add this line to ${file}:`,
+          `Compare the fingerprint with the output of "ssh-keygen -lf" on the host, then add this line to ${file}:`,
           `    ${name} ${keyType(key)} ${key.toString("base64")}`,
           login.knownHostsCommandAt === undefined
-            ? 'Or set host_key, or host_key_checking = "accept-new".'
-            : `Or set transport = "openssh", which runs the KnownHostsCommand in ${login.knownHostsCommandAt}. That command may list another key, so accept-new does not apply.`,
+            ? 'Alternatively, set host_key or host_key_checking = "accept-new".'
+            : `Alternatively, set transport = "openssh", which runs the KnownHostsCommand in ${login.knownHostsCommandAt}. That command may list another key, so accept-new does not apply.`,
         ].join("\n");
   return new HostError(
     "host_key_unknown",
     login.host,
-    `the host key of ${login.host} is not known: ${fingerprint(key)} (${keyType(key)})`,
+    `The host key of ${login.host} is unknown: ${fingerprint(key)} (${keyType(key)})`,
     authority === undefined
       ? add
-      : `${authority.file} line ${authority.line} has an authority for this host: certificates need transport = "openssh".\n${add}`,
+      : `${authority.file} line ${authority.line} lists a certificate authority for this host, but host certificates require transport = "openssh".\n${add}`,
   );
 }
 
@@ -249,7 +249,7 @@ async function record(login: ReachedLogin, name: string, key: Buffer): Promise<v
     throw new HostError(
       "login_settings",
       login.host,
-      `the key of ${login.host} cannot be recorded in ${file}: ${systemReason(error)}`,
+      `The host key of ${login.host} cannot be recorded in ${file}: ${systemReason(error)}`,
       isBoundaryError(error)
         ? `With -no-exec or -untrusted, keys are recorded only in the configuration directory. Verify the key on the host and add this line yourself:\n    ${line}\nOr set host_key.`
         : systemErrorAdvice(error),
@@ -274,7 +274,7 @@ async function readIfThere(login: Login, file: string): Promise<string> {
     throw new HostError(
       "login_settings",
       login.host,
-      `the known hosts file ${file} cannot be read: ${systemReason(error)}`,
+      `The known hosts file ${file} cannot be read: ${systemReason(error)}`,
       systemErrorAdvice(error),
     );
   }

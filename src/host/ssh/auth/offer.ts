@@ -46,11 +46,11 @@ export function keyOffers(
 ): readonly Offer[] {
   const bits = rsaBits(key.getPublicSSH());
   if (bits !== undefined && bits < algorithms.requiredRsaSize) {
-    notes.push(`${label}: it has ${bits} bits, and required_rsa_size is ${algorithms.requiredRsaSize}`);
+    notes.push(`${label}: it has ${bits} bits, but required_rsa_size is ${algorithms.requiredRsaSize}`);
     return [];
   }
   const signing = signingAs(key, algorithms.pubkeyAcceptedAlgorithms);
-  if (signing.length === 0) notes.push(`${label}: pubkey_accepted_algorithms leaves ${key.type} out`);
+  if (signing.length === 0) notes.push(`${label}: pubkey_accepted_algorithms does not allow ${key.type}`);
   return signing.map((one): Offer => {
     const made: AnyAuthMethod =
       agent === undefined
@@ -96,7 +96,7 @@ export function passwordOffers(
             return;
           }
           const asked = [instructions, ...prompts.slice(0, 5).map(({ prompt }) => prompt)].join(" ");
-          const note = `an answer to ${JSON.stringify(printable(asked))}: there is none but the password`;
+          const note = `the prompt ${JSON.stringify(printable(asked))}: only a single password prompt is supported`;
           // A host may ask without end.
           if (notes.length < mostNotes && !notes.includes(note)) notes.push(note);
           finish([]);

@@ -32,8 +32,8 @@ export async function namedKey(login: Login): Promise<PrivateKey | undefined> {
   } catch (error) {
     throw settings(
       login,
-      `the private key ${login.privateKeyFile} cannot be read: ${systemReason(error)}`,
-      "private_key_file is a path on this machine.",
+      `The private key ${login.privateKeyFile} cannot be read: ${systemReason(error)}`,
+      "Set private_key_file to the path of a key on the machine that runs Conn3x.",
     );
   }
   return parse(login, text, login.privateKeyFile);
@@ -118,8 +118,8 @@ function parseText(login: Login, text: string, source: string): ParsedKey {
     throw new LockedKey(
       "login_settings",
       login.host,
-      `${source} holds a public key, and the agent does not have its private one`,
-      "Name the private key, the file without .pub, or add it to the agent with ssh-add.",
+      `${source} contains a public key, and the matching private key is not in the SSH agent`,
+      "Specify the private key (the file without .pub), or add it to the agent with ssh-add.",
     );
   }
   return key;
@@ -139,17 +139,17 @@ function unusable(login: Login, source: string, error: Error): HostError {
     return new LockedKey(
       "login_settings",
       login.host,
-      `the private key ${source} is encrypted`,
+      `The private key ${source} is encrypted`,
       "Set passphrase, or add the key to the agent with ssh-add.",
     );
   }
   if (login.passphrase !== undefined && /decrypt|integrity|passphrase|bad/i.test(error.message)) {
-    return settings(login, `the passphrase does not open the private key ${source}`, "");
+    return settings(login, `The passphrase for the private key ${source} is incorrect`, "");
   }
   return settings(
     login,
-    `the private key ${source} cannot be used: ${error.message}`,
-    "OpenSSH and PEM formats are read.",
+    `The private key ${source} cannot be used: ${error.message}`,
+    "The key must be in OpenSSH or PEM format.",
   );
 }
 

@@ -22,17 +22,19 @@ export interface Offered {
 export function refusedLogin({ host, user }: Login, offered: Offered): HostError {
   const { tried, accepted, notes, methods, certificates, reason } = offered;
   const refused = tried.filter((label) => !accepted.includes(label));
-  const besides = accepted.length > 0 ? "Tried besides" : "Tried";
-  const nothing = accepted.length > 0 ? [] : ["There was nothing to offer: no key, no agent, no password."];
+  const besides = accepted.length > 0 ? "Also tried" : "Tried";
+  const nothing = accepted.length > 0 ? [] : ["No usable private key, agent key or password is available."];
   const sentences = [
     ...(refused.length > 0 ? [`${besides}: ${refused.join(", ")}.`] : nothing),
     ...(notes.length > 0 ? [`Not tried: ${[...new Set(notes)].join("; ")}.`] : []),
     ...(methods.length > 0 ? [`The host accepts: ${printable(methods.join(", "))}.`] : []),
-    ...certificates.map((file) => `The certificate ${file} was not shown: transport = "openssh" shows it.`),
+    ...certificates.map(
+      (file) => `The certificate ${file} was not used, because certificates require transport = "openssh".`,
+    ),
   ];
   const message =
     accepted.length > 0
-      ? `${host} accepted ${accepted.join(", ")} for ${user}, and wants another proof besides`
+      ? `${host} accepted ${accepted.join(", ")} for ${user}, but requires further authentication`
       : `${host} refused the login as ${user}`;
   const why = reason === undefined ? "" : `: ${reason}`;
   return new HostError("login_refused", host, `${message}${why}`, sentences.join(" "));

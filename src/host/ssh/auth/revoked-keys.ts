@@ -38,24 +38,24 @@ function parseRevokedKeys(login: Login, text: string, file: string): readonly Re
     throw new HostError(
       "login_settings",
       login.host,
-      `line ${index + 1} of the file of revoked host keys ${file} is not a public key`,
-      'Write each key as "ssh-ed25519 AAAA…", without a host name or marker. Until then, every host is refused, as in OpenSSH.',
+      `Line ${index + 1} of the RevokedHostKeys file ${file} is not a public key`,
+      'Write each key as "ssh-ed25519 AAAA…", without a host name or marker. As in OpenSSH, all hosts are rejected until the file is fixed.',
     );
   });
 }
 
 async function textOf(login: Login, file: string): Promise<string> {
-  const advice = `No host is logged in to while RevokedHostKeys names it. transport = "openssh" reads every form of it.`;
+  const advice = `All hosts are rejected while the RevokedHostKeys file is unusable. Provide a readable list of public keys, or set transport = "openssh" to use a binary list.`;
   let text: string;
   try {
     text = await readText(file);
   } catch (error) {
-    const message = `the file of revoked host keys ${file} cannot be read: ${systemReason(error)}`;
+    const message = `The RevokedHostKeys file ${file} cannot be read: ${systemReason(error)}`;
     throw new HostError("login_settings", login.host, message, advice);
   }
   // PROTOCOL.krl, 2.
   if (text.startsWith("SSHKRL\n\0")) {
-    const message = `the file of revoked host keys ${file} is a binary list (KRL), which is not read here`;
+    const message = `The RevokedHostKeys file ${file} is a binary key revocation list (KRL), which the built-in SSH client does not support`;
     throw new HostError("login_settings", login.host, message, advice);
   }
   return text;

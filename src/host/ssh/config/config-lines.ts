@@ -18,7 +18,7 @@ export interface ConfigLine {
 export class BadLine extends Error {
   /** @param line from 1 */
   constructor(readonly line: number) {
-    super(`line ${line} cannot be understood`);
+    super(`line ${line} is missing a closing quote`);
   }
 }
 

@@ -166,7 +166,7 @@ export function linesOf(text: string, file: string): readonly ConfigLine[] {
     return parseConfig(text);
   } catch (error) {
     if (!(error instanceof BadLine)) throw error;
-    throw new UnusableFile(`${file} line ${error.line} cannot be understood`);
+    throw new UnusableFile(`${file} line ${error.line} is missing a closing quote`);
   }
 }
 
@@ -178,14 +178,16 @@ async function include(
   depth: number,
 ): Promise<void> {
   if (depth >= deepest) {
-    pass.warnings.add(`${from} line ${line.line}: files include one another more than ${deepest} deep.`);
+    pass.warnings.add(
+      `${from} line ${line.line}: Include is ignored because it is nested more than ${deepest} levels deep.`,
+    );
     return;
   }
   for (const word of line.words) {
     const path = expandTilde(word, pass.query);
     if (path.startsWith("~") && !pass.query.isReadBySsh)
       throw new UnusableFile(
-        `Include in ${from} line ${line.line} names another user's home. Use an absolute path`,
+        `Include in ${from} line ${line.line} refers to another user's home directory. Use an absolute path`,
       );
     for (const file of permittedIncludes(isAbsolute(path) ? path : join(base, path), pass.isTrusted)) {
       await readInto(pass, file, base, true, depth + 1);
@@ -236,13 +238,13 @@ function matches(pass: Pass, { words }: ConfigLine, at: string): boolean {
       continue;
     }
     const argument = given ?? left.shift();
-    if (argument === undefined) throw new UnusableFile(`${at} cannot be understood`);
+    if (argument === undefined) throw new UnusableFile(`"Match ${name}" in ${at} requires an argument`);
     const compared = subject(pass, name);
     if (compared === undefined) unsupported.push(name);
     else result &&= matchesPatterns(listOf(name, argument), compared) !== negated;
   }
   if (result && unsupported.length > 0) {
-    pass.warnings.add(`"Match ${unsupported[0]}" in ${at} is not honoured: its block is passed over.`);
+    pass.warnings.add(`"Match ${unsupported[0]}" in ${at} is not supported, so its block is ignored.`);
   }
   return result && unsupported.length === 0;
 }

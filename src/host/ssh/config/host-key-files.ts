@@ -35,7 +35,7 @@ export function hostKeyFiles(login: Login, { values }: ConfigFindings, tokens: T
       .map((word) => {
         const path = expandPath(word, { ...tokens, host: canonicalHostName(tokens.host) });
         if (path?.startsWith("~") && login.transport !== "openssh") {
-          const message = `${source} names another user's home`;
+          const message = `${source} refers to another user's home directory`;
           throw new HostError("login_settings", login.host, message, "Use an absolute path.");
         }
         if (path !== undefined) return path;

@@ -199,7 +199,7 @@ function reader(login: Login, { values }: ConfigFindings): Reader {
       if (value === undefined || word === undefined || word.toLowerCase() === "none") return undefined;
       const seconds = secondsOf(word);
       if (seconds === undefined)
-        throw settings(login, `${value.at}: ${JSON.stringify(word)} is no value of this keyword`, "");
+        throw settings(login, `${value.at}: ${JSON.stringify(word)} is not a valid number or duration`, "");
       return seconds;
     },
   };
@@ -266,7 +266,9 @@ function notHonoured({ values }: ConfigFindings): string[] {
   return Object.entries(withoutEffect).flatMap(([keyword, name]) => {
     const value = values.get(keyword)?.[0];
     if (!value || ["no", "none", "any"].includes(value.raw.toLowerCase())) return [];
-    return [`${name} in ${value.at} is not honoured (transport = "openssh" would).`];
+    return [
+      `${name} in ${value.at} is ignored by the built-in SSH client. Set transport = "openssh" to use it.`,
+    ];
   });
 }
 
@@ -276,7 +278,7 @@ function unknownKeywords({ values }: ConfigFindings): string[] {
   return [...values].flatMap(([keyword, [value]]) =>
     isKeyword(keyword) || matchesPatterns(ignored, keyword)
       ? []
-      : [`"${keyword}" in ${value!.at} is no keyword of ssh_config, and says nothing.`],
+      : [`"${keyword}" in ${value!.at} is not a known ssh_config keyword and is ignored.`],
   );
 }
 

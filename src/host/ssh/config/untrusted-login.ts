@@ -47,14 +47,14 @@ export function checkUntrustedLogin(
       "login_settings",
       login.host,
       `${source} cannot be used: ${problem}`,
-      "Remove the setting from the checkout, and name the file in ~/.ssh/config instead.",
+      "Remove the setting from the checkout, and specify the file in ~/.ssh/config instead.",
     );
   }
 }
 
 function findProblem(path: string): string | undefined {
   // Messages show expanded paths, so a variable would reveal the environment.
-  if (/^~|[$%]/.test(path)) return "-untrusted does not allow ~, variables and tokens in paths";
+  if (/^~|[$%]/.test(path)) return "-untrusted does not allow ~, variables or tokens in paths";
   try {
     for (const suffix of ["", ".pub", "-cert.pub"]) checkConfiguredPath(path + suffix, "read");
     return undefined;

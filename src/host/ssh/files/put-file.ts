@@ -67,7 +67,7 @@ export function putNewJob(login: Login, files: readonly NewFilePut[]): string {
 export function putResult(login: Login, files: readonly NewFilePut[], answer: Answer): PutResult {
   if (answer.status === 0) return { placed: files.length };
   if (wasKilled(answer)) {
-    const message = `writing ${files.length} files on ${login.host} was ended by signal ${answer.status - 128}`;
+    const message = `The process that was writing ${files.length} files on ${login.host} was killed by signal ${answer.status - 128}`;
     throw new HostError("write", login.host, message, "", true);
   }
   const placed = Math.min(answer.stdout.length, files.length - 1);
@@ -81,20 +81,20 @@ export function putError(login: Login, request: FilePut, answer: Answer): HostEr
     return new HostError(
       "invalid",
       login.host,
-      `the new content of ${request.path} on ${login.host} did not pass ${request.validate}, and the file was left as it is`,
-      reported === "" ? "" : `It said:\n${reported.split("\n").slice(-20).join("\n")}`,
+      `The new content of ${request.path} on ${login.host} did not pass validation with "${request.validate}", so the file was not changed`,
+      reported === "" ? "" : `Validation output:\n${reported.split("\n").slice(-20).join("\n")}`,
     );
   }
   const reason =
     answer.status === damagedStatus
-      ? "the bytes that arrived are not the ones that were sent"
+      ? "the checksum of the received content does not match"
       : reasonOf(answer, reported);
   const busy = /busy/i.test(reason);
   return new HostError(
     "write",
     login.host,
-    `cannot write ${request.path} on ${login.host}: ${busy ? `it is a mount point of its own and cannot be replaced (${reason})` : reason}`,
-    busy && !request.inPlace ? "With unsafe_write = true it is written over." : "",
+    `Failed to write ${request.path} on ${login.host}: ${busy ? `it is a mount point and cannot be replaced (${reason})` : reason}`,
+    busy && !request.inPlace ? "Set unsafe_write = true to overwrite the file in place." : "",
     wasKilled(answer),
     { failureCause: answer.cause },
   );
@@ -105,7 +105,7 @@ const wasKilled = ({ status }: Answer): boolean => status > 128;
 
 /** The system's words after the last colon: "mv: cannot move 'a' to 'b': Read-only file system". */
 function reasonOf(answer: Answer, reported: string): string {
-  if (reported === "") return `the script ended with status ${answer.status}`;
+  if (reported === "") return `the script exited with status ${answer.status}`;
   const last = reported.split("\n").at(-1)!;
   return answer.status === refusedStatus ? last : (/: ([^:]+)$/.exec(last)?.[1] ?? last);
 }

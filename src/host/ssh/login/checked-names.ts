@@ -21,8 +21,8 @@ export function checkLoginNames(login: Login): void {
   checkHostName(login, "address", login.address);
   checkUserName(login, "user", login.user);
   for (const { address, user } of login.bastions ?? []) {
-    checkHostName(login, "address of a bastion", address);
-    if (user !== undefined) checkUserName(login, "user of a bastion", user);
+    checkHostName(login, "the address of a bastion", address);
+    if (user !== undefined) checkUserName(login, "the user of a bastion", user);
   }
 }
 
@@ -30,6 +30,6 @@ export function checkLoginNames(login: Login): void {
 function refuse({ host }: Login, what: string, trouble: string | undefined): void {
   if (trouble === undefined) return;
   const advice =
-    "Commands such as ProxyCommand are made with names of hosts and users: those that could say more than a name are refused, as ssh does.";
-  throw new HostError("login_settings", host, `the jump path to ${host}: ${what} ${trouble}`, advice);
+    "Host and user names are substituted into commands such as ProxyCommand. Like OpenSSH, Conn3x rejects names that could be interpreted as options or shell syntax.";
+  throw new HostError("login_settings", host, `Cannot connect to ${host}: ${what} ${trouble}`, advice);
 }

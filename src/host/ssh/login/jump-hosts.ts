@@ -23,11 +23,11 @@ function jumpOf(login: Login, word: string): Bastion {
     throw new HostError(
       "login_settings",
       login.host,
-      `${JSON.stringify(word)} is no jump host`,
-      "Write [user@]host[:port], several with commas between them.",
+      `${JSON.stringify(word)} is not a valid jump host`,
+      "Use the form [user@]host[:port], and separate multiple jump hosts with commas.",
     );
   }
-  checkHostName(login, "a jump host", address);
+  checkHostName(login, "the name of a jump host", address);
   if (user) checkUserName(login, "the user of a jump host", user);
   return { address, ...(user && { user }), ...(port && { port: Number(port) }) };
 }

@@ -114,8 +114,8 @@ export function createChannels(
     new HostError(
       "no_shell",
       login.host,
-      `${login.host} allows no command on its connections: ${cause.message}`,
-      "MaxSessions of its sshd must be at least 1.",
+      `${login.host} refused to open an SSH session: ${cause.message}`,
+      "Set MaxSessions to at least 1 in the host's sshd_config.",
       false,
       { cause },
     );

@@ -94,11 +94,12 @@ export async function openFactShell(
       watchFirst();
       return;
     }
-    const allowed = late!.reads && time.left() <= 0 ? "its time" : `${limitOf(late!)} s`;
+    const allowed =
+      late!.reads && time.left() <= 0 ? "the remaining time for reading this host" : `${limitOf(late!)} s`;
     const [first, ...rest] = finish();
     if (first!.reads) time.exhaust();
     shell.close();
-    const message = `a check on ${login.host} took longer than ${allowed}`;
+    const message = `A request to ${login.host} took longer than ${allowed}`;
     first!.reject(new HostError("timeout", login.host, message, "", true));
     // The old shell cannot go on with them: its BEGIN mark meets a closed stream.
     events.over(rest);
@@ -143,7 +144,7 @@ export async function openFactShell(
       most: () => Math.max(mostBytes, ...[...waiting.values()].map(({ most = 0 }) => most)) - answers.held(),
       flooded() {
         if (over) return;
-        const error = tooMuch(login.host, `the shell on ${login.host} answered more than was asked for`);
+        const error = tooMuch(login.host, `The shell on ${login.host} sent more output than expected`);
         shell.close();
         failAll(error, () => true);
         events.flooded(error);
@@ -155,7 +156,7 @@ export async function openFactShell(
         const ended = new HostError(
           "lost",
           login.host,
-          `the shell on ${login.host} ended in the middle of a check`,
+          `The shell on ${login.host} exited while it was running a request`,
         );
         // A shell that ends by itself would do so again: nothing is sent twice without progress.
         if (begun.size === 0) return failAll(ended, () => false);
@@ -191,7 +192,7 @@ export async function openFactShell(
     close() {
       const left = finish();
       shell.close();
-      failure = new HostError("closed", login.host, `the session with ${login.host} was closed`);
+      failure = new HostError("closed", login.host, `The session with ${login.host} was closed`);
       for (const request of left) request.reject(withStarted(failure, true));
     },
   };

@@ -64,8 +64,8 @@ const takesNothing = ({ host }: Login, seconds: number): HostError =>
   new HostError(
     "timeout",
     host,
-    `${host} took none of the content for ${seconds} s`,
-    "Look whether its disk answers; command_timeout changes the limit.",
+    `The upload to ${host} stalled for ${seconds} s`,
+    "Check that the host's disk is responding, or increase command_timeout.",
     true,
   );
 
@@ -73,7 +73,7 @@ const doesNotEnd = ({ host }: Login, seconds: number): HostError =>
   new HostError(
     "timeout",
     host,
-    `${host} had all of the content and did not put it in place within ${seconds} s`,
-    "Look whether its disk answers; command_timeout changes the limit.",
+    `${host} received the content but did not finish writing the file within ${seconds} s`,
+    "Check that the host's disk is responding, or increase command_timeout.",
     true,
   );

@@ -25,20 +25,20 @@ export function explainNoShell(login: Login, end: NoShell): HostError {
   const messages = excerpt(`${printed.stdout}\n${printed.stderr}`);
   const known = why === "ended" ? knownEnds.find(({ isMeant }) => isMeant(messages, status)) : undefined;
   if (known !== undefined) {
-    const reported = messages === "" ? "" : `; it said: ${messages}`;
+    const reported = messages === "" ? "" : `. Server message: ${messages}`;
     return new HostError(known.code, login.host, `${known.what(login)}${reported}`, known.advice(login));
   }
   const whats = {
-    timeout: `no shell answered within ${login.connectTimeout} s`,
-    flood: "it printed too much before any shell answered",
-    ended: `ended with status ${status ?? "unknown"}`,
+    timeout: `timed out after ${login.connectTimeout} s`,
+    flood: "too much output during login",
+    ended: `exit status ${status ?? "unknown"}`,
   };
   const what = whats[why];
   return new HostError(
     "no_shell",
     login.host,
-    `${login.host} ran something else than a shell for ${login.user} (${what})${messages === "" ? "" : `; it printed: ${messages}`}`,
-    "The account may have no login shell, a forced command, or a start-up file that does not end.",
+    `${login.host} did not start a shell for ${login.user} (${what})${messages === "" ? "" : `. Output: ${messages}`}`,
+    "Check that the account has a login shell, that it has no forced command, and that its start-up files do not hang.",
   );
 }
 
@@ -58,35 +58,38 @@ const knownEnds: readonly KnownEnd[] = [
         messages,
       ),
     code: "login_refused",
-    what: ({ user, host }) => `the password of ${user} on ${host} has expired`,
-    advice: ({ user }) => `Set a new one: log in with ssh by hand, or run "passwd ${user}" there as root.`,
+    what: ({ user, host }) => `The password of ${user} on ${host} has expired`,
+    advice: ({ user }) =>
+      `To set a new password, log in manually with ssh, or run "passwd ${user}" as root on the host.`,
   },
   {
     isMeant: (messages) => /account (has expired|is locked)|account expired/i.test(messages),
     code: "login_refused",
-    what: ({ user, host }) => `the account ${user} on ${host} is closed`,
-    advice: ({ user }) => `Root can open it there: "chage -E -1 ${user}" or "usermod -U ${user}".`,
+    what: ({ user, host }) => `The account ${user} on ${host} is expired or locked`,
+    advice: ({ user }) =>
+      `To enable it, run "chage -E -1 ${user}" or "usermod -U ${user}" as root on the host.`,
   },
   {
     // nologin(8).
     isMeant: (messages) => /account is currently not available|allows sftp connections only/i.test(messages),
     code: "no_shell",
-    what: ({ user, host }) => `the account ${user} on ${host} has no shell`,
+    what: ({ user, host }) => `The account ${user} on ${host} has no login shell`,
     advice: ({ user }) =>
-      `Give it one ("usermod -s /bin/sh ${user}"), take ForceCommand and ChrootDirectory in sshd_config off it, or log in as another user.`,
+      `Assign a shell with "usermod -s /bin/sh ${user}", exempt the account from ForceCommand and ChrootDirectory in sshd_config, or log in as another user.`,
   },
   {
     // nologin(5), which sshd prints and ends with 254.
     isMeant: (_reported, status) => status === 254,
     code: "login_refused",
-    what: ({ user, host }) => `${host} lets nobody log in now, ${user} neither (/etc/nologin)`,
-    advice: () => "It may be starting or going down. Try again later, or remove /etc/nologin there.",
+    what: ({ user, host }) => `${user} cannot log in to ${host} because /etc/nologin disables logins`,
+    advice: () =>
+      "The host may be booting or shutting down. Try again later, or remove /etc/nologin on the host.",
   },
 ];
 
 function explainBecome(login: Login, { why, printed, terminal, answered }: NoShell): HostError {
   const { becomeMethod: method, becomeUser, host, user } = login;
-  const message = `${method} refused /bin/sh as ${becomeUser} for ${user} on ${host}`;
+  const message = `${method} on ${host} did not allow ${user} to run /bin/sh as ${becomeUser}`;
   const output = terminal ? printed.stdout : printed.stderr;
   const messages = excerpt(withoutSecrets(login, complaint(method, output)));
   if (why === "timeout") {
@@ -94,39 +97,39 @@ function explainBecome(login: Login, { why, printed, terminal, answered }: NoShe
       "unreachable",
       host,
       `${method} on ${host} did not start /bin/sh within ${login.connectTimeout} s`,
-      `The host answers no more, or ${method} waits for something itself (a directory service, a name). connect_timeout changes the limit.`,
+      `Either the host has stopped responding, or ${method} is waiting for a directory service or a DNS lookup. Increase connect_timeout to wait longer.`,
     );
   }
   if (/must have a tty/i.test(messages) && !terminal) {
     return new TerminalWanted(
       "become_refused",
       host,
-      `${message}: it wants a terminal (requiretty)`,
-      `Put "Defaults:${user} !requiretty" into sudoers.`,
+      `${message}: a terminal is required (requiretty)`,
+      `Add "Defaults:${user} !requiretty" to sudoers.`,
     );
   }
   if (/password is required|authentication required/i.test(messages)) {
-    return refused(login, `${message}: it asks for a password`, passwordAdvice(login));
+    return refused(login, `${message}: a password is required`, passwordAdvice(login));
   }
   if (/not in the sudoers/i.test(messages)) {
     return refused(
       login,
       `${message}: the user is not in sudoers`,
-      `Add "${user} ALL=(${becomeUser}) NOPASSWD: ALL" there.`,
+      `Add "${user} ALL=(${becomeUser}) NOPASSWD: ALL" to sudoers.`,
     );
   }
   if (/not allowed/i.test(messages)) {
     return refused(
       login,
-      `${message}: sudoers allows other commands only`,
-      "Conn3x needs /bin/sh: a list of single commands is not enough.",
+      `${message}: sudoers allows only other commands`,
+      "Conn3x runs all operations through /bin/sh, so sudoers must allow that command.",
     );
   }
   if (/not found|no such file/i.test(messages)) {
     return refused(
       login,
-      `there is no ${method} on ${host}`,
-      `Log in as the user itself, or install ${method}.`,
+      `${method} was not found on ${host}`,
+      `Install ${method}, or log in directly as ${becomeUser}.`,
     );
   }
   if (answered) return refusedPassword(login, messages);
@@ -135,8 +138,8 @@ function explainBecome(login: Login, { why, printed, terminal, answered }: NoShe
 
 function passwordAdvice({ user, becomeUser, becomeMethod }: Login): string {
   return becomeMethod === "sudo"
-    ? `Give -ask-become-pass (-K) or set become_password, or allow it without: "${user} ALL=(${becomeUser}) NOPASSWD: ALL" in sudoers.`
-    : `Give -ask-become-pass (-K) or set become_password, or allow it without: "permit nopass ${user} as ${becomeUser}" in doas.conf.`;
+    ? `Pass -ask-become-pass (-K) or set become_password. To allow sudo without a password, add "${user} ALL=(${becomeUser}) NOPASSWD: ALL" to sudoers.`
+    : `Pass -ask-become-pass (-K) or set become_password. To allow doas without a password, add "permit nopass ${user} as ${becomeUser}" to doas.conf.`;
 }
 
 function refused(login: Login, message: string, advice: string): HostError {

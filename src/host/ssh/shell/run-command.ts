@@ -135,20 +135,21 @@ const sizeOf = ({ stdin, stdinSize }: RunRequest): number =>
 
 function printedTooMuch({ host }: Login, isOurs: boolean): HostError {
   const most = `${mostBytes / 2 ** 20} MiB`;
-  if (isOurs) return tooMuch(host, `${host} answered with more than ${most}`);
-  const advice = "Nobody reads it any more, and it may have gone on. Let it print into a file.";
-  return tooMuch(host, `the command on ${host} printed more than ${most}`, advice);
+  if (isOurs) return tooMuch(host, `${host} sent a response larger than ${most}`);
+  const advice =
+    "Conn3x stopped reading the output, but the command may still be running. Redirect its output to a file.";
+  return tooMuch(host, `The command on ${host} printed more than ${most}`, advice);
 }
 
 function tooLong(login: Login, limit: number): HostError {
-  const message = `the command on ${login.host} took longer than ${limit} s and was stopped`;
+  const message = `The command on ${login.host} took longer than ${limit} s and was stopped`;
   return new HostError("timeout", login.host, message, "", true);
 }
 
 /** The shell is there, and has only to read the request. */
 function notBegun({ host, connectTimeout }: Login): HostError {
-  const message = `the shell on ${host} began nothing within ${connectTimeout} s`;
-  return new SilentHost("timeout", host, message, "connect_timeout changes the limit.", true);
+  const message = `The shell on ${host} did not start the command within ${connectTimeout} s`;
+  return new SilentHost("timeout", host, message, "Increase connect_timeout to wait longer.", true);
 }
 
 /** The host stops what takes too long and says so: where it reported nothing, nobody knows. */
@@ -156,18 +157,18 @@ function unheardOf(login: Login, limit: number): HostError {
   return new SilentHost(
     "timeout",
     login.host,
-    `nothing was heard of the command on ${login.host} for ${grace} s after its limit of ${limit} s`,
-    "The host may not answer any more. Unless it stopped the command by itself, that still runs there.",
+    `The command on ${login.host} exceeded its timeout of ${limit} s, and the host sent no result within another ${grace} s`,
+    "The host may have stopped responding, and the command may still be running on it.",
     true,
   );
 }
 
 /** @param lost why the connection ended, if it did */
 function orphaned(login: Login, lost: HostError | undefined, tracked = false): HostError {
-  const message = `${login.host} closed a command's channel without saying how the command ended`;
+  const message = `${login.host} closed the SSH channel without reporting the command's exit status`;
   const orphan = tracked
-    ? "The command may still be running there: the next apply waits for it before it does anything of the kind."
-    : "The command may still be running there.";
+    ? "The command may still be running on the host. The next apply waits for it to finish before starting the same operation again."
+    : "The command may still be running on the host.";
   const advice = lost?.advice ? `${lost.advice}\n${orphan}` : orphan;
   return new HostError(lost?.code ?? "lost", login.host, lost?.message ?? message, advice, true);
 }

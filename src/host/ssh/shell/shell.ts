@@ -59,7 +59,12 @@ export async function openShell(
 ): Promise<Shell> {
   if (login.become && !isPlainUser(login.becomeUser)) {
     const message = `${JSON.stringify(login.becomeUser)} cannot be used as become_user`;
-    throw new HostError("login_settings", login.host, message, "Give the plain name of a user.");
+    throw new HostError(
+      "login_settings",
+      login.host,
+      message,
+      'Use a user name that contains only letters, digits, "_", ".", "@" and "-", and starts with a letter, a digit or "_".',
+    );
   }
   const nonce = `READY-${randomBytes(8).toString("hex")}`;
   const token = `conn3x-${randomBytes(12).toString("hex")}`;

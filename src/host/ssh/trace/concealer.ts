@@ -48,4 +48,4 @@ export function createConcealer(standsFor = mask): Concealer {
 }
 
 /** What stands for a text in which secrets could not be looked for. */
-const nothing = "(not shown: there are too many secrets to be left out)";
+const nothing = "(not shown: too many secrets to redact)";

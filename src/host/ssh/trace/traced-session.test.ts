@@ -73,7 +73,7 @@ describe("a request", () => {
     await session.run({ script: "cat", stdin: Buffer.from("planted"), timeout: 5 });
     await session.put({ path: "/srv/a", content: Buffer.from("planted"), mode: 0o600, follow: true });
     expect(JSON.stringify(events)).not.toContain("planted");
-    expect(events[0]).toMatchObject({ text: "# with 7 bytes on standard input\n# within 5 s\ncat" });
+    expect(events[0]).toMatchObject({ text: "# with 7 bytes on standard input\n# timeout: 5 s\ncat" });
     expect(events[2]).toMatchObject({ request: "file", text: "write /srv/a: 7 bytes, mode 0600" });
   });
 
@@ -119,7 +119,7 @@ describe("a request", () => {
       const { stdout = "" } = events[1] as { stdout?: string };
       expect(stdout.length).toBeLessThan(17_000);
       expect(stdout).not.toContain("pla");
-      expect(stdout).toMatch(new RegExp(`… \\(${before + 7 + 100_000} bytes in all\\)$`));
+      expect(stdout).toMatch(new RegExp(`… \\(${before + 7 + 100_000} bytes in total\\)$`));
     }
   });
 });

@@ -8,7 +8,7 @@ import type { Answer, FilePut, RunRequest, Written } from "../session.ts";
 import { type HostEvent, logNameOf, type RequestKind } from "./host-event.ts";
 import { inWords } from "./traced-transport.ts";
 
-const hiddenRequest = "(not shown: something in it may be sensitive)";
+const hiddenRequest = "(not shown: may contain sensitive values)";
 
 /** Replaces a request that may contain a secret in the log. */
 export const notWritten: Written = { text: hiddenRequest, output: () => hiddenRequest };
@@ -61,8 +61,9 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
       });
       return result;
     } catch (error) {
-      const reason = error instanceof ChainBroken ? "it was skipped" : inWords(error);
-      const message = hides && isOfUsers(error) ? "it did not pass its validation" : reason;
+      const reason =
+        error instanceof ChainBroken ? "skipped because an earlier request did not succeed" : inWords(error);
+      const message = hides && isOfUsers(error) ? "the content did not pass validation" : reason;
       tracing.report({ host, kind: "answered", id, request, milliseconds: took(), error: message });
       throw error;
     }
@@ -73,7 +74,7 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
     const whole = new StringDecoder("utf8").write(bytes.subarray(0, mostBytes));
     const text = output(tracing.conceal(isCut ? whole : bytes.toString("utf8"), isCut));
     return isCut || text.length > mostCharacters
-      ? `${text.slice(0, mostCharacters)}\n… (${bytes.length} bytes in all)`
+      ? `${text.slice(0, mostCharacters)}\n… (${bytes.length} bytes in total)`
       : text;
   };
   const writtenOf = (written: Written | undefined, isUsers: boolean): Written =>
@@ -112,10 +113,10 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
     leftRunning: (requests) =>
       follow(
         "facts",
-        "whether it still runs, from another run",
+        "check whether the command is still running from an earlier run",
         {},
         () => session.leftRunning(requests),
-        (runs) => ({ stdout: Buffer.from(runs ? "it does" : "it does not") }),
+        (runs) => ({ stdout: Buffer.from(runs ? "still running" : "not running") }),
       ),
   };
 }
@@ -129,8 +130,8 @@ const itself = (answer: Answer): Answer => answer;
 const withSettings = ({ stdin, stdinSize, timeout }: RunRequest, script: string): string => {
   const size = Buffer.isBuffer(stdin) ? stdin.length : stdinSize;
   const notes = [
-    ...(stdin === undefined ? [] : [`# with ${size ?? "some"} bytes on standard input`]),
-    ...(timeout === undefined ? [] : [`# within ${timeout} s`]),
+    ...(stdin === undefined ? [] : [`# with ${size ?? "an unknown number of"} bytes on standard input`]),
+    ...(timeout === undefined ? [] : [`# timeout: ${timeout} s`]),
   ];
   return [...notes, script].join("\n");
 };
@@ -138,7 +139,7 @@ const withSettings = ({ stdin, stdinSize, timeout }: RunRequest, script: string)
 /** Where the validation is not to be shown, what it says of the content is not either. */
 const withoutValidation = (request: FilePut, written: Written): Written =>
   written.text === notWritten.text
-    ? { ...written, text: putText({ ...request, validate: "something that is not shown" }) }
+    ? { ...written, text: putText({ ...request, validate: "a hidden command" }) }
     : written;
 
 /** Never the content, nor its hash. */
@@ -150,9 +151,9 @@ function putText(request: FilePut): string {
     ...(mode === undefined ? [] : [`mode ${mode.toString(8).padStart(4, "0")}`]),
     ...(owner === undefined ? [] : [`owner ${owner}`]),
     ...(group === undefined ? [] : [`group ${group}`]),
-    ...(follow ? [] : ["a link is replaced"]),
-    ...(backup ? ["keeping the old file"] : []),
-    ...(inPlace ? ["into the file that is there"] : []),
+    ...(follow ? [] : ["not following symbolic links"]),
+    ...(backup ? ["with a backup"] : []),
+    ...(inPlace ? ["in place"] : []),
     ...(validate === undefined ? [] : [`validated by ${validate}`]),
   ].join(", ");
 }

@@ -21,7 +21,7 @@ export function createTransport(options: Ssh2TransportOptions = {}): Transport {
     async connect(login, signal) {
       checkAddress(login);
       const name = await nameOf(login);
-      if (name !== "ssh2" && !mayStartPrograms()) throw programRefused(login.host, `transport "${name}"`);
+      if (name !== "ssh2" && !mayStartPrograms()) throw programRefused(login.host, `The "${name}" transport`);
       return transports[name].connect(login, signal);
     },
   };
@@ -39,7 +39,7 @@ async function nameOf({
     throw new HostError(
       "login_settings",
       host,
-      'certificate_file cannot be used by transport "ssh2"',
+      'The "ssh2" transport does not support certificate_file',
       'Set transport to "openssh".',
     );
   }
@@ -55,29 +55,29 @@ function checkAddress({ address, host }: Login): void {
     throw new HostError("login_settings", host, message, advice);
   };
   const quoted = JSON.stringify(address);
-  if (address.trim() === "") refuse("the address is empty", "Set address to a host name or IP address.");
+  if (address.trim() === "") refuse("The address is empty", "Set address to a host name or IP address.");
   if (/^[a-z]+:\/\//i.test(address)) {
     refuse(
-      `the address ${quoted} is a URL`,
-      "Set address to the host name in it, and port and user where they differ.",
+      `The address ${quoted} is a URL`,
+      "Set address to the host name only, and use the port and user settings for the other parts.",
     );
   }
   const at = address.lastIndexOf("@");
   if (at >= 0) {
     const [user, name] = [address.slice(0, at), address.slice(at + 1)];
     refuse(
-      `the address ${quoted} names a user`,
+      `The address ${quoted} includes a user name`,
       `Set user = ${JSON.stringify(user)} and address = ${JSON.stringify(name)}.`,
     );
   }
   const [, bracketed, plain, port] = /^(?:\[([^\]]*)\]|([^:]*))(?::(\d*))?$/.exec(address) ?? [];
   if (port !== undefined) {
     refuse(
-      `the address ${quoted} names a port`,
+      `The address ${quoted} includes a port`,
       `Set port = ${port || 22} and address = ${JSON.stringify(bracketed ?? plain)}.`,
     );
   }
   if (bracketed !== undefined) {
-    refuse(`the address ${quoted} has brackets`, `Set address = ${JSON.stringify(bracketed)}.`);
+    refuse(`The address ${quoted} must not be in brackets`, `Set address = ${JSON.stringify(bracketed)}.`);
   }
 }

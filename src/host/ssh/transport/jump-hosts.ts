@@ -73,7 +73,7 @@ interface Abort {
 function abortOf(signal: AbortSignal, { login }: JumpPath): Abort {
   const { promise, reject } = deferred<never>();
   const abort = (): void =>
-    reject(new HostError("closed", login.host, `connecting to ${login.host} was given up`));
+    reject(new HostError("closed", login.host, `The attempt to connect to ${login.host} was cancelled`));
   if (signal.aborted) abort();
   else signal.addEventListener("abort", abort, { once: true });
   return { promise, forget: () => signal.removeEventListener("abort", abort) };

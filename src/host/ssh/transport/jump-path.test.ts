@@ -65,12 +65,12 @@ describe("the way to a host", () => {
   it("that comes back to itself, or has no end, is an error with the chain", async () => {
     await expect(way("ProxyJump jump\n", { address: "jump" })).rejects.toMatchObject({
       code: "login_settings",
-      message: "the jump path to jump is a loop: me@jump:22, through me@jump:22",
+      message: "The jump hosts for jump form a loop: me@jump:22 via me@jump:22",
     });
     await expect(
       way("Host a\n  ProxyJump b\nHost b\n  ProxyJump a\n", { address: "a" }),
     ).rejects.toMatchObject({
-      message: "the jump path to a is a loop: me@a:22, through me@b:22, through me@a:22",
+      message: "The jump hosts for a form a loop: me@a:22 via me@b:22 via me@a:22",
     });
     await expect(way("ProxyJump %h-x\n")).rejects.toMatchObject({ code: "login_settings" });
   });

@@ -37,8 +37,8 @@ async function follow(login: Login, trail: readonly string[], author = login): P
     throw new HostError(
       "login_settings",
       login.host,
-      `the jump path to ${login.host} is a loop: ${visited.join(", through ")}`,
-      'A jump host that is reached directly needs "ProxyJump none" in ssh_config.',
+      `The jump hosts for ${login.host} form a loop: ${visited.join(" via ")}`,
+      'Set "ProxyJump none" in ssh_config for the jump host that is directly reachable.',
     );
   }
   const jumpHosts = jumpHostsOf(reached);

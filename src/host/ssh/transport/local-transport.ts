@@ -21,8 +21,8 @@ export function createLocalTransport(): Transport {
         throw new HostError(
           "login_settings",
           login.host,
-          `transport "local" works as ${username}, not as ${login.user}`,
-          "Leave user out, and set become and become_user to work as another user.",
+          `The "local" transport runs as ${username} and cannot log in as ${login.user}`,
+          "Remove the user setting. To run as another user, set become and become_user.",
         );
       }
       return localConnection(login, shell ?? "/bin/sh", homedir);
@@ -39,17 +39,17 @@ function localConnection(login: Login, shell: string, home: string): Connection 
     async open(command, events, terminal) {
       if (over) throw closed(login);
       if (terminal) {
-        const message = `${login.becomeMethod} wants a terminal, which transport "local" has not`;
+        const message = `${login.becomeMethod} requires a terminal, which the "local" transport does not provide`;
         throw new HostError(
           "become_refused",
           login.host,
           message,
-          "Allow it without one, or run as that user.",
+          "Configure ${login.becomeMethod} to work without a terminal, or run Conn3x as ${login.becomeUser}.",
         );
       }
       // A group of its own, as sshd gives: the command's signals to its group do not reach us.
       const child = startProgram(shell, ["-c", command], { cwd: home, detached: true, stdio: "pipe" });
-      await startedProcess(child, login.host, `the shell ${shell} in ${home}`);
+      await startedProcess(child, login.host, `The shell ${shell} in ${home}`);
       const channel = processChannel(
         child,
         {
@@ -74,5 +74,5 @@ function localConnection(login: Login, shell: string, home: string): Connection 
 }
 
 function closed(login: Login): HostError {
-  return new HostError("closed", login.host, `the connection to ${login.host} was closed`);
+  return new HostError("closed", login.host, `The connection to ${login.host} was closed`);
 }

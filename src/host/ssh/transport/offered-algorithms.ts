@@ -23,8 +23,8 @@ export function offeredAlgorithms(login: ReachedLogin, keyTypes: readonly string
     throw new HostError(
       "login_settings",
       host,
-      `${algorithms.sources[kind] ?? settingOf(kind)} leaves no algorithm for ${host} that transport "ssh2" has`,
-      'transport = "openssh" has those of the system\'s ssh.',
+      `${algorithms.sources[kind] ?? settingOf(kind)} allows no algorithm for ${host} that the "ssh2" transport supports`,
+      'Allow another algorithm, or set transport = "openssh" to use the algorithms of the system\'s ssh.',
     );
   }
   return {
@@ -83,13 +83,13 @@ export function weaknessesOf(login: ReachedLogin, negotiated?: Negotiated): read
       isOwn: login.requiredRsaSize !== undefined,
     });
   return [
-    { subject: `The login on ${host}`, found: weak.filter(({ isOwn }) => isOwn) },
+    { subject: `The SSH configuration for ${host}`, found: weak.filter(({ isOwn }) => isOwn) },
     { subject: "ssh_config", found: weak.filter(({ isOwn }) => !isOwn) },
   ]
     .filter(({ found }) => found.length > 0)
     .map(
       ({ subject, found }) =>
-        `${subject} allows ${found.map(({ what }) => what).join(" and ")}: weak algorithms, which somebody on the way may break.`,
+        `${subject} allows ${found.map(({ what }) => what).join(" and ")}. This is weak cryptography that an attacker on the network may be able to break.`,
     );
 }
 
@@ -125,19 +125,19 @@ export function nothingInCommon(
   return new HostError(
     "algorithms",
     host,
-    `${host} has none of the ${what} that are allowed${source ? ` (${source})` : ""}; it has ${offers.join(", ") || "none"}`,
+    `${host} supports none of the allowed ${what}${source ? ` (${source})` : ""}. It offers: ${offers.join(", ") || "none"}`,
     weak.length > 0
-      ? `They are weak: update its sshd. Until then, ${settingOf(kind!)} = "+${weak[0]}" in the ssh block of this host allows one of them.`
-      : 'transport = "openssh" may have one of them.',
+      ? `These algorithms are weak, so upgrade or reconfigure sshd on the host. To allow one until then, set ${settingOf(kind!)} = "+${weak[0]}" in the ssh block of this host.`
+      : 'Try transport = "openssh", which may support one of them.',
     false,
     { cause: error },
   );
 }
 
 const names: Readonly<Record<AlgorithmKind, string>> = {
-  kexAlgorithms: "key exchanges",
-  hostKeyAlgorithms: "algorithms for host keys",
+  kexAlgorithms: "key exchange algorithms",
+  hostKeyAlgorithms: "host key algorithms",
   ciphers: "ciphers",
   macs: "MACs",
-  pubkeyAcceptedAlgorithms: "algorithms for keys",
+  pubkeyAcceptedAlgorithms: "public key algorithms",
 };

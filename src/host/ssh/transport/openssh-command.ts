@@ -146,8 +146,8 @@ async function hostKeyOptions(
     throw new HostError(
       "login_settings",
       host,
-      `host_key of ${host} is neither a public key nor a fingerprint`,
-      'Give it as "ssh-ed25519 AAAA…" or as "SHA256:…".',
+      `The host_key setting of ${host} is neither a public key nor a fingerprint`,
+      'Use the form "ssh-ed25519 AAAA…" or "SHA256:…".',
     );
   }
   const file = join(directory, `k${index}`);

@@ -35,7 +35,7 @@ export function explainOpenssh(login: Login, reported: string): HostError {
     .split("\n")
     .map((line) => line.trim())
     .filter((line) => line !== "" && !/^[@*]+/.test(line));
-  const last = lines.at(-1) ?? "it said nothing";
+  const last = lines.at(-1) ?? "ssh printed no error message";
   const kind = kindOf(login, reported);
   return new HostError(
     kind.code,
@@ -60,15 +60,20 @@ const before = (jumpHost: string, reported: string): string =>
 function explainJumpHost(login: Login, jumpHost: string, reported: string): HostError {
   const { host: _host, hostKey: _hostKey, ...rest } = login;
   const error = explainOpenssh({ ...rest, host: jumpHost }, before(jumpHost, reported));
-  return new HostError(error.code, login.host, `on the way to ${login.host}: ${error.message}`, error.advice);
+  return new HostError(
+    error.code,
+    login.host,
+    `Cannot reach ${login.host} through its jump host: ${error.message}`,
+    error.advice,
+  );
 }
 
 /** The error where `ssh` takes a new host key and cannot record it: the next run would take any. */
 export function keyNotRecorded(login: Login, reported: string): HostError | undefined {
   const file = /^Failed to add the host to the list of known hosts \((.*)\)\./m.exec(reported)?.[1];
   if (file === undefined) return undefined;
-  const message = `the key of ${login.host} cannot be recorded in ${file}`;
-  return new HostError("login_settings", login.host, message, "See that it can be written to.");
+  const message = `The host key of ${login.host} cannot be recorded in ${file}`;
+  return new HostError("login_settings", login.host, message, "Make sure that the file is writable.");
 }
 
 interface Kind {
@@ -84,14 +89,14 @@ function kindOf(login: Login, reported: string): Kind {
   if (isPinned || /HOST IDENTIFICATION HAS CHANGED|revoked/i.test(reported)) {
     return {
       code: "host_key_changed",
-      what: ({ host }) => `the host key of ${host} is not the known one`,
+      what: ({ host }) => `The host key of ${host} does not match the expected key`,
       detail: true,
     };
   }
   if (/Host key verification failed|No .* host key is known/.test(reported)) {
     return {
       code: "host_key_unknown",
-      what: ({ host }) => `the host key of ${host} is not known`,
+      what: ({ host }) => `The host key of ${host} is unknown`,
       detail: true,
     };
   }
@@ -99,13 +104,13 @@ function kindOf(login: Login, reported: string): Kind {
     return { code: "login_refused", what: ({ host }) => `${host} refused the login`, detail: true };
   }
   if (/Bad configuration option|bad configuration options|Could not create directory/.test(reported)) {
-    return { code: "login_settings", what: ({ host }) => `ssh to ${host} did not take its settings` };
+    return { code: "login_settings", what: ({ host }) => `ssh rejected the settings for ${host}` };
   }
   // What ssh calls the other end of a command's streams.
   if (/UNKNOWN port 65535/.test(reported)) {
     return {
       code: "unreachable",
-      what: ({ host }) => `the proxy command of ${host} made no connection`,
+      what: ({ host }) => `The proxy command for ${host} failed to connect`,
       detail: true,
     };
   }
@@ -113,9 +118,9 @@ function kindOf(login: Login, reported: string): Kind {
   if (/Connection closed by .* port/.test(reported) && !isDroppedEarly(reported)) {
     return {
       code: "unreachable",
-      what: ({ host }) => `${host} closed the connection while logging in`,
+      what: ({ host }) => `${host} closed the connection during authentication`,
       detail: true,
     };
   }
-  return { code: "unreachable", what: ({ host }) => `no connection to ${host}` };
+  return { code: "unreachable", what: ({ host }) => `Failed to connect to ${host}` };
 }

@@ -60,7 +60,7 @@ export function createOpensshTransport(
           const again = failure !== undefined && mayTryAgain(reached, failure, attempts);
           if (!again || Date.now() + pause >= deadline)
             throw afterAttempts(explainOpenssh(login, attempt), attempts);
-          const text = `tries again in ${Math.round(pause)} ms: ${attempt.trim().split("\n").at(-1)}`;
+          const text = `retrying in ${Math.round(pause)} ms: ${attempt.trim().split("\n").at(-1)}`;
           options.report?.({ host: logNameOf(login), kind: "login", text });
           await sleep(pause, undefined, { signal }).catch(() => {});
         }
@@ -99,7 +99,9 @@ async function start(
     });
     const outcome = deferred<boolean>();
     const abort = (): void =>
-      outcome.reject(new HostError("closed", login.host, `connecting to ${login.host} was given up`));
+      outcome.reject(
+        new HostError("closed", login.host, `The attempt to connect to ${login.host} was cancelled`),
+      );
     const timer = setTimeout(() => outcome.reject(tooSlow(login, reached)), Math.max(0, limit));
     signal.addEventListener("abort", abort);
     if (signal.aborted) abort();
@@ -172,11 +174,11 @@ function opensshConnection(
   let ending = false;
   let dead = false;
   const over = (): HostError => {
-    if (ending) return new HostError("closed", login.host, `the connection to ${login.host} was closed`);
+    if (ending) return new HostError("closed", login.host, `The connection to ${login.host} was closed`);
     const why = reported().trim().split("\n").at(-1)!.trim();
     const reason = why === "" ? "the host closed it" : printable(why);
     const advice = /^Timeout, server .* not responding/.test(why) ? lookAtIt : "";
-    return new HostError("lost", login.host, `the connection to ${login.host} was lost: ${reason}`, advice);
+    return new HostError("lost", login.host, `The connection to ${login.host} was lost: ${reason}`, advice);
   };
   const gone = new Promise<void>((resolve) => {
     master.once("exit", () => {
@@ -206,7 +208,7 @@ function opensshConnection(
       const child = startProgram("ssh", [...own, ...alone, tty, "--", reached.address, line], {
         stdio: "pipe",
       });
-      await startedProcess(child, login.host, "the program ssh");
+      await startedProcess(child, login.host, "The ssh program");
       return opened(child, events, channels, whyLost, () => (dead || ending ? over() : undefined));
     },
     async end() {
@@ -269,11 +271,16 @@ async function opened(
 }
 
 function tooSlow(login: Login, reached: ReachedLogin): HostError {
-  const message = `ssh to ${login.address} did not log in within ${reached.connectTimeout} s`;
-  return new HostError("unreachable", login.host, message, "connect_timeout changes the limit.");
+  const message = `ssh did not log in to ${login.address} within ${reached.connectTimeout} s`;
+  return new HostError("unreachable", login.host, message, "Increase connect_timeout to wait longer.");
 }
 
 function noSsh(login: Login, error: Error): HostError {
-  const message = `the program ssh cannot be run: ${isNowhere("ssh", error) ? "it is nowhere on the PATH" : systemReason(error)}`;
-  return new HostError("login_settings", login.host, message, 'transport = "ssh2" needs none.');
+  const message = `The ssh program cannot be started: ${isNowhere("ssh", error) ? "it was not found in PATH" : systemReason(error)}`;
+  return new HostError(
+    "login_settings",
+    login.host,
+    message,
+    'Install the OpenSSH client, or set transport = "ssh2" to use the built-in client.',
+  );
 }

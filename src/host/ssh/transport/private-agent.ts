@@ -97,12 +97,19 @@ function started(login: Login, command: ChildProcessByStdio<Writable, Readable, 
   return new Promise((resolve, reject) => {
     const fail = (why: string): void => {
       clearTimeout(timer);
-      const message = `the program ssh-agent, which is to hold private_key, cannot be used: ${why}`;
-      reject(new HostError("login_settings", login.host, message, "Use private_key_file, or the agent."));
+      const message = `Failed to start ssh-agent, which the "openssh" transport needs for private_key: ${why}`;
+      reject(
+        new HostError(
+          "login_settings",
+          login.host,
+          message,
+          "Use private_key_file instead, or add the key to your own SSH agent.",
+        ),
+      );
     };
-    const timer = setTimeout(() => fail("it does not answer"), startTime);
+    const timer = setTimeout(() => fail("it did not respond"), startTime);
     command.on("error", (error) => fail(systemReason(error)));
-    command.on("exit", () => fail("it has ended"));
+    command.on("exit", () => fail("it exited unexpectedly"));
     command.stdin.on("error", ignore);
     command.stdout.once("data", (chunk: Buffer) => {
       clearTimeout(timer);
@@ -122,8 +129,8 @@ async function addKey(login: Login, socket: string, directory: string): Promise<
   if (reported === undefined) return;
   // It says better what is wrong with the key.
   await namedKey(login);
-  const message = `the private key private_key cannot be used: ${reported}`;
-  throw new HostError("login_settings", login.host, message, "OpenSSH and PEM formats are read.");
+  const message = `The key in private_key cannot be used: ${reported}`;
+  throw new HostError("login_settings", login.host, message, "The key must be in OpenSSH or PEM format.");
 }
 
 /** @returns undefined when the program did what it was to do, else what it reported */
@@ -142,7 +149,7 @@ function fed(
     child.stdin.on("error", ignore);
     child.on("error", (error) => resolve(systemReason(error)));
     child.on("close", (status) =>
-      resolve(status === 0 ? undefined : reported.trim() || "ssh-add refused it"),
+      resolve(status === 0 ? undefined : reported.trim() || "ssh-add rejected it"),
     );
     child.stdin.end(text);
   });

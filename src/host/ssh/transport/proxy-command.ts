@@ -45,7 +45,7 @@ export function startProxyCommand(command: string): CommandStream {
     end = systemReason(error);
   });
   child.on("exit", (code, signal) => {
-    end = code === null ? `it was ended by ${signal}` : `it ended with status ${code}`;
+    end = code === null ? `it was killed by ${signal}` : `it exited with status ${code}`;
   });
   child.on("close", () => {
     stream.push(null);
@@ -55,7 +55,7 @@ export function startProxyCommand(command: string): CommandStream {
     stream,
     complaint() {
       const words = lastWords(reported, longestComplaint).trim().replace(/\s+/g, " ");
-      return end === undefined ? undefined : `${end}${words === "" ? "" : ` and said: ${words}`}`;
+      return end === undefined ? undefined : `${end}${words === "" ? "" : `. Output: ${words}`}`;
     },
   };
 }

@@ -44,5 +44,5 @@ export function wasRefused(error: unknown): boolean {
 export function afterAttempts(error: HostError, attempts: number): HostError {
   if (attempts < 2) return error;
   const { code, host, message, advice } = error;
-  return new HostError(code, host, `${message}, ${attempts} times`, advice, false, { cause: error });
+  return new HostError(code, host, `${message} (tried ${attempts} times)`, advice, false, { cause: error });
 }

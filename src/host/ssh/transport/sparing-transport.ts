@@ -89,6 +89,6 @@ export function sparingTransport(transport: Transport, limit: number): Sparing {
 /** What no one foresaw still names its host. */
 function ofHost({ host }: Login, error: unknown): HostError {
   if (error instanceof HostError) return error;
-  const message = `no connection to ${host}: ${systemReason(error)}`;
+  const message = `Failed to connect to ${host}: ${systemReason(error)}`;
   return new HostError("unreachable", host, message, "", false, { cause: error });
 }

@@ -75,7 +75,7 @@ export function openStream(line: ChannelLine, command: string, terminal: boolean
     try {
       line.client.exec(command, terminal ? { pty: rawTerminal } : {}, (error, stream) => {
         if (!error) {
-          if (takesTooLittle(stream)) line.fail("it wants its packets too small");
+          if (takesTooLittle(stream)) line.fail("it requested a packet size that is too small");
           resolve(listenEarly(stream, line));
         } else if (/pseudo-terminal/i.test(error.message)) reject(new NoTerminal(error.message));
         else if (/unable to exec/i.test(error.message)) reject(new ChannelRefused(error.message));
@@ -147,7 +147,7 @@ export function wrapStream(early: EarlyStream, events: ChannelEvents, line: Chan
     try {
       work();
     } catch {
-      line.fail("it did not keep to the protocol");
+      line.fail("it violated the SSH protocol");
     }
   };
   return {

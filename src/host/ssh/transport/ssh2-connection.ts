@@ -76,9 +76,7 @@ export function wrapClient(client: Client, wire: Wire, login: ReachedLogin): Ssh
   };
   client.on("error", (error) => fail(reasonOf(error)));
   client.on("close", die);
-  watchStreams(client, (stream) =>
-    stream.on("error", () => fail("it sent something after the end of a stream")),
-  );
+  watchStreams(client, (stream) => stream.on("error", () => fail("it sent data after the end of a stream")));
   wire.onExcess((why) => {
     isExcess = true;
     fail(why);
@@ -136,13 +134,13 @@ export function wrapClient(client: Client, wire: Wire, login: ReachedLogin): Ssh
 }
 
 const closedError = ({ host }: ReachedLogin): HostError =>
-  new HostError("closed", host, `the connection to ${host} was closed`);
+  new HostError("closed", host, `The connection to ${host} was closed`);
 
 const lostError = (login: ReachedLogin, reason: string): HostError =>
   new HostError(
     "lost",
     login.host,
-    `the connection to ${login.host} was lost: ${inWords(reason, login)}`,
+    `The connection to ${login.host} was lost: ${inWords(reason, login)}`,
     reason === silent ? lookAtIt : "",
   );
 
@@ -154,7 +152,7 @@ function openForward(line: ChannelLine, login: ReachedLogin, address: string, po
     try {
       line.client.forwardOut("127.0.0.1", 0, address, port, (error, stream) => {
         if (error) return reject(line.whyDead() ?? notForwarded(login, address, port, error));
-        if (takesTooLittle(stream)) line.fail("it wants its packets too small");
+        if (takesTooLittle(stream)) line.fail("it requested a packet size that is too small");
         // Paused, so that nothing is lost before its reader listens.
         stream.pause();
         stream.on("data", (chunk: Buffer) => line.wanted(chunk.length));
@@ -180,8 +178,10 @@ function notForwarded(
   return new HostError(
     "unreachable",
     login.host,
-    `${login.host} made no connection to ${address} port ${port}: ${prohibited ? "its sshd forbids it" : reported}`,
-    prohibited ? "AllowTcpForwarding, PermitOpen and DisableForwarding in its sshd_config say so." : "",
+    `${login.host} could not connect to ${address} port ${port}: ${prohibited ? "its sshd prohibits TCP forwarding" : reported}`,
+    prohibited
+      ? "Check AllowTcpForwarding, PermitOpen and DisableForwarding in the jump host's sshd_config."
+      : "",
     false,
     { cause: error },
   );
@@ -189,7 +189,7 @@ function notForwarded(
 
 function inWords(reason: string, login: ReachedLogin): string {
   return reason === silent
-    ? `no answer to keep-alive messages for ${login.keepalive * (login.keepaliveCount + 1)} s`
+    ? `no response to keep-alive messages for ${login.keepalive * (login.keepaliveCount + 1)} s`
     : reason;
 }
 
@@ -197,8 +197,8 @@ function noTerminal({ host, becomeMethod }: ReachedLogin): HostError {
   return new HostError(
     "become_refused",
     host,
-    `${becomeMethod} on ${host} wants a terminal (requiretty), and sshd gives none`,
-    "Allow one with PermitTTY in sshd_config, or take requiretty out of sudoers.",
+    `${becomeMethod} on ${host} requires a terminal (requiretty), but sshd refused to allocate one`,
+    "Enable PermitTTY in sshd_config, or remove requiretty from sudoers.",
   );
 }
 
@@ -218,7 +218,8 @@ function watchStreams(
   onStream: (stream: ClientChannel | ClientChannel["stderr"]) => void,
 ): void {
   const channels = (client as unknown as ClientInternals)._chanMgr;
-  if (channels?.update === undefined) throw new Error("this version of ssh2 keeps its channels elsewhere");
+  if (channels?.update === undefined)
+    throw new Error("unsupported ssh2 version: the client has no _chanMgr.update method");
   const update = channels.update.bind(channels);
   channels.update = (id, channel) => {
     const { stderr } = channel as ClientChannel;

@@ -29,13 +29,13 @@ export interface Progress {
 export function tooSlow(login: Login, { stage, reported }: Progress): HostError {
   const what =
     stage === "connecting"
-      ? `no connection to ${login.address} port ${login.port}`
-      : `${login.address} port ${login.port} accepted the connection but did not answer while ${stage}`;
+      ? `Failed to connect to ${login.address} port ${login.port}`
+      : `${login.address} port ${login.port} accepted the connection but did not finish ${stage === "logging in" ? "authentication" : "the key exchange"}`;
   return new HostError(
     "unreachable",
     login.host,
     withWords(`${what} within ${login.connectTimeout} s`, reported),
-    "connect_timeout changes the limit.",
+    "Increase connect_timeout to wait longer.",
   );
 }
 
@@ -44,7 +44,7 @@ export function closedEarly(login: Login, progress: Progress, authentication: Au
   if (progress.stage !== "logging in")
     return new DroppedEarly(withWords("connection closed", progress.reported));
   if (progress.wantsNewPassword) return passwordExpired(login, progress.reported);
-  const message = `${login.host} closed the connection while logging in`;
+  const message = `${login.host} closed the connection during authentication`;
   const { advice } = authentication.refused();
   return new HostError("unreachable", login.host, withWords(message, progress.reported), advice);
 }
@@ -70,7 +70,7 @@ export function explain(
     return authentication.refused(
       (error.level === "client-authentication" ? printable(reported) : reasonOf(error)) || undefined,
     );
-  const message = `${login.host} closed the connection while logging in: ${reasonOf(error)}`;
+  const message = `${login.host} closed the connection during authentication: ${reasonOf(error)}`;
   return new HostError("unreachable", login.host, withWords(message, reported), "", false, { cause: error });
 }
 
@@ -78,19 +78,19 @@ export function passwordExpired({ host, user }: Login, reported: string): HostEr
   return new HostError(
     "login_refused",
     host,
-    withWords(`the password of ${user} on ${host} has expired`, reported),
-    `Set a new one: log in with ssh by hand, or run "passwd ${user}" there as root.`,
+    withWords(`The password of ${user} on ${host} has expired`, reported),
+    `To set a new password, log in manually with ssh, or run "passwd ${user}" as root on the host.`,
   );
 }
 
 function noSsh(login: Login, error: Ssh2Error, reported: string): HostError {
-  const message = `no SSH with ${login.address} port ${login.port}: ${reasonOf(error)}`;
+  const message = `The SSH handshake with ${login.address} port ${login.port} failed: ${reasonOf(error)}`;
   return new HostError("unreachable", login.host, withWords(message, reported), "", false, { cause: error });
 }
 
 function withWords(message: string, reported: string): string {
   const words = printable(reported);
-  return words === "" ? message : `${message}; it said: ${words}`;
+  return words === "" ? message : `${message}. Server message: ${words}`;
 }
 
 /** The usual errors of a socket in words. */
@@ -98,13 +98,13 @@ function noConnection(login: Login, error: Ssh2Error): HostError {
   const where = `${login.address} port ${login.port}`;
   const known: Record<string, string> = {
     ECONNREFUSED: `${where} refused the connection`,
-    ENOTFOUND: `the name ${login.address} cannot be resolved`,
-    EAI_AGAIN: `the name ${login.address} cannot be resolved at the moment`,
-    EHOSTUNREACH: `there is no route to ${where}`,
-    ENETUNREACH: `there is no route to ${where}`,
-    ETIMEDOUT: `no connection to ${where}: timed out`,
+    ENOTFOUND: `The host name ${login.address} cannot be resolved`,
+    EAI_AGAIN: `The host name ${login.address} cannot be resolved because of a temporary DNS failure`,
+    EHOSTUNREACH: `There is no route to ${where}`,
+    ENETUNREACH: `There is no route to ${where}`,
+    ETIMEDOUT: `Failed to connect to ${where}: timed out`,
   };
-  const message = known[String(error.code)] ?? `no connection to ${where}: ${reasonOf(error)}`;
+  const message = known[String(error.code)] ?? `Failed to connect to ${where}: ${reasonOf(error)}`;
   return new HostError("unreachable", login.host, message, "", false, { cause: error });
 }
 
@@ -122,5 +122,5 @@ export interface Ssh2Error extends Error {
  */
 export function reasonOf(error: Ssh2Error): string {
   const isKnown = error.level !== undefined || error.code !== undefined;
-  return isKnown ? printable(error.message) : "it did not keep to the protocol";
+  return isKnown ? printable(error.message) : "it violated the SSH protocol";
 }

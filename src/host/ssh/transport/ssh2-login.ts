@@ -90,7 +90,9 @@ export async function logIn(login: ReachedLogin, attempt: Attempt): Promise<Ssh2
   };
   const timer = setTimeout(() => outcome.reject(tooSlow(login, progress)), Math.max(0, attempt.limit));
   const abort = (): void =>
-    outcome.reject(new HostError("closed", login.host, `connecting to ${login.host} was given up`));
+    outcome.reject(
+      new HostError("closed", login.host, `The attempt to connect to ${login.host} was cancelled`),
+    );
   signal.addEventListener("abort", abort);
   if (signal.aborted) abort();
 
@@ -106,7 +108,7 @@ export async function logIn(login: ReachedLogin, attempt: Attempt): Promise<Ssh2
   });
   client.on("ready", () => outcome.resolve());
   let onExcess = (why: string): void =>
-    outcome.reject(new HostError("unreachable", login.host, `${login.host} does not log in: ${why}`));
+    outcome.reject(new HostError("unreachable", login.host, `Failed to log in to ${login.host}: ${why}`));
   follow(client, progress, (negotiated) => {
     for (const text of weaknessesOf(login, negotiated)) attempt.warn?.(text);
   });
@@ -252,7 +254,7 @@ export function openTcp(login: ReachedLogin, signal: AbortSignal): Promise<Strea
 function commandFailed(login: ReachedLogin, opened: Stream | undefined): HostError | undefined {
   const complaint = opened?.complaint?.();
   if (complaint === undefined) return undefined;
-  return new HostError("unreachable", login.host, `proxy_command of ${login.host} failed: ${complaint}`);
+  return new HostError("unreachable", login.host, `The proxy command for ${login.host} failed: ${complaint}`);
 }
 
 /** @param progress gets the key, or the reason before its refusal ends the connection */
@@ -278,12 +280,14 @@ function handlerBy(
     const { methods: accepted, partial } = progress.answer ?? { methods: null, partial: false };
     delete progress.answer;
     if (accepted)
-      report?.(`the host accepts ${printable(accepted.join(", "))}${partial ? ", and wants one more" : ""}`);
+      report?.(
+        `the host accepts ${printable(accepted.join(", "))}${partial ? ", and requires further authentication" : ""}`,
+      );
     policy
       .recorded()
       .then(() => authentication.next(accepted, partial))
       .then((method) => {
-        report?.(method ? `offers ${authentication.offered()}` : "has nothing more to offer");
+        report?.(method ? `trying ${authentication.offered()}` : "no more authentication methods to try");
         return method;
       })
       // `false` ends the attempts; the package's types leave it out.

@@ -70,7 +70,9 @@ export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transpo
 }
 
 const jumpPathText = (via: Exclude<JumpPath["via"], "network">): string =>
-  "jumpHost" in via ? `goes through ${via.jumpHost.login.host}` : "goes through its proxy command";
+  "jumpHost" in via
+    ? `connecting through ${via.jumpHost.login.host}`
+    : "connecting through the proxy command";
 
 function streamBy({ login, via }: JumpPath, jumpHost: HeldJumpHost | undefined): OpenStream {
   if (jumpHost) {
@@ -81,7 +83,7 @@ function streamBy({ login, via }: JumpPath, jumpHost: HeldJumpHost | undefined):
     });
   }
   if (via !== "network" && "command" in via) {
-    if (!mayStartPrograms()) throw programRefused(login.host, "its proxy command");
+    if (!mayStartPrograms()) throw programRefused(login.host, "The proxy command");
     return async () => startProxyCommand(via.command);
   }
   return (signal) => openTcp(login, signal);
@@ -103,7 +105,7 @@ async function holdJumpHost(
 /** An error of a jump host as one of the host behind it: the message names both. */
 function onJumpPath(login: ReachedLogin, error: unknown): unknown {
   if (!(error instanceof HostError) || error.code === "closed") return error;
-  const message = `on the way to ${login.host}: ${error.message}`;
+  const message = `Cannot reach ${login.host} through its jump host: ${error.message}`;
   return new HostError(error.code, login.host, message, error.advice, false, { cause: error });
 }
 
@@ -135,7 +137,7 @@ async function logInPatiently(
     } catch (error) {
       if (error instanceof HostError && error.code === "host_key_changed" && rounds.length > 1) {
         rounds.shift();
-        log?.("tries again for a host key of another type");
+        log?.("retrying with another host key type");
         continue;
       }
       const failure = error instanceof DroppedEarly ? "dropped" : wasRefused(error) ? "refused" : undefined;
@@ -144,7 +146,7 @@ async function logInPatiently(
       if (!mayTryAgain(login, failure, attempts) || Date.now() + pause >= deadline)
         throw givenUp(login, error, attempts);
       attempts++;
-      log?.(`tries again in ${Math.round(pause)} ms: ${(error as Error).message}`);
+      log?.(`retrying in ${Math.round(pause)} ms: ${(error as Error).message}`);
       await sleep(pause, undefined, { signal }).catch(() => {});
     }
   }
@@ -158,7 +160,7 @@ const givenUp = (login: Login, error: unknown, attempts: number): HostError =>
 /** What no one foresaw still names its host. */
 function expected(login: Login, error: unknown): HostError {
   if (error instanceof HostError) return error;
-  const message = `no login on ${login.host}: ${systemReason(error)}`;
+  const message = `Failed to log in to ${login.host}: ${systemReason(error)}`;
   return new HostError("unreachable", login.host, message, "", false, { cause: error });
 }
 
@@ -167,7 +169,7 @@ function droppedToTheEnd(login: Login, attempts: number, cause: Error): HostErro
     "unreachable",
     login.host,
     `${login.address} port ${login.port} closed the connection ${attempts === 1 ? "" : `${attempts} times `}before keys were exchanged: ${cause.message}`,
-    "Its sshd may be refusing new connections (MaxStartups), or something else than sshd listens there.",
+    "Either sshd is rejecting new connections (see MaxStartups), or another program is listening on that port.",
     false,
     { cause },
   );

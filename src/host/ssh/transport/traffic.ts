@@ -32,8 +32,8 @@ export function watchTraffic(socket: Duplex, onExcess: (why: string) => void): T
     received += chunk.length;
     if (over) return;
     if (received - wanted > mostUnasked + packetOverhead * wanted)
-      excess("it sent more than 16 MiB that nobody had asked for");
-    else if (socket.writableLength > mostUnread) excess("it does not read what is sent to it");
+      excess("it sent more than 16 MiB of unsolicited data");
+    else if (socket.writableLength > mostUnread) excess("it stopped reading the data that was sent to it");
   });
   return {
     wanted(bytes) {

@@ -107,7 +107,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       encoding: "utf8",
     });
     expect(status).not.toBe(0);
-    expect(stderr).toContain(`${tree}/another is another name (a hard link) of a file elsewhere`);
+    expect(stderr).toContain(`${tree}/another has multiple hard links`);
     expect(lstatSync(join(root, "outside")).uid).toBe(0);
   });
 
@@ -225,7 +225,7 @@ describe.runIf(process.getuid?.() === 0).each(shells)("what belongs to whom, wit
       given(user, "");
       const { status, stderr } = set(settings);
       expect(status).not.toBe(0);
-      expect(stderr).toContain(`${tree}/${name} belongs to user 0, and not everybody may read it`);
+      expect(stderr).toContain(`${tree}/${name} is a private file or directory of user 0`);
       expect(stderr).toContain("Set its owner and mode by hand, remove it, or name it in keep.");
       expect([lstatSync(join(tree, name)).uid, mode(name)]).toEqual([0, bits.toString(8)]);
       if ("owner" in settings) expect(lstatSync(join(tree, "text")).uid).toBe(user);

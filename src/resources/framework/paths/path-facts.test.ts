@@ -92,7 +92,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       facts: { kind: "dangling", link: true, followed: true },
       realNames: { [path("dangling")]: path("nowhere") },
     });
-    expect(loop).toEqual({ state: "unreadable", why: "leads through too many levels of symbolic links" });
+    expect(loop).toEqual({ state: "unreadable", why: "has too many levels of symbolic links" });
     for (const found of find(["link", "dirlink", "dangling", "loop"], true, false))
       expect(found).toEqual({ state: "present", facts: { kind: "dangling", link: true } });
   });
