@@ -80,10 +80,10 @@ describe("allowances", () => {
   });
 
   test.each([
-    ['{ "security/world-writable" = " " }', "needs a reason"],
-    ['{ "security/world-writable" = var.open }', "needs a reason"],
-    ['{ "security/*" = "x" }', "not the identifier of a rule"],
-    ['["security/world-writable"]', "must be written out as a map"],
+    ['{ "security/world-writable" = " " }', "Missing reason"],
+    ['{ "security/world-writable" = var.open }', "Missing reason"],
+    ['{ "security/*" = "x" }', "Invalid rule ID"],
+    ['["security/world-writable"]', "must be a literal map"],
     ['{ "security/world-writeable" = "x" }', 'Did you mean "security/world-writable"?'],
   ])("not by %s", async (value, problem) =>
     expect((await outcome(open(`allow_findings = ${value}`)))[0]).toContain(problem),
@@ -94,14 +94,14 @@ describe("analyzer blocks", { timeout: 60_000 }, () => {
   test.each([
     ['"security" {\nseverity = { nothing = "off" }', 'unknown field "nothing"'],
     ['"security" {\nseverity = { world-writable = "fatal" }', "one of error, warning, off"],
-    ['"security" {\nseverity {}', '"severity" is an argument'],
+    ['"security" {\nseverity {}', '"severity" must be an argument'],
     ['"security" {\nsource = "./x.yaml"', "A shipped analyzer has this name"],
-    ['"security" {}\nanalyzer "security" {', 'Second analyzer "security"'],
+    ['"security" {}\nanalyzer "security" {', 'Duplicate analyzer "security"'],
     ['"rollout" {\nmax_changed_percent = 101', "from 0 to 100"],
     ['"reliability" {\npinned = []', "There are: pinned_packages, foreign_paths"],
     ['"reliability" {\npinned_packages = var.open', '"pinned_packages" is not known'],
     ['"reliability" {\npinned_packages = var.opne', "open"],
-    ['"x" {\nsource = var.open', "must be a path"],
+    ['"x" {\nsource = var.open', "must be a literal path"],
     ['"x" {\nsource = "./none.yaml"', "./none.yaml: "],
     ['"x" {\nsource = "./x.rego"', "neither CEL"],
     ['"securty" {', "security, reliability, rollout"],

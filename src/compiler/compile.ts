@@ -47,8 +47,8 @@ function onlyBackend([first, second]: readonly Backend[], report: Report): Backe
     report(
       errorDiagnostic(
         "duplicate-backend",
-        "There are two backends",
-        "A configuration has one backend for its state.",
+        "Duplicate backend configuration",
+        "A configuration can have only one backend. Remove one of the blocks.",
         {
           range: second.range,
         },
@@ -209,8 +209,8 @@ function byName<T extends { readonly range: SourceRange }>(
       report(
         errorDiagnostic(
           "duplicate-declaration",
-          `Second ${what} ${quoted(name)}`,
-          `The first is at ${fileAndLine(first.range)}. Names are unique in a configuration: rename one of them.`,
+          `Duplicate ${what} ${quoted(name)}`,
+          `This name is already declared at ${fileAndLine(first.range)}. Names must be unique within a module, so rename one of the two.`,
           { range: item.range },
         ),
       );

@@ -27,28 +27,28 @@ describe("errors beside an error of syntax are told", () => {
     [
       "a second attribute, which does not count",
       'locals {\n  a = 1\n  a = local.nope\n  b = local.none\n}\noutput "x" {}\n',
-      "3 Attribute set twice",
-      '4 There is no local value "none"',
-      '6 "output" needs "value"',
+      "3 Duplicate attribute",
+      '4 Undeclared local value "none"',
+      '6 Missing required argument "value" in "output"',
     ],
     [
       "in the other settings of its block",
       inCircuit(step(file('      path = "/x"\n      path = "/y"\n      modee = "0644"'))),
-      "6 Attribute set twice",
+      "6 Duplicate attribute",
       '7 Unknown setting "modee"',
     ],
     [
       "in other values of locals",
       "locals {\n  a = f(1 2)\n  b = var.x\n  c = local.a\n}\n",
       "2 Missing comma",
-      '3 There is no variable "x"',
+      '3 Undeclared variable "x"',
     ],
     [
       "in the other steps of its circuit",
       inCircuit(
         `${step(`${file("      path = '/x'")}\n    notify = [handler.n]`)}\n${step(file('      pth = "/y"'), "t")}`,
       ),
-      "5 Single quotes",
+      "5 Invalid single quotes",
       '7 Unknown handler "n"',
       '11 Unknown setting "pth"',
     ],
@@ -56,7 +56,7 @@ describe("errors beside an error of syntax are told", () => {
       "a line that means nothing, and what is wrong in other blocks",
       'variable "v" {\n  default 1\n}\noutput "x" {\n  value = var.w\n}\n',
       '2 Missing "="',
-      '5 There is no variable "w"',
+      '5 Undeclared variable "w"',
     ],
   ])("%s", (_, text, ...wanted) => {
     expect(inOne(text)).toEqual(wanted);
@@ -75,8 +75,8 @@ describe("errors beside an error of syntax are told", () => {
     const text = `{"locals": {\n"a": "\${f(}",\n"b": "\${local.none}",\n"b": 1}}`;
     expect(reported({ "a.tf.json": text }).map((line) => line.replace(/^(2) .*/, "$1 …"))).toEqual([
       "2 …",
-      '3 There is no local value "none"',
-      "4 Attribute set twice",
+      '3 Undeclared local value "none"',
+      "4 Duplicate attribute",
     ]);
   });
 });
@@ -95,7 +95,7 @@ describe("what may be in a place that was not understood is not missed", () => {
   it.each<[what: string, text: string, wanted: string]>([
     ["a block's argument", 'output "x" {\n  value 1\n}\n', '2 Missing "="'],
     ["a value in another form", 'variable "v" {\n  sensitive = , true\n}\n', "2 Invalid expression"],
-    ["a circuit's hosts", 'circuit "a" {\n  hosts {} x\n}\n', "2 Missing line end after a block"],
+    ["a circuit's hosts", 'circuit "a" {\n  hosts {} x\n}\n', "2 Missing newline after block"],
     ["a local value", "locals {\n  a 1\n  b = local.a\n}\n", '2 Missing "="'],
     ["a variable", 'variable "a" , {\n}\nlocals {\n  b = var.a\n}\n', '1 Missing "{"'],
     ["a circuit", `circuit "a" , {\n}\n${inCircuit("  depends_on = [circuit.a]")}`, '1 Missing "{"'],

@@ -8,30 +8,30 @@ const variable = (body: string, name = '"x"') => `variable ${name} {\n  ${body}\
 const step = (body: string) =>
   inCircuit(`  step "a" {\n    file {\n      path = "/a"\n    }\n    ${body}\n  }`);
 const noName = (type: string): Pick<ErrorCase, "summary" | "detail"> => ({
-  summary: `"${type}" takes no name`,
-  detail: `Write ${type} { … }.`,
+  summary: `Unexpected label on "${type}" block`,
+  detail: `Blocks of this type have no labels. Use ${type} { … }.`,
 });
 
 const cases: Readonly<Record<string, ErrorCase>> = {
   "a variable with a name that modules need": {
     text: variable("type = string", '«"source"»'),
-    summary: '"source" cannot name a variable',
-    detail: "a meaning of its own",
+    summary: 'Reserved variable name "source"',
+    detail: "a special meaning in module blocks",
   },
   "a default that refers to something": {
     text: `locals {\n  a = 1\n}\n${variable("default = { b = «local».a }")}`,
-    summary: "A default cannot refer to anything",
+    summary: "References are not allowed in a default value",
     detail: "locals { … }",
   },
   "a default that calls a function": {
     text: variable('default = «upper»("a")'),
-    summary: "A default cannot call functions",
+    summary: "Function calls are not allowed in a default value",
     detail: "locals { … }",
   },
   "a condition about something else": {
     text: `locals {\n  a = 1\n}\n${variable('validation {\n    condition     = «local.a == 1»\n    error_message = "x"\n  }')}`,
-    summary: "The condition is not about its variable",
-    detail: "It must refer to var.x",
+    summary: "Invalid variable validation condition",
+    detail: "must refer to var.x",
   },
   "a condition with a name": {
     text: variable('validation «"n"» {\n    condition     = var.x == 1\n    error_message = "x"\n  }'),
@@ -39,20 +39,20 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a precondition without a condition": {
     text: step('lifecycle {\n      «precondition» {\n        error_message = "x"\n      }\n    }'),
-    summary: '"precondition" needs "condition"',
+    summary: 'Missing required argument "condition" in "precondition"',
     detail: "Add condition = …",
   },
   "a precondition that is the same whatever there is": {
     text: step(
       'lifecycle {\n      precondition {\n        condition     = «1 < 2»\n        error_message = "x"\n      }\n    }',
     ),
-    summary: "The condition is about nothing",
-    detail: "It must refer to something",
+    summary: "Invalid constant condition",
+    detail: "must refer to at least one object",
   },
   "an assertion that is the same whatever there is": {
     text: 'check "a" {\n  assert {\n    condition     = «upper("a") == "A"»\n    error_message = "x"\n  }\n}\n',
-    summary: "The condition is about nothing",
-    detail: "It must refer to something",
+    summary: "Invalid constant condition",
+    detail: "must refer to at least one object",
   },
   "lifecycle with a name": { text: step('lifecycle «"n"» {}'), ...noName("lifecycle") },
   "drift with a name": { text: step('drift «"n"» {}'), ...noName("drift") },
@@ -62,13 +62,13 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "terraform with a name": { text: 'terraform «"n"» {}\n', ...noName("terraform") },
   "a provider without a name": {
     text: "«provider» {}\n",
-    summary: "This provider is not named right",
-    detail: 'Write provider "name" { … }.',
+    summary: "Invalid provider block labels",
+    detail: 'must have the form provider "name" { … }.',
   },
   "another provider's resource without a name": {
     text: '«resource "a_b"» {}\n',
-    summary: "This resource is not named right",
-    detail: 'Write resource "type" "name" { … }.',
+    summary: "Invalid resource block labels",
+    detail: 'must have the form resource "type" "name" { … }.',
   },
   "a kind that is written as an argument": {
     text: inCircuit('  step "a" {\n    «file» = { path = "/a" }\n  }'),
@@ -77,28 +77,29 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "hosts that are written as a block": {
     text: `circuit "web" {\n  «hosts» {}\n  ${goodStep("a")}\n}\n`,
-    summary: '"hosts" is an argument',
+    summary: '"hosts" must be an argument',
     detail: "hosts = …",
   },
   "a module's source that is a number": {
     text: 'module "a" {\n  source = «5»\n}\n',
-    summary: "This is not a module's source",
-    detail: 'It is a number. Say where the module is: source = "./modules/web".',
+    summary: "Invalid module source",
+    detail:
+      'The source is a number. It must be a string with the location of the module, for example source = "./modules/web".',
   },
   "a module's source that is empty": {
     text: 'module "a" {\n  source = «""»\n}\n',
-    summary: "This is not a module's source",
-    detail: "It is empty.",
+    summary: "Invalid module source",
+    detail: "The source is empty.",
   },
   "a negative number of failures": {
     text: inCircuit(`  ${goodStep("a")}\n  rollout {\n    max_failures = «-1»\n  }`),
-    summary: "This cannot be how a circuit goes through its hosts",
-    detail: "a number of hosts",
+    summary: "Invalid rollout setting",
+    detail: "a whole number of hosts (at least 0) or a percentage",
   },
   "an output that is not understood hides nothing": {
     text: 'output "a" {\n  value = «local.nope»\n}\n',
-    summary: 'There is no local value "nope"',
-    detail: "Nothing in this directory declares it.",
+    summary: 'Undeclared local value "nope"',
+    detail: "with this name is declared in this directory.",
   },
 };
 

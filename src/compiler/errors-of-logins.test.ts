@@ -12,21 +12,21 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "a secret from a resource of ours": {
     text: `${inCircuit(`  ssh {\n    password = «conn3x_file.x.path»\n  }\n  ${goodStep("a")}`)}resource "conn3x_file" "x" {\n  path = "/x"\n}\n`,
     summary: "A login secret cannot come from a Conn3x resource or function",
-    detail: "wait for each other",
+    detail: "would create a dependency cycle. Use a variable, a file or a resource of another provider",
   },
   "a secret from a resource of ours, through a local value": {
     text: `${inCircuit(`  ssh {\n    password = «local.p»\n  }\n  ${goodStep("a")}`)}resource "conn3x_file" "x" {\n  path = "/x"\n}\nlocals {\n  p = conn3x_file.x.path\n}\n`,
     summary: "A login secret cannot come from a Conn3x resource or function",
-    detail: "wait for each other",
+    detail: "would create a dependency cycle. Use a variable, a file or a resource of another provider",
   },
   "a host's secret from a resource of ours": {
     text: `circuit "web" {\n  hosts = { a = { address = "10.0.0.1", password = «conn3x_file.x.path» } }\n  ${goodStep("a")}\n}\nresource "conn3x_file" "x" {\n  path = "/x"\n}\n`,
     summary: "A login secret cannot come from a Conn3x resource or function",
-    detail: "another provider's resource",
+    detail: "would create a dependency cycle. Use a variable, a file or a resource of another provider",
   },
   "a secret of hosts that come from a resource of ours": {
     text: `circuit "web" {\n  hosts = { a = { address = conn3x_file.x.path, password = «"x"» } }\n  ${goodStep("a")}\n}\nresource "conn3x_file" "x" {\n  path = "/x"\n}\n`,
-    summary: "Hosts that come from a Conn3x resource or function cannot have login secrets of their own",
+    summary: "Computed hosts cannot have per-host login secrets",
     detail: "for the whole circuit",
   },
   "each in the secret of a step with keys": {
@@ -34,7 +34,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
       `  ${goodStep("a", '    for_each = toset(["x"])\n    ssh {\n      password = «each.key»\n    }')}`,
     ),
     summary: '"each" cannot be used in a login secret here',
-    detail: "is host",
+    detail: 'Use "host" to refer to the current host',
   },
   "facts in a secret": {
     text: inCircuit(`  ${goodStep("a", "    ssh {\n      password = «host.facts».os\n    }")}`),
@@ -72,7 +72,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     text: inCircuit(
       `  ssh {\n    bastion = «[]»\n    bastion {\n      address = "x"\n    }\n  }\n  ${goodStep("a")}`,
     ),
-    summary: '"bastion" is given twice',
+    summary: 'Duplicate setting "bastion"',
     detail: "not both",
   },
   "a bastion and a jump host": {
@@ -105,7 +105,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "a bastion's secret from a resource of ours": {
     text: `${inCircuit(`  ssh {\n    bastion {\n      address  = "x"\n      password = «conn3x_file.x.path»\n    }\n  }\n  ${goodStep("a")}`)}resource "conn3x_file" "x" {\n  path = "/x"\n}\n`,
     summary: "A login secret cannot come from a Conn3x resource or function",
-    detail: "wait for each other",
+    detail: "would create a dependency cycle. Use a variable, a file or a resource of another provider",
   },
   "the entry's name written by hand": {
     text: inCircuit(`  ssh {\n    «login» = "x"\n  }\n  ${goodStep("a")}`),
@@ -114,8 +114,8 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "logins written by hand beside the compiler's": {
     text: `${inCircuit(`  ssh {\n    password = "x"\n  }\n  ${goodStep("a")}`)}provider "conn3x" {\n  «circuit_logins» = {}\n}\n`,
-    summary: '"circuit_logins" would be replaced',
-    detail: "remove it here",
+    summary: 'Conflicting "circuit_logins" setting',
+    detail: "remove the setting from the provider block",
   },
   "hosts that are sensitive as a whole": {
     text: `circuit "web" {\n  hosts = «var.hosts»\n  ${goodStep("a")}\n}\nvariable "hosts" {\n  sensitive = true\n}\n`,

@@ -15,13 +15,13 @@ const handler = (content: string) =>
 const cases: Readonly<Record<string, ErrorCase>> = {
   "when in the kind's block": {
     text: inCircuit('  step "a" {\n    file {\n      path = "/a"\n      «when» = true\n    }\n  }'),
-    summary: '"when" does not go here',
-    detail: "beside this block",
+    summary: 'Misplaced setting "when"',
+    detail: "Move it out of the kind block",
   },
   "when in a handler": {
     text: handler("    «when» = true"),
     summary: 'Unknown argument "when"',
-    detail: "Put the condition into these steps.",
+    detail: "Set the condition on the notifying steps",
   },
   "run_once in a handler": {
     text: handler("    «run_once» = true"),
@@ -30,12 +30,12 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "lifecycle in a handler": {
     text: handler("    «lifecycle» {\n    }"),
-    summary: '"lifecycle" does not go here',
-    detail: "for steps only",
+    summary: 'Misplaced setting "lifecycle"',
+    detail: "supported only in steps",
   },
   "run_once that is not written out": {
     text: `${step("    run_once = «var.x»")}variable "x" {\n}\n`,
-    summary: '"run_once" must be written out',
+    summary: '"run_once" must be a literal value',
     detail: "true or false",
   },
   "run_on of a host that does not exist": {
@@ -50,48 +50,48 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "run_on with vars": {
     text: step('    run_on = { address = "10.0.0.9", vars = «{}» }'),
-    summary: '"vars" mean nothing in run_on',
-    detail: "its own host",
+    summary: '"vars" is not supported in run_on',
+    detail: "still refer to the original host",
   },
   "run_on with groups": {
     text: step('    run_on = { address = "10.0.0.9", groups = «["lb"]» }'),
-    summary: '"groups" mean nothing in run_on',
-    detail: "its own host",
+    summary: '"groups" is not supported in run_on',
+    detail: "still refer to the original host",
   },
   "ignore_errors in quotes": {
     text: step('    ignore_errors = «"x"»'),
-    summary: '"ignore_errors" is not true or false',
-    detail: "It is a string.",
+    summary: 'Invalid value for "ignore_errors"',
+    detail: "The value must be true or false, but it is a string.",
   },
   "no attempts": {
     text: step("    retries {\n      attempts = «0»\n    }"),
-    summary: "This is not a number of attempts",
+    summary: "Invalid number of attempts",
     detail: "at least 1",
   },
   "attempts in words": {
     text: step('    retries {\n      attempts = «"many"»\n    }'),
-    summary: "This is not a number of attempts",
+    summary: "Invalid number of attempts",
     detail: "a whole number",
   },
   "an interval without a unit that there is": {
     text: step('    retries {\n      interval = «"3 days"»\n    }'),
-    summary: "This is not a time",
+    summary: "Invalid duration",
     detail: '"500ms"',
   },
   "a batch of no hosts": {
     text: inCircuit("  rollout {\n    batch = [1, «0»]\n  }"),
-    summary: "This cannot be how a circuit goes through its hosts",
-    detail: "a share of them",
+    summary: "Invalid rollout setting",
+    detail: "a whole number of hosts (at least 1) or a percentage",
   },
   "no batches": {
     text: inCircuit("  rollout {\n    batch = «[]»\n  }"),
-    summary: "This cannot be how a circuit goes through its hosts",
-    detail: "a share of them",
+    summary: "Invalid rollout setting",
+    detail: "a whole number of hosts (at least 1) or a percentage",
   },
   "more failures than all": {
     text: inCircuit('  rollout {\n    max_failures = «"101%"»\n  }'),
-    summary: "This cannot be how a circuit goes through its hosts",
-    detail: "a share of them",
+    summary: "Invalid rollout setting",
+    detail: "a whole number of hosts (at least 0) or a percentage",
   },
   "run_on with an address that is null": {
     text: step("    run_on = { address = «null» }"),
@@ -101,48 +101,48 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "a handler that is not there, named twice": {
     text: inCircuit(`  ${goodStep("a", "notify = [«handler.nope», handler.nope]")}`),
     summary: 'Unknown handler "nope"',
-    detail: "no handler of that name",
+    detail: "no handler with this name",
   },
   "a handler named twice": {
     text: inCircuit(`  ${goodStep("a", "notify = [handler.reload, «handler.reload»]")}\n  ${reload}`),
-    summary: 'Handler "reload" is notified twice',
-    detail: "Once is enough",
+    summary: 'Duplicate notification of handler "reload"',
+    detail: "Remove the duplicate entry",
     severity: "warning",
   },
   "a handler with a name that is no line": {
     text: inCircuit(`  ${goodStep("a", 'notify = [«"a\\nb"»]')}`),
     summary: 'Unknown handler "a\\nb"',
-    detail: "no handler of that name",
+    detail: "no handler with this name",
   },
   "depends_on of a resource of another provider that is not there": {
     text: step("    depends_on = [«aws_instance.missing»]"),
-    summary: 'There is no aws_instance "missing"',
-    detail: "Nothing in this directory declares it.",
+    summary: 'Undeclared aws_instance "missing"',
+    detail: "with this name is declared in this directory.",
   },
   "depends_on of a circuit outside of circuits": {
     text: `${inCircuit("")}resource "conn3x_file" "x" {\n  path = "/x"\n  depends_on = [«circuit.web»]\n}\n`,
-    summary: '"circuit" means nothing outside of circuits',
+    summary: '"circuit" cannot be used outside a circuit',
     detail: "conn3x_file.web__config",
   },
   "depends_on of a resource that is not there, in a resource": {
     text: 'resource "conn3x_file" "x" {\n  path = "/x"\n  depends_on = [«aws_instance.nope»]\n}\n',
-    summary: 'There is no aws_instance "nope"',
-    detail: "Nothing in this directory declares it.",
+    summary: 'Undeclared aws_instance "nope"',
+    detail: "with this name is declared in this directory.",
   },
   "depends_on of a data source that is not there": {
     text: `${step("    depends_on = [«data.aws_ami.wbe»]")}data "aws_ami" "web" {\n}\n`,
-    summary: 'There is no data.aws_ami "wbe"',
+    summary: 'Undeclared data.aws_ami "wbe"',
     detail: 'Did you mean "web"?',
   },
   "a resource of another provider that is not there": {
     text: `${step("    when = «aws_instance.wbe».ready")}resource "aws_instance" "web" {\n}\n`,
-    summary: 'There is no aws_instance "wbe"',
+    summary: 'Undeclared aws_instance "wbe"',
     detail: 'Did you mean "web"?',
   },
   "a data source that is not there": {
     text: step("    when = «data.aws_ami.x».ready"),
-    summary: 'There is no data.aws_ami "x"',
-    detail: "Nothing in this directory declares it.",
+    summary: 'Undeclared data.aws_ami "x"',
+    detail: "with this name is declared in this directory.",
   },
   "an unknown argument of ssh, with what there is": {
     text: inCircuit("  ssh {\n    «nonsense» = 1\n  }"),
@@ -151,63 +151,63 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "for_each that is null": {
     text: step("    for_each = «null»"),
-    summary: '"for_each" is null',
+    summary: '"for_each" cannot be null',
     detail: "a map or a set of strings",
   },
   "for_each that is a string": {
     text: step('    for_each = «"a"»'),
-    summary: '"for_each" is a string',
+    summary: '"for_each" cannot be a string',
     detail: "a map or a set of strings",
   },
   "for_each that is a number": {
     text: step("    for_each = «5»"),
-    summary: '"for_each" is a number',
+    summary: '"for_each" cannot be a number',
     detail: "a map or a set of strings",
   },
   "for_each with a key that is null": {
     text: step('    for_each = toset(["a", «null»])'),
-    summary: '"for_each" has a key that is not a string',
-    detail: "It is null.",
+    summary: 'Invalid "for_each" key',
+    detail: "This key is null.",
   },
   "a step that waits for a host": {
     text: step("    depends_on = [«host.a»]"),
-    summary: '"host" is not something to depend on',
+    summary: 'Invalid dependency on "host"',
     detail: "circuit.base, aws_instance.web",
   },
   "a circuit that waits for a host": {
     text: inCircuit("  depends_on = [«host.web1»]"),
-    summary: '"host" is not something to depend on',
+    summary: 'Invalid dependency on "host"',
     detail: "circuit.base, aws_instance.web",
   },
   "a step that waits for the resource it becomes": {
     text: step("    depends_on = [«conn3x_file.web__a»]"),
     summary: "conn3x_file.web__a refers to itself",
-    detail: "before it is known",
+    detail: "cannot depend on its own value",
   },
   "a step that waits for a resource that does not exist": {
     text: step("    depends_on = [«conn3x_file.web__b»]"),
-    summary: 'There is no conn3x_file "web__b"',
+    summary: 'Undeclared conn3x_file "web__b"',
     detail: 'Did you mean "web__a"?',
   },
   "a circuit that waits for its own step": {
     text: `circuit "web" {\n  hosts = { web1 = "10.0.0.1" }\n  depends_on = [«conn3x_file.web__a»]\n  ${goodStep("a", "when = host.facts.os != null")}\n}\n`,
-    summary: "These need each other in a circle",
+    summary: "Dependency cycle",
     detail: "conn3x_file.web__a",
   },
   "a step that waits for a module that does not exist": {
     text: step("    depends_on = [«module.network»]"),
-    summary: 'There is no module "network"',
+    summary: 'Undeclared module "network"',
     detail: "None are available.",
   },
   "a local value that does not exist": {
     text: `${step("    when = «local.nothing»")}locals {\n  other = 1\n}\n`,
-    summary: 'There is no local value "nothing"',
+    summary: 'Undeclared local value "nothing"',
     detail: "Valid choices are: other.",
   },
   "drift in the kind's block": {
     text: inCircuit('  step "a" {\n    file {\n      path = "/a"\n      «drift» {\n      }\n    }\n  }'),
-    summary: '"drift" does not go here',
-    detail: "beside this block",
+    summary: 'Misplaced setting "drift"',
+    detail: "Move them out of the kind block",
   },
   "an unknown argument of drift": {
     text: step("    drift {\n      «ignores» = []\n    }"),
@@ -216,38 +216,38 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "drift of a kind that reads nothing": {
     text: inCircuit('  step "a" {\n    command {\n      run = "true"\n    }\n    «drift» {\n    }\n  }'),
-    summary: '"drift" means nothing for "command"',
+    summary: '"drift" is not supported for "command"',
     detail: "Remove the block",
   },
   "an unknown setting in ignore": {
     text: step('    drift {\n      ignore = [«"mod"»]\n    }'),
-    summary: '"mod" cannot be left to somebody else',
+    summary: 'Setting "mod" cannot be ignored',
     detail: 'Did you mean "mode"?',
   },
   "an identity in ignore": {
     text: step('    drift {\n      ignore = ["mode", «"path"»]\n    }'),
-    summary: '"path" cannot be left to somebody else',
+    summary: 'Setting "path" cannot be ignored',
     detail: "identifies the object, so it cannot be ignored. Valid choices are: mode.",
   },
   "a computed setting in ignore": {
     text: step('    drift {\n      ignore = [«"sha256"»]\n    }'),
-    summary: '"sha256" cannot be left to somebody else',
+    summary: 'Setting "sha256" cannot be ignored',
     detail: "is a read-only attribute",
   },
   "a setting that is not read in ignore": {
     text: step('    drift {\n      ignore = [«"content"»]\n    }'),
-    summary: '"content" cannot be left to somebody else',
+    summary: 'Setting "content" cannot be ignored',
     detail: "is not read from the host",
   },
   "two drift blocks": {
     text: step("    drift {\n    }\n    «drift» {\n    }"),
-    summary: 'Second "drift" block',
-    detail: "Merge them",
+    summary: 'Duplicate "drift" block',
+    detail: "Merge the blocks",
   },
   "facts in the login of a circuit": {
     text: inCircuit(`  ssh {\n    user = «host.facts».os\n  }\n  ${goodStep("a")}`),
     summary: '"host.facts" cannot be used to log in',
-    detail: "after logging in",
+    detail: "after the login",
   },
   "a fact that there is not": {
     text: step("    when = host.facts.«oss» == 1"),
@@ -256,7 +256,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "facts as a step": {
     text: inCircuit('  step "a" {\n    «facts» {\n    }\n  }'),
-    summary: 'Unknown kind of step "facts"',
+    summary: 'Unknown step kind "facts"',
     detail: "host.facts",
   },
   "an attribute that an earlier step does not have, which runs once": {
@@ -268,8 +268,8 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "an order that there is not": {
     text: inCircuit('  order = «"hosts"»'),
-    summary: '"order" must be one of a few words',
-    detail: 'Write "step" or "host".',
+    summary: 'Invalid value for "order"',
+    detail: 'must be the literal string "step" or "host".',
   },
   "an unknown argument of rollout": {
     text: inCircuit("  rollout {\n    «batches» = 1\n  }"),
@@ -283,7 +283,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "moved without where to": {
     text: inCircuit(`  ${goodStep("a")}\n  «moved» {\n    from = step.b\n  }`),
-    summary: '"moved" needs "to"',
+    summary: 'Missing required argument "to" in "moved"',
     detail: "to = step.NAME",
   },
   "moved to a step that there is not": {
@@ -295,35 +295,35 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     text: inCircuit(
       `  ${goodStep("a")}\n  ${goodStep("b")}\n  moved {\n    from = «step.a»\n    to = step.b\n  }`,
     ),
-    summary: 'Step "a" is still there',
-    detail: "Remove the block",
+    summary: 'Step "a" is still declared',
+    detail: "Remove either the moved block",
   },
   "moved from a step to a handler": {
     text: inCircuit(
       `  ${goodStep("a", "notify = [handler.reload]")}\n  ${reload}\n  moved {\n    from = step.b\n    to = «handler.reload»\n  }`,
     ),
-    summary: "A step cannot become a handler",
-    detail: "of handlers, of modules, of hosts",
+    summary: "Cannot move a step to a handler",
+    detail: "two steps, handlers, modules, hosts or circuits",
   },
   "moved to another circuit": {
     text: inCircuit(`  ${goodStep("a")}\n  moved {\n    from = circuit.old\n    to = «circuit.other»\n  }`),
-    summary: '"other" is another circuit',
+    summary: 'Cannot move to another circuit "other"',
     detail: "to = circuit.web",
   },
   "moved from a circuit that is still there": {
     text: `${inCircuit(`  ${goodStep("a")}\n  moved {\n    from = «circuit.old»\n    to = circuit.web\n  }`)}circuit "old" {\n  hosts = {}\n}\n`,
-    summary: 'Circuit "old" is still there',
-    detail: "Remove the block",
+    summary: 'Circuit "old" is still declared',
+    detail: "Remove either the moved block",
   },
   "moved from a host to a circuit": {
     text: inCircuit(`  ${goodStep("a")}\n  moved {\n    from = host.web1\n    to = «circuit.web»\n  }`),
-    summary: "A host cannot become a circuit",
-    detail: "of steps",
+    summary: "Cannot move a host to a circuit",
+    detail: "two steps, handlers, modules, hosts or circuits",
   },
   "moved from another address": {
     text: inCircuit(`  ${goodStep("a")}\n  moved {\n    from = «conn3x_file.web__b»\n    to = step.a\n  }`),
-    summary: '"from" does not name what a circuit has',
-    detail: "outside of it",
+    summary: 'Invalid "from" address',
+    detail: "outside the circuit",
   },
   "an unknown setting of the provider": {
     text: 'provider "conn3x" {\n  ssh {\n    «usre» = "x"\n  }\n}\n',
@@ -337,17 +337,17 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "an address that is none": {
     text: 'moved {\n  from = «"a.b"»\n  to = a.c\n}\n',
-    summary: '"from" is not an address',
-    detail: "without quotes",
+    summary: 'Invalid "from" address',
+    detail: "unquoted",
   },
   "an import without an id": {
     text: "«import» {\n  to = conn3x_file.x\n}\n",
-    summary: '"import" needs "id"',
+    summary: 'Missing required argument "id" in "import"',
     detail: "id = …",
   },
   "destroy that is not written out": {
     text: 'removed {\n  from = conn3x_file.x\n  lifecycle {\n    destroy = «var.x»\n  }\n}\nvariable "x" {\n}\n',
-    summary: '"destroy" must be written out',
+    summary: '"destroy" must be a literal value',
     detail: "true or false",
   },
 };

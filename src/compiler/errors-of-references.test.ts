@@ -28,22 +28,22 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "a text without quotes": {
     text: referring("«debian»"),
     summary: "Unknown variable",
-    detail: 'For the text itself write "debian".',
+    detail: 'If you meant a string, put it in quotes: "debian".',
   },
   "a misspelt type of resource": {
     text: `${referring('"x"')}locals {\n  x = «conn3x_fil.web__one»["web1"].path\n}\n`,
-    summary: 'There is no conn3x_fil "web__one"',
+    summary: 'Undeclared conn3x_fil "web__one"',
     detail: "Did you mean conn3x_file.web__one?",
   },
   "a host outside of circuits": {
     text: "locals {\n  x = «host».name\n}\n",
-    summary: '"host" has no meaning here',
-    detail: "in the steps and handlers of circuits only",
+    summary: '"host" cannot be used outside a circuit',
+    detail: "only in the steps and handlers of a circuit",
   },
   "an attribute of a step with keys, without a key": {
     text: referring("step.many.«path»"),
     summary: 'Step "many" has no key "path"',
-    detail: 'write step.many["a"].path',
+    detail: 'Use step.many["a"].path',
   },
   "a misspelt key": {
     text: referring('step.many[«"b d"»].path'),
@@ -57,13 +57,13 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a key of a step without keys": {
     text: referring('step.one[«"a"»].path'),
-    summary: 'Step "one" has no keys',
-    detail: "write step.one.NAME",
+    summary: 'Unexpected instance key for step "one"',
+    detail: "a single instance on each host. Use step.one.NAME",
   },
   "the first of a step without keys": {
     text: referring("step.one[«0»]"),
-    summary: 'Step "one" has no keys',
-    detail: "one instance on each host",
+    summary: 'Unexpected instance key for step "one"',
+    detail: "a single instance on each host. Use step.one.NAME",
   },
 };
 

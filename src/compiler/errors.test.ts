@@ -18,44 +18,44 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a circuit without a name": {
     text: "«circuit» {\n  hosts = {}\n}\n",
-    summary: "This circuit has no name",
+    summary: "Missing circuit name",
     detail: 'circuit "name" { … }',
   },
   "a circuit with two names": {
     text: 'circuit "a" «"b"» {\n  hosts = {}\n}\n',
-    summary: "This circuit has more than one name",
+    summary: "Too many labels on circuit block",
     detail: 'circuit "a" { … }',
   },
   "a double underscore in a circuit's name": {
     text: 'circuit «"we__b"» {\n  hosts = {}\n}\n',
-    summary: '"we__b" cannot name a circuit',
-    detail: 'Use a single one: "we_b".',
+    summary: 'Invalid circuit name "we__b"',
+    detail: 'Use a single underscore: "we_b".',
   },
   "an underscore at the end of a circuit's name": {
     text: 'circuit «"web_"» {\n  hosts = {}\n}\n',
-    summary: '"web_" cannot name a circuit',
+    summary: 'Invalid circuit name "web_"',
     detail: "cannot end with an underscore",
   },
   "a step's name that is no identifier": {
     text: inCircuit('  step «"1st"» {\n  }'),
-    summary: '"1st" cannot name a step',
-    detail: "starts with a letter",
+    summary: 'Invalid step name "1st"',
+    detail: "must start with a letter",
   },
   "two circuits of one name": {
     text: 'circuit "a" {\n  hosts = {}\n}\ncircuit «"a"» {\n  hosts = {}\n}\n',
-    summary: 'Second circuit "a"',
+    summary: 'Duplicate circuit "a"',
     detail: "main.circuit.hcl:1",
   },
   "two steps of one name": {
     text: inCircuit(`  ${goodStep("a")}\n  ${goodStep("a").replace('"a"', '«"a"»')}`),
-    summary: 'Second step "a"',
+    summary: 'Duplicate step "a"',
     detail: "main.circuit.hcl:3",
   },
   "two handlers of one name": {
     text: inCircuit(
       `  ${goodStep("a", "notify = [handler.reload]")}\n  ${reload}\n  ${reload.replace('"reload"', '«"reload"»')}`,
     ),
-    summary: 'Second handler "reload"',
+    summary: 'Duplicate handler "reload"',
     detail: "main.circuit.hcl:9",
   },
   "an unknown block at the top": {
@@ -65,7 +65,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "an argument at the top": {
     text: "«workers» = 4\n",
-    summary: 'Argument "workers" outside of a block',
+    summary: 'Unexpected top-level argument "workers"',
     detail: "locals",
   },
   "a data source that Conn3x does not have": {
@@ -75,7 +75,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a check that asserts nothing": {
     text: '«check "a"» {\n}\n',
-    summary: 'Check "a" asserts nothing',
+    summary: 'Missing assert block in check "a"',
     detail: "Add assert {",
   },
   "an unknown argument of a circuit": {
@@ -90,33 +90,33 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "hosts as a block": {
     text: 'circuit "web" {\n  hosts = {}\n  «hosts» {\n  }\n}\n',
-    summary: '"hosts" is an argument',
+    summary: '"hosts" must be an argument',
     detail: "hosts = ….",
   },
   "hosts from a variable that is a list": {
     text: 'circuit "web" {\n  hosts = «var.l»\n}\nvariable "l" {\n  type = list(string)\n}\n',
-    summary: '"hosts" is a list',
-    detail: "Each host has a name",
+    summary: '"hosts" must be a map, not a list',
+    detail: "must be a map keyed by host name",
   },
   "hosts from a variable that is a set": {
     text: 'circuit "web" {\n  hosts = «var.l»\n}\nvariable "l" {\n  type = set(string)\n}\n',
-    summary: '"hosts" is a set',
-    detail: "Each host has a name",
+    summary: '"hosts" must be a map, not a set',
+    detail: "must be a map keyed by host name",
   },
   "hosts from a variable with a list as its default": {
     text: 'circuit "web" {\n  hosts = «var.l»\n}\nvariable "l" {\n  default = ["10.0.0.1"]\n}\n',
-    summary: '"hosts" is a list',
-    detail: "Each host has a name",
+    summary: '"hosts" must be a map, not a list',
+    detail: "must be a map keyed by host name",
   },
   "hosts that are a set": {
     text: 'circuit "web" {\n  hosts = «toset(["10.0.0.1"])»\n}\n',
-    summary: '"hosts" is a set',
-    detail: "Each host has a name",
+    summary: '"hosts" must be a map, not a set',
+    detail: "must be a map keyed by host name",
   },
   "hosts that are null": {
     text: 'circuit "web" {\n  hosts = «null»\n}\n',
-    summary: '"hosts" is not a map',
-    detail: "names and addresses",
+    summary: '"hosts" must be a map',
+    detail: "maps host names to addresses",
   },
   "a host that is null": {
     text: 'circuit "web" {\n  hosts = { a = «null» }\n}\n',
@@ -140,7 +140,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a step as an argument": {
     text: inCircuit("  «step» = {}"),
-    summary: '"step" is a block',
+    summary: '"step" must be a block',
     detail: "step { … }",
   },
   "waiting for a connection, which this version does not have": {
@@ -150,23 +150,23 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a step without a kind": {
     text: inCircuit('  «step "a"» {\n  }'),
-    summary: "This step has no kind",
+    summary: "Missing kind block in step",
     detail: "file { … }",
   },
   "a step with two kinds": {
     text: step('    file {\n      path = "/a"\n    }\n    «widget» {\n      name = "b"\n    }'),
-    summary: "This step has two kinds",
-    detail: '"file" comes first',
+    summary: "Multiple kind blocks in step",
+    detail: 'already has a "file" block',
   },
   "an unknown kind of step": {
     text: step('    «fiel» {\n      path = "/a"\n    }'),
-    summary: 'Unknown kind of step "fiel"',
+    summary: 'Unknown step kind "fiel"',
     detail: 'Did you mean "file"?',
   },
   "a kind with a label": {
     text: step('    file «"x"» {\n      path = "/a"\n    }'),
-    summary: '"file" takes no name',
-    detail: "The step or handler around it has the name",
+    summary: 'Unexpected label on "file" block',
+    detail: "The name belongs on the enclosing step or handler",
   },
   "a kind as an argument": {
     text: step('    widget {\n      name = "a"\n    }\n    «file» = { path = "/a" }'),
@@ -181,13 +181,13 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "a setting of the kind beside it": {
     text: step('    «mode» = "0644"\n    file {\n      path = "/a"\n    }'),
     summary: 'Unknown argument "mode"',
-    detail: "move it into the kind's block",
+    detail: "move it into the kind block",
   },
   "an unknown kind of handler": {
     text: inCircuit(
       `  ${goodStep("a", "notify = [handler.h]")}\n  handler "h" {\n    «servce» {\n    }\n  }`,
     ),
-    summary: 'Unknown kind of handler "servce"',
+    summary: 'Unknown handler kind "servce"',
     detail: 'Did you mean "service"?',
   },
   "depends_on in a handler": {
@@ -201,7 +201,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     text: inCircuit(
       `  ${goodStep("a", "notify = [handler.reload]")}\n  ${reload.replace("name =", "«triggers» = []\n      name =")}`,
     ),
-    summary: '"triggers" does not go here',
+    summary: 'Misplaced setting "triggers"',
     detail: "triggered by the steps that notify it",
   },
   "an unknown setting": {
@@ -212,90 +212,90 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "a setting that is computed": {
     text: file('      path = "/a"\n      «sha256» = "x"'),
     summary: '"sha256" cannot be set',
-    detail: "Remove it",
+    detail: "Remove the argument",
   },
   "a missing required setting": {
     text: step("    «file» {\n    }"),
-    summary: '"file" needs "path"',
+    summary: 'Missing required setting "path" in "file"',
     detail: "Absolute path.",
   },
   "two settings that exclude each other": {
     text: file('      path = "/a"\n      content = "x"\n      «content_base64» = "eA=="'),
-    summary: '"content_base64" and "content" exclude each other',
+    summary: 'Conflicting settings "content_base64" and "content"',
     detail: "only one",
   },
   "a login inside the kind": {
     text: file('      path = "/a"\n      «ssh» {\n      }'),
-    summary: '"ssh" does not go here',
-    detail: "beside this block",
+    summary: 'Misplaced setting "ssh"',
+    detail: "Move them out of the kind block",
   },
   "a setting missing in a block of the kind": {
     text: step('    widget {\n      name = "a"\n      «limits» {\n      }\n    }'),
-    summary: '"limits" needs "soft"',
+    summary: 'Missing required setting "soft" in "limits"',
     detail: "Soft limit.",
   },
   "a second block of the kind": {
     text: step(
       '    widget {\n      name = "a"\n      limits {\n        soft = "1"\n      }\n      «limits» {\n        soft = "2"\n      }\n    }',
     ),
-    summary: 'Second "limits" block',
-    detail: "Merge them",
+    summary: 'Duplicate "limits" block',
+    detail: "Merge the blocks",
   },
   "a block of the kind as an argument": {
     text: step('    widget {\n      name = "a"\n      «limits» = {}\n    }'),
-    summary: '"limits" is a block',
+    summary: '"limits" must be a block',
     detail: "limits { … }",
   },
   "on_remove where nothing can be removed": {
     text: step('    «on_remove» = "keep"\n    widget {\n      name = "a"\n    }'),
-    summary: '"on_remove" means nothing for "widget"',
+    summary: '"on_remove" is not supported for "widget"',
     detail: "Remove the argument",
   },
   "on_remove in both places": {
     text: step('    on_remove = "keep"\n    file {\n      path = "/a"\n      «on_remove» = "keep"\n    }'),
-    summary: '"on_remove" is given twice',
-    detail: "Remove it here",
+    summary: 'Duplicate setting "on_remove"',
+    detail: "Remove it from the kind block",
   },
   "a list for for_each": {
     text: step('    for_each = «["a"]»\n    file {\n      path = "/a"\n    }'),
-    summary: '"for_each" is a list',
+    summary: '"for_each" cannot be a list',
     detail: "toset(…)",
   },
   "a list by its type for for_each": {
     text: `${step('    for_each = «var.names»\n    file {\n      path = "/a"\n    }')}variable "names" {\n  type = list(string)\n}\n`,
-    summary: '"for_each" is a list',
+    summary: '"for_each" cannot be a list',
     detail: "toset(…)",
   },
   "a list through a local value for for_each": {
     text: `${step('    for_each = «local.names»\n    file {\n      path = "/a"\n    }')}locals {\n  names = [for n in ["a"] : n]\n}\n`,
-    summary: '"for_each" is a list',
+    summary: '"for_each" cannot be a list',
     detail: "toset(…)",
   },
   "a list of hosts": {
     text: 'circuit "web" {\n  hosts = «["10.0.0.1"]»\n}\n',
-    summary: '"hosts" is a list',
-    detail: "Each host has a name",
+    summary: '"hosts" must be a map, not a list',
+    detail: "must be a map keyed by host name",
   },
   "hosts that are one address": {
     text: 'circuit "web" {\n  hosts = «"10.0.0.1"»\n}\n',
-    summary: '"hosts" is not a map',
-    detail: "names and addresses",
+    summary: '"hosts" must be a map',
+    detail: "maps host names to addresses",
   },
   "each in for_each": {
     text: step('    for_each = toset([«each.key»])\n    file {\n      path = "/a"\n    }'),
     summary: '"each" cannot be used in for_each',
-    detail: "is host",
+    detail: 'Use "host" to refer to the current host',
   },
   "notify that is no list": {
     text: inCircuit(`  ${goodStep("a", "notify = «handler.reload»")}\n  ${reload}`),
-    summary: '"notify" is not a list',
+    summary: '"notify" must be a list',
     detail: "notify = [handler.reload]",
   },
   "notify of something else": {
     text: inCircuit(
       `  ${goodStep("a", "notify = [handler.reload, «var.x»]")}\n  ${reload}\n}\nvariable "x" {`,
     ),
-    summary: '"notify" holds something that is not a handler',
+    summary: 'Invalid handler reference in "notify"',
     detail: "handler.reload",
   },
   "an unknown handler": {
@@ -310,24 +310,24 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a handler notified twice": {
     text: inCircuit(`  ${goodStep("a", 'notify = [handler.reload, «"reload"»]')}\n  ${reload}`),
-    summary: 'Handler "reload" is notified twice',
+    summary: 'Duplicate notification of handler "reload"',
     detail: "runs once",
     severity: "warning",
   },
   "a handler that nothing notifies": {
     text: inCircuit(`  ${goodStep("a")}\n  ${reload.replace('"reload"', '«"reload"»')}`),
-    summary: 'Nothing notifies handler "reload"',
-    detail: "notify = [handler.reload]",
+    summary: 'Unused handler "reload"',
+    detail: "The handler never runs, because no step or module notifies it. Add notify = [handler.reload]",
     severity: "warning",
   },
   "a handler used as a value": {
     text: file('      path = "/${«handler.reload».name}"'),
-    summary: '"handler" is only for notify',
-    detail: "no values",
+    summary: '"handler" cannot be used as a value',
+    detail: "has no attributes",
   },
   "a circuit used as a value": {
     text: file('      path = "/${«circuit.web».name}"'),
-    summary: '"circuit" is only for depends_on',
+    summary: '"circuit" cannot be used as a value',
     detail: "one of its resources",
   },
   "an unknown step": {
@@ -341,7 +341,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     text: inCircuit(
       `  step "b" {\n    file {\n      path = step.«config».path\n    }\n  }\n  ${goodStep("config")}`,
     ),
-    summary: 'Step "config" comes later',
+    summary: 'Reference to later step "config"',
     detail: 'Step "b" may refer to earlier steps only',
   },
   "the step itself": {
@@ -351,7 +351,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "step alone": {
     text: file("      path = keys(«step»)[0]"),
-    summary: '"step" alone means nothing',
+    summary: 'Incomplete reference to "step"',
     detail: "step.config",
   },
   "an unknown attribute of the host": {
@@ -362,7 +362,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "a for variable that hides each": {
     text: file('      path = join("", [for each in ["a"] : «host».name])'),
     summary: '"host" cannot be used here',
-    detail: 'a variable named "each"',
+    detail: 'uses "each", but an enclosing for expression',
   },
   "a host's name with a slash": {
     text: 'circuit "web" {\n  hosts = { «"a/b"» = "10.0.0.1" }\n}\n',
@@ -371,7 +371,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a host listed twice": {
     text: 'circuit "web" {\n  hosts = { a = "10.0.0.1", «a» = "10.0.0.2" }\n}\n',
-    summary: 'Second host "a"',
+    summary: 'Duplicate host "a"',
     detail: "only once",
   },
   "a host without an address": {
@@ -392,7 +392,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "a step's name in hosts": {
     text: 'circuit "web" {\n  hosts = { a = "${«step».x.id}" }\n}\n',
     summary: '"step" cannot be used in hosts',
-    detail: "only inside the steps",
+    detail: "available only in steps and handlers",
   },
   "an unknown login setting": {
     text: inCircuit('  ssh {\n    «usr» = "a"\n  }'),
@@ -411,23 +411,23 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "ssh as a block and an argument": {
     text: inCircuit('  ssh = { user = "a" }\n  «ssh» {\n  }'),
-    summary: '"ssh" is given twice',
+    summary: 'Duplicate setting "ssh"',
     detail: "not both",
   },
   "two ssh blocks": {
     text: inCircuit("  ssh {\n  }\n  «ssh» {\n  }"),
-    summary: 'Second "ssh" block',
-    detail: "only one in a circuit",
+    summary: 'Duplicate "ssh" block',
+    detail: "Only one block of this type is allowed in a circuit",
   },
   "depends_on that is no list": {
     text: inCircuit("  depends_on = «circuit.web»"),
-    summary: '"depends_on" is not a list',
+    summary: '"depends_on" must be a list',
     detail: "depends_on = [ … ]",
   },
   "depends_on of a string": {
     text: inCircuit('  depends_on = [«"circuit.web"»]'),
-    summary: '"depends_on" holds something that is not a reference',
-    detail: "without quotes",
+    summary: 'Invalid reference in "depends_on"',
+    detail: "unquoted",
   },
   "depends_on of an unknown circuit": {
     text: `${inCircuit("  depends_on = [«circuit.bse»]")}circuit "base" {\n  hosts = {}\n}\n`,
@@ -438,44 +438,44 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     text: inCircuit(
       `  ${goodStep("a", "notify = [«handler.reload»]\ndepends_on = [handler.reload]")}\n  ${reload}`,
     ),
-    summary: '"a" and handler "reload" wait for each other',
+    summary: 'Dependency cycle between "a" and handler "reload"',
     detail: "second handler",
   },
   "depends_on of a later step": {
     text: inCircuit(`  ${goodStep("a", "depends_on = [«step.b»]")}\n  ${goodStep("b")}`),
-    summary: '"step.b" cannot be waited for here',
-    detail: "earlier steps",
+    summary: 'Invalid dependency on "step.b"',
+    detail: "Only later steps",
   },
   "a circuit that waits for itself": {
     text: inCircuit("  depends_on = [«circuit.web»]"),
-    summary: "Circuits depend on each other in a circle",
-    detail: 'Circuit "web" cannot wait for itself',
+    summary: "Dependency cycle between circuits",
+    detail: 'Circuit "web" cannot depend on itself',
   },
   "circuits that wait for each other": {
     text: 'circuit "a" {\n  hosts = {}\n  depends_on = [circuit.b]\n}\ncircuit "b" {\n  hosts = {}\n  depends_on = [«circuit.a»]\n}\n',
-    summary: "Circuits depend on each other in a circle",
+    summary: "Dependency cycle between circuits",
     detail: "a → b → a",
   },
   "a reference to a later step by its compiled name": {
     text: inCircuit(
       `  step "a" {\n    file {\n      path = «conn3x_file.web__b»[host.name].path\n    }\n  }\n  ${goodStep("b")}`,
     ),
-    summary: "These need each other in a circle",
-    detail: "conn3x_file.web__a needs conn3x_file.web__b needs conn3x_file.web__a",
+    summary: "Dependency cycle",
+    detail: "conn3x_file.web__a depends on conn3x_file.web__b depends on conn3x_file.web__a",
   },
   "local values in a circle": {
     text: "locals {\n  a = «local.b»\n  b = local.a\n}\n",
-    summary: "These need each other in a circle",
-    detail: "local.a needs local.b needs local.a",
+    summary: "Dependency cycle",
+    detail: "local.a depends on local.b depends on local.a",
   },
   "a local value with the name of the compiler's": {
     text: `${inCircuit("")}locals {\n  «conn3x_web_hosts» = {}\n}\n`,
-    summary: 'Second local value "conn3x_web_hosts"',
+    summary: 'Duplicate local value "conn3x_web_hosts"',
     detail: "main.circuit.hcl:2",
   },
   "a resource with the name of a step's": {
     text: `${inCircuit(`  ${goodStep("a")}`)}«resource "conn3x_file" "web__a"» {\n  path = "/x"\n}\n`,
-    summary: 'Second resource "conn3x_file.web__a"',
+    summary: 'Duplicate resource "conn3x_file.web__a"',
     detail: "main.circuit.hcl:3",
   },
   "an unknown type of resource": {
@@ -485,17 +485,17 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a variable that is not declared": {
     text: `${file("      path = «var.paht»")}variable "path" {\n}\n`,
-    summary: 'There is no variable "paht"',
+    summary: 'Undeclared variable "paht"',
     detail: 'Did you mean "path"?',
   },
   "a local value that is not declared, in the login of all steps": {
     text: inCircuit(`  ssh {\n    user = «local.user»\n  }\n  ${goodStep("a")}\n  ${goodStep("b")}`),
-    summary: 'There is no local value "user"',
+    summary: 'Undeclared local value "user"',
     detail: "None are available.",
   },
   "a resource that is not declared": {
     text: file('      path = «conn3x_file.web__b»["web1"].path'),
-    summary: 'There is no conn3x_file "web__b"',
+    summary: 'Undeclared conn3x_file "web__b"',
     detail: 'Did you mean "web__a"?',
   },
   "an attribute that the kind of an earlier step does not have": {
@@ -514,12 +514,12 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a compiled name without a host": {
     text: `${inCircuit(`  ${goodStep("a")}`)}output "x" {\n  value = «conn3x_file.web__a.path»\n}\n`,
-    summary: "conn3x_file.web__a needs an instance's key",
+    summary: "Missing instance key for conn3x_file.web__a",
     detail: "conn3x_file.web__a[host.name].path",
   },
   "a key where there is one instance": {
     text: 'resource "conn3x_file" "x" {\n  path = "/x"\n}\noutput "x" {\n  value = conn3x_file.x[«"a"»].path\n}\n',
-    summary: "conn3x_file.x has no instances to choose from",
+    summary: "Unexpected instance key for conn3x_file.x",
     detail: "Remove the brackets",
   },
   "an unknown argument of lifecycle": {
@@ -544,7 +544,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "an output without a value": {
     text: '«output "x"» {\n}\n',
-    summary: '"output" needs "value"',
+    summary: 'Missing required argument "value" in "output"',
     detail: "value = …",
   },
   "an unknown argument of a variable": {
@@ -568,9 +568,9 @@ describe("several errors at once", () => {
       '  step "a" {\n    file {\n      path = var.x\n      mod  = "1"\n    }\n  }\n  step "b" {\n  }',
     );
     expect(summaries(text)).toEqual([
-      'There is no variable "x"',
+      'Undeclared variable "x"',
       'Unknown setting "mod"',
-      "This step has no kind",
+      "Missing kind block in step",
     ]);
   });
 
@@ -580,7 +580,7 @@ describe("several errors at once", () => {
     );
     expect(summaries(`varible "x" {\n}\n${uses}`)).toEqual(['Unknown block "varible"']);
     const text = `variable "x" {\n}\n${uses.replace(/\}\n$/, '  step "b" {\n    fil {\n    }\n  }\n}\n')}`;
-    expect(summaries(text)).toEqual(['Unknown kind of step "fil"']);
+    expect(summaries(text)).toEqual(['Unknown step kind "fil"']);
   });
 
   it("a file that cannot be understood does not hide what is wrong in the others", () => {
@@ -594,7 +594,7 @@ describe("several errors at once", () => {
 
 describe("names that are no line", () => {
   it.each([
-    ['circuit "a\\nb" {\n}\n', '"a\\nb" cannot name a circuit'],
+    ['circuit "a\\nb" {\n}\n', 'Invalid circuit name "a\\nb"'],
     ['circuit "a" {\n  hosts = { "x\\u001b[2J" = "h" }\n}\n', 'Invalid host name "x\\u001b[2J"'],
     ['circuit "a" {\n  hosts = { x = { address = "h", "po\\nrt" = 1 } }\n}\n', 'Unknown setting "po\\nrt"'],
     ['resource "conn3x_a\\nb" "x" {\n}\n', 'Unknown resource type "conn3x_a\\nb"'],
@@ -609,14 +609,14 @@ describe("errors of a file", () => {
   it("reports only the syntax errors of a broken file", () => {
     const { diagnostics } = compileText('circuit "web" {\n  hosts = [\n  step "a" {\n  }\n}\n');
     expect(diagnostics.length).toBeGreaterThan(0);
-    expect(diagnostics.map((diagnostic) => diagnostic.summary)).not.toContain("This step has no kind");
+    expect(diagnostics.map((diagnostic) => diagnostic.summary)).not.toContain("Missing kind block in step");
   });
 
   it("reports all errors of a file, in its order", () => {
     const { diagnostics } = compileText(inCircuit('  step "a" {\n  }\n  step "b" {\n    fiel {\n    }\n  }'));
     expect(diagnostics.map((diagnostic) => diagnostic.summary)).toEqual([
-      "This step has no kind",
-      'Unknown kind of step "fiel"',
+      "Missing kind block in step",
+      'Unknown step kind "fiel"',
     ]);
   });
 });

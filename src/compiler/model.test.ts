@@ -41,7 +41,7 @@ moved {
     (text) => {
       const { moved, diagnostics } = compileText(`moved {\n  from = ${text}\n  to = a.b\n}\n`);
       expect(moved).toEqual([]);
-      expect(diagnostics.map(({ summary }) => summary)).toEqual(['"from" is not an address']);
+      expect(diagnostics.map(({ summary }) => summary)).toEqual(['Invalid "from" address']);
     },
   );
 

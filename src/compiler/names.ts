@@ -42,14 +42,14 @@ export function nameProblem(
   range: SourceRange,
 ): Diagnostic | undefined {
   const problem = !isIdentifier(name)
-    ? "A name starts with a letter or an underscore and goes on with letters, digits, underscores and dashes."
+    ? "A name must start with a letter or underscore and may contain only letters, digits, underscores and dashes."
     : name.includes("__")
-      ? "A double underscore separates the circuit from the step in the names of resources, so it cannot be in a name. " +
-        `Use a single one: ${quoted(name.replace(/__+/g, "_"))}.`
+      ? "A name cannot contain a double underscore, because it separates the circuit name from the step name in resource names. " +
+        `Use a single underscore: ${quoted(name.replace(/__+/g, "_"))}.`
       : role === "circuit" && name.endsWith("_")
-        ? "A circuit's name cannot end with an underscore: two more follow it in the names of resources."
+        ? "A circuit name cannot end with an underscore, because a double underscore follows it in resource names."
         : undefined;
   return problem === undefined
     ? undefined
-    : errorDiagnostic("invalid-name", `${quoted(name)} cannot name a ${role}`, problem, { range });
+    : errorDiagnostic("invalid-name", `Invalid ${role} name ${quoted(name)}`, problem, { range });
 }

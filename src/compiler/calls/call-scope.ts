@@ -63,7 +63,7 @@ const noEach = (range: Expression): Diagnostic =>
   errorDiagnostic(
     "reference-not-allowed",
     '"each" cannot be used here',
-    "It has a meaning in the variables of a module with for_each.",
+    'In a module block, "each" is available only in the input variables, and only if the block sets for_each.',
     {
       range,
     },
@@ -79,20 +79,20 @@ function differsByHost(
     errorDiagnostic(
       "reference-not-allowed",
       `"${what}" cannot be used in ${argument === "for_each" ? "the for_each" : "a variable"} of a module`,
-      `A module is called once for all hosts. ${argument === "for_each" ? "List the keys of all hosts, and choose among them with when, which has both host and each." : advice}`,
+      `A module is called once for all hosts, so this value cannot differ between hosts. ${argument === "for_each" ? 'List the keys for all hosts in for_each, and filter them with "when", which can refer to both host and each.' : advice}`,
       { range: node },
     );
   const lookUp = `var.${argument}[host.name]`;
   if (root === "host")
     return problem(
       "host",
-      `Use host in the module's own steps, or pass a map by host name and write ${lookUp} there.`,
+      `Refer to host in the steps of the module, or pass a map keyed by host name and use ${lookUp} in the module.`,
     );
   const step = root === "step" && node.kind === "attributeAccess" ? steps.get(node.name) : undefined;
   if (step?.kind === undefined || step.runOnce) return undefined;
   const resource = `${step.kind.type}.${resourceName(circuit.name, step.name)}`;
   return problem(
     `step.${step.name}`,
-    `Pass a map by host name, { for name, one in ${resource} : name => one.revision }, and write ${lookUp} in the module.`,
+    `Pass a map keyed by host name, such as { for name, one in ${resource} : name => one.revision }, and use ${lookUp} in the module.`,
   );
 }

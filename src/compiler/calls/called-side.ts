@@ -42,13 +42,18 @@ export function calledSide(circuits: readonly CircuitDeclaration[]): CalledSide 
     notifies: build.keyword(false),
     hosts: build.object({}),
   });
-  const description = "What the handlers of the calling circuit watch, by host.";
+  const description =
+    "The step revisions that trigger the handlers of the calling circuit, keyed by host name.";
   return {
     variables: [
-      variable(callVariable, "Hosts and logins. Set by the calling circuit.", noCall),
+      variable(
+        callVariable,
+        "The hosts and their login settings. The calling circuit sets this variable.",
+        noCall,
+      ),
       variable(
         whenVariable,
-        "Where the module applies, by host. Set by the calling circuit.",
+        "Whether the module applies to each host, keyed by host name. The calling circuit sets this variable.",
         build.object({}),
       ),
     ],

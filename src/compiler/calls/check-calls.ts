@@ -36,41 +36,36 @@ export function mayBeCalled({ name, source, configuration, range }: ModuleCall, 
   const directories = allDirectories(configuration);
   const hosted = directories.flatMap(({ circuits }) => circuits).find(({ isCalled }) => !isCalled);
   if (hosted !== undefined) {
-    const detail = `${called}, and runs on the hosts of that. Remove hosts here, or move the module block out of the circuit.`;
+    const detail = `${called}, so it runs on the hosts of the calling circuit. Remove the "hosts" argument here, or move the module block out of the circuit.`;
     return fail(
       "called-circuit-has-hosts",
-      `Circuit "${hosted.name}" has hosts of its own`,
+      `Called circuit "${hosted.name}" must not set hosts`,
       detail,
       hosted.hosts,
     );
   }
   if (configuration.circuits.length === 0) {
-    const detail = `A module in a circuit runs the circuit without hosts in its directory, and ${source} has none. Add one, or move the module block out of the circuit.`;
+    const detail = `A module that is called in a circuit must contain a circuit without a "hosts" argument, but ${source} contains no circuit. Add one, or move the module block out of the circuit.`;
     return fail("module-without-circuit", `Module "${name}" has no circuit`, detail, range);
   }
   const plain = directories.flatMap(({ resources }) => resources).find(({ origin }) => origin === undefined);
   if (plain !== undefined) {
     const advice =
       plain.mode === "data"
-        ? "Read it in the caller and pass it in a variable, or use a custom_facts step."
-        : "Write it as a step, with run_once and run_on if need be.";
-    const detail = `${called}, which takes each host through all of it, and this belongs to no host. ${advice}`;
+        ? "Read the data source in the calling configuration and pass the result as a variable, or use a custom_facts step."
+        : "Rewrite the resource as a step, with run_once and run_on if necessary.";
+    const detail = `${called}, so all of its resources must be steps or handlers that run on the hosts of that circuit. ${advice}`;
     return fail(
       "resource-outside-module-circuit",
-      `${plain.address} is outside of the module's circuit`,
+      `${plain.address} is outside the module's circuit`,
       detail,
       plain.range,
     );
   }
   const hidden = [...configuration.variables.values()].find((one) => callArguments.includes(one.name));
   if (hidden === undefined) return true;
-  const detail = `${called}, where "${hidden.name}" has a meaning of its own. Choose another name.`;
-  return fail(
-    "reserved-variable-name",
-    `"${hidden.name}" cannot name a variable of this module`,
-    detail,
-    hidden.range,
-  );
+  const detail = `${called}, where "${hidden.name}" is a reserved argument of the module block. Rename the variable.`;
+  return fail("reserved-variable-name", `Reserved variable name "${hidden.name}"`, detail, hidden.range);
 }
 
 const isUnderstood = ({ incomplete, gaps, lost }: Configuration): boolean =>
@@ -96,14 +91,14 @@ export function calledCircuit(
     chosen === undefined
       ? errorDiagnostic(
           "ambiguous-module-circuit",
-          `Module "${name}" has several circuits`,
-          `Choose one: ${names.map((one) => `circuit = "${one}"`).join(" or ")}.`,
+          `Module "${name}" has multiple circuits`,
+          `Select a circuit in the module block with ${names.map((one) => `circuit = "${one}"`).join(" or ")}.`,
           { range },
         )
       : errorDiagnostic(
           "unknown-module-circuit",
           `Module "${name}" has no circuit ${quoted(chosen)}`,
-          `Nothing in its directory declares it. ${suggestion(chosen, names)}`,
+          `The module does not declare a circuit with this name. ${suggestion(chosen, names)}`,
           { range: choice!.expression },
         ),
   );
@@ -119,7 +114,7 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report)
     const called = circuits.find(({ isCalled }) => isCalled);
     const namesake = members.get(name);
     if (called !== undefined) {
-      const detail = `Its circuit "${called.name}" (${fileAndLine(called.range)}) has no hosts: it runs on those of the circuit that calls it. Move this block among the steps of one: circuit "NAME" { hosts = …  module "${name}" { source = "${source}" } }.`;
+      const detail = `The module's circuit "${called.name}" (${fileAndLine(called.range)}) has no hosts, so it can only run on the hosts of a calling circuit. Move this block into a circuit: circuit "NAME" { hosts = …  module "${name}" { source = "${source}" } }.`;
       report(
         errorDiagnostic(
           "module-call-outside-circuit",
@@ -129,16 +124,16 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report)
         ),
       );
     } else if (circuits.length > 0 && name.includes("__")) {
-      const detail = `CIRCUIT__NAME is what a module in a circuit compiles to. Use a single underscore, and add moved { from = module.${name}  to = module.${name.replace(/__+/g, "_")} }.`;
+      const detail = `A module that contains circuits cannot have a double underscore in its name, because CIRCUIT__NAME is reserved for modules that are called in a circuit. Use a single underscore, and add moved { from = module.${name}  to = module.${name.replace(/__+/g, "_")} }.`;
       report(
-        errorDiagnostic("invalid-name", `${quoted(name)} cannot name a module with circuits`, detail, {
+        errorDiagnostic("invalid-name", `Invalid module name ${quoted(name)}`, detail, {
           range,
         }),
       );
     } else if (namesake !== undefined) {
-      const detail = `The other is at ${fileAndLine(range)}, and module.${name} in this circuit could mean both. Rename one of them.`;
+      const detail = `A module with the same name is declared at ${fileAndLine(range)}, so module.${name} is ambiguous in this circuit. Rename one of the modules.`;
       report(
-        errorDiagnostic("duplicate-declaration", `Second module "${name}"`, detail, {
+        errorDiagnostic("duplicate-declaration", `Duplicate module "${name}"`, detail, {
           range: namesake.range,
         }),
       );
@@ -161,13 +156,13 @@ export function warnOfUncalled(root: Pick<Configuration, "circuits" | "modules">
   for (const circuit of directories.flatMap(({ circuits }) => circuits)) {
     if (!circuit.isCalled || used.has(circuit)) continue;
     const advice = root.circuits.includes(circuit)
-      ? 'Name the machines it configures, hosts = { web1 = "10.0.1.5" }, or call this directory with a module block in another circuit.'
-      : `Choose it in a module block with circuit = "${circuit.name}".`;
+      ? 'Add hosts, such as hosts = { web1 = "10.0.1.5" }, or call this directory from a module block in another circuit.'
+      : `Select it in a module block with circuit = "${circuit.name}".`;
     report(
       warningDiagnostic(
         "circuit-without-hosts",
         `Circuit "${circuit.name}" has no hosts`,
-        `Nothing calls it, so it runs nowhere. ${advice}`,
+        `The circuit never runs, because it has no "hosts" argument and no module block calls it. ${advice}`,
         {
           range: circuit.range,
         },

@@ -18,14 +18,18 @@ import { isNullLiteral } from "../hosts/literal.ts";
 import type { Configuration } from "../model.ts";
 import { callArguments, calledCircuit, mayBeCalled } from "./check-calls.ts";
 
-const inSteps = "Set it in the steps of the module.";
-const ofCircuit = "The outermost circuit decides it, for its modules as well.";
+const inSteps = "Set this argument in the steps of the module instead.";
+const ofCircuit =
+  "Set this in the outermost circuit instead. It then also applies to the modules that the circuit calls.";
 
 /** What circuits, steps and other modules take, with what to do instead. A variable of the module may have such a name. */
 const notForCalls: ReadonlyMap<string, string> = new Map([
-  ["count", "Use for_each for several instances, and when for none."],
-  ["hosts", "It runs on the hosts of its circuit. Leave some out with when."],
-  ["ssh", "It logs in as its circuit does. The ssh block of the module's own circuit overrides that."],
+  ["count", 'Use for_each to create multiple instances, or "when" to make the module conditional.'],
+  ["hosts", 'The module runs on the hosts of the calling circuit. Use "when" to exclude some of them.'],
+  [
+    "ssh",
+    "The module uses the login settings of the calling circuit. To override them, add an ssh block to the circuit inside the module.",
+  ],
   ...["rollout", ...fleetAttributes].map((name) => [name, ofCircuit] as const),
   ["run_on", inSteps],
   ["on_remove", inSteps],
@@ -87,9 +91,14 @@ function plainCall(
     const advice = item.kind === "attribute" && isInput(name) ? undefined : notForCalls.get(name);
     if (advice !== undefined)
       report(
-        errorDiagnostic("unsupported-module-argument", `A module in a circuit takes no "${name}"`, advice, {
-          range,
-        }),
+        errorDiagnostic(
+          "unsupported-module-argument",
+          `Unsupported argument "${name}" for a module in a circuit`,
+          advice,
+          {
+            range,
+          },
+        ),
       );
     return advice === undefined && (item.kind === "block" || !callArguments.includes(name));
   });

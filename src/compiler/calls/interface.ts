@@ -38,7 +38,7 @@ export const failedWhenText = ({
   readonly circuit: string;
   readonly name: string;
 }): string =>
-  `The when of module ${circuit}/${name}, or of one around it, fails on this host: conn3x validate says why`;
+  `Failed to evaluate the when condition of module ${circuit}/${name} or an enclosing module for this host. Run conn3x validate for details`;
 
 /** The output that handlers of the caller watch: `{ revisions = list(string), applied = bool }` by host name. */
 export const changesOutput = "conn3x_changes";

@@ -53,7 +53,7 @@ const waits = (circuit: CircuitDeclaration): readonly Expression[] => [
 function reportCycle(names: readonly string[], range: Expression, report: Report): void {
   const detail =
     names.length === 2
-      ? `Circuit "${names[0]}" cannot wait for itself.`
-      : `They wait for each other: ${names.join(" → ")}. Remove one of these dependencies.`;
-  report(errorDiagnostic("dependency-cycle", "Circuits depend on each other in a circle", detail, { range }));
+      ? `Circuit "${names[0]}" cannot depend on itself. Remove the reference from depends_on.`
+      : `These circuits depend on each other: ${names.join(" → ")}. Remove one of the dependencies.`;
+  report(errorDiagnostic("dependency-cycle", "Dependency cycle between circuits", detail, { range }));
 }

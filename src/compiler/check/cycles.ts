@@ -77,13 +77,13 @@ function cycleError(nodes: readonly string[], edges: readonly Edge[]): Diagnosti
     ? errorDiagnostic(
         "self-reference",
         `${nodes[0]} refers to itself`,
-        "It cannot be known before it is known.",
+        "An object cannot depend on its own value. Remove the reference.",
         { range },
       )
     : errorDiagnostic(
         "dependency-cycle",
-        "These need each other in a circle",
-        `${[...nodes, nodes[0]].join(" needs ")}. A step needs the step before it; remove one of the other references.`,
+        "Dependency cycle",
+        `${[...nodes, nodes[0]].join(" depends on ")}. Each step implicitly depends on the previous step. Remove one of the explicit references to break the cycle.`,
         { range },
       );
 }

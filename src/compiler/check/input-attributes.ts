@@ -30,7 +30,7 @@ export function checkInputAttributes(input: Expression, variable: Variable, repo
         errorDiagnostic(
           "unsupported-attribute",
           `Unknown attribute ${quoted(name)} in "${variable.name}"`,
-          `The module would ignore it. ${suggestion(name, Object.keys(attributes))}`,
+          `The type of the variable does not include this attribute, so the module would ignore it. ${suggestion(name, Object.keys(attributes))}`,
           { range: key },
         ),
       );

@@ -73,7 +73,7 @@ function unknownAttribute(node: AttributeAccess, { resource, kind }: Target): Di
   return errorDiagnostic(
     "unsupported-attribute",
     `Unknown attribute "${node.name}" of ${facts ? "host.facts" : resource.address}`,
-    `${facts ? "Facts have" : `"${resource.origin?.kind ?? resource.type}" has`} no attribute of that name. ${suggestion(node.name, offered)}`,
+    `${facts ? "host.facts" : `"${resource.origin?.kind ?? resource.type}"`} has no attribute with this name. ${suggestion(node.name, offered)}`,
     { range: node.nameRange },
   );
 }
@@ -86,12 +86,12 @@ const factNames = ({ schema }: KindDeclaration): readonly string[] =>
     .sort();
 
 function missingKey(node: AttributeAccess, { address, origin }: Resource): Diagnostic {
-  const what = origin === undefined ? "several instances" : "an instance for each host";
+  const what = origin === undefined ? "multiple instances" : "an instance for each host";
   const key = origin === undefined ? "KEY" : origin.ownKeys ? '"HOST/KEY"' : "host.name";
   return errorDiagnostic(
     "missing-instance-key",
-    `${address} needs an instance's key`,
-    `It has ${what}: write ${address}[${key}].${node.name}.`,
+    `Missing instance key for ${address}`,
+    `This resource has ${what}, so the reference must select one. Use ${address}[${key}].${node.name}.`,
     { range: node },
   );
 }
@@ -100,8 +100,8 @@ function checkIndex(node: IndexAccess, target: Target | undefined): Diagnostic |
   if (target === undefined || isKeyed(target.resource)) return undefined;
   return errorDiagnostic(
     "unexpected-instance-key",
-    `${target.resource.address} has no instances to choose from`,
-    "It has neither for_each nor count. Remove the brackets.",
+    `Unexpected instance key for ${target.resource.address}`,
+    "This resource sets neither for_each nor count, so it has a single instance. Remove the brackets and the key.",
     { range: node.key },
   );
 }

@@ -47,27 +47,37 @@ function checkHosts(hosts: Expression, values: NamedValues, report: Report): voi
   const kind = scalarKind(hosts);
   if (collection !== undefined) {
     const advice =
-      'Each host has a name: hosts = { web1 = "10.0.1.5" }, or { for address in [ … ] : address => address }.';
-    report(errorDiagnostic("invalid-hosts", `"hosts" is a ${collection}`, advice, { range: hosts }));
+      'The "hosts" argument must be a map keyed by host name, such as hosts = { web1 = "10.0.1.5" }. To convert a list of addresses, use { for address in [ … ] : address => address }.';
+    report(
+      errorDiagnostic("invalid-hosts", `"hosts" must be a map, not a ${collection}`, advice, {
+        range: hosts,
+      }),
+    );
   } else if (kind !== undefined) {
-    const advice = 'It has names and addresses: hosts = { web1 = "10.0.1.5" }.';
-    report(errorDiagnostic("invalid-hosts", '"hosts" is not a map', advice, { range: hosts }));
+    const advice =
+      'The "hosts" argument maps host names to addresses, for example hosts = { web1 = "10.0.1.5" }.';
+    report(errorDiagnostic("invalid-hosts", '"hosts" must be a map', advice, { range: hosts }));
   }
 }
 
 function checkForEach(forEach: Expression, values: NamedValues, report: Report): void {
-  const takes = "It takes a map or a set of strings, whose keys name the instances.";
+  const takes = 'The "for_each" argument must be a map or a set of strings. Its keys identify the instances.';
   const fail = (code: string, summary: string, detail: string, range: Expression): void =>
     report(errorDiagnostic(code, summary, detail, { range }));
   const kind = scalarKind(forEach);
-  if (kind !== undefined) fail("invalid-for-each", `"for_each" is ${kind}`, takes, forEach);
+  if (kind !== undefined) fail("invalid-for-each", `"for_each" cannot be ${kind}`, takes, forEach);
   else if (collectionOf(forEach, values) === "list") {
-    fail("invalid-for-each", '"for_each" is a list', `${takes} Write toset(…) around it.`, forEach);
+    fail(
+      "invalid-for-each",
+      '"for_each" cannot be a list',
+      `${takes} Convert the list with toset(…).`,
+      forEach,
+    );
   }
   for (const item of setItems(forEach)) {
     const wrong = literalKind(item);
     if (wrong === "null" || wrong === "a list" || wrong === "an object") {
-      fail("invalid-for-each", '"for_each" has a key that is not a string', `It is ${wrong}. ${takes}`, item);
+      fail("invalid-for-each", 'Invalid "for_each" key', `This key is ${wrong}. ${takes}`, item);
     }
   }
 }

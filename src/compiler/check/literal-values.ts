@@ -59,9 +59,14 @@ export function checkFlag(name: string, expression: Expression | undefined, repo
   const kind = expression && literalKind(expression);
   if (expression === undefined || kind === undefined || kind === "true or false") return;
   report(
-    errorDiagnostic("invalid-boolean", `"${name}" is not true or false`, `It is ${kind}.`, {
-      range: expression,
-    }),
+    errorDiagnostic(
+      "invalid-boolean",
+      `Invalid value for "${name}"`,
+      `The value must be true or false, but it is ${kind}.`,
+      {
+        range: expression,
+      },
+    ),
   );
 }
 
@@ -75,8 +80,8 @@ export const checkAttempts = (expression: Expression | undefined, report: Report
     isCount(1),
     {
       code: "invalid-retry-attempts",
-      summary: "This is not a number of attempts",
-      detail: "It must be a whole number, at least 1.",
+      summary: "Invalid number of attempts",
+      detail: "The number of attempts must be a whole number that is at least 1.",
     },
     report,
   );
@@ -88,8 +93,8 @@ export const checkDuration = (expression: Expression | undefined, report: Report
     (text) => /^\d+(?:\.\d+)?(?:ms|s|m|h|)$/.test(text),
     {
       code: "invalid-duration",
-      summary: "This is not a time",
-      detail: 'It must be a time such as "500ms", "30s", "5m" or "1h".',
+      summary: "Invalid duration",
+      detail: 'The value must be a duration such as "500ms", "30s", "5m" or "1h".',
     },
     report,
   );
@@ -101,8 +106,8 @@ export const checkAmount = (expression: Expression | undefined, least: number, r
     (text) => isCount(least)(text) || isShare(text),
     {
       code: "invalid-rollout-setting",
-      summary: "This cannot be how a circuit goes through its hosts",
-      detail: 'It must be a number of hosts, or a share of them such as "25%".',
+      summary: "Invalid rollout setting",
+      detail: `The value must be a whole number of hosts (at least ${least}) or a percentage such as "25%".`,
     },
     report,
   );

@@ -30,8 +30,8 @@ function problemOf(node: AttributeAccess, modules: ReadonlyMap<string, ModuleCal
   if (whole !== undefined && (whole.forEach ?? whole.count) !== undefined) {
     return errorDiagnostic(
       "missing-instance-key",
-      `module.${writtenName(whole)} needs an instance's key`,
-      `It has several instances: write module.${writtenName(whole)}[KEY].${node.name}.`,
+      `Missing instance key for module.${writtenName(whole)}`,
+      `This module has multiple instances, so the reference must select one. Use module.${writtenName(whole)}[KEY].${node.name}.`,
       { range: node },
     );
   }
@@ -42,7 +42,7 @@ function problemOf(node: AttributeAccess, modules: ReadonlyMap<string, ModuleCal
   return errorDiagnostic(
     "unknown-output",
     `Module "${writtenName(call)}" has no output "${node.name}"`,
-    `Nothing in its directory declares it. ${suggestion(node.name, [...outputs.keys()].filter((name) => !isGenerated(name)).sort())}`,
+    `The module does not declare an output with this name. ${suggestion(node.name, [...outputs.keys()].filter((name) => !isGenerated(name)).sort())}`,
     { range: node.nameRange },
   );
 }

@@ -48,21 +48,23 @@ function mayBecome({ from, to }: Moved, named: Named, report: Report): boolean {
   if ((from.resource === undefined) !== (to.resource === undefined)) {
     return fail(
       "move-kind-mismatch",
-      from.resource === undefined ? "A module cannot become a resource" : "A resource cannot become a module",
-      "One of the two is a module, the other is not. Name two modules, two resources or two instances.",
+      from.resource === undefined
+        ? "Cannot move a module to a resource"
+        : "Cannot move a resource to a module",
+      'The "from" and "to" addresses must both refer to modules, or both refer to resources or resource instances.',
     );
   }
   if (from.resource?.type !== to.resource?.type && isOurs(from) && isOurs(to))
     return fail(
       "resource-type-change",
-      "Resources of different types",
-      `${named.from} cannot become ${named.to}.`,
+      "Resource type mismatch",
+      `${named.from} cannot be moved to ${named.to}, because the resource types differ.`,
     );
   if (named.from === named.to)
     return fail(
       "redundant-move",
-      "Moved to where it is",
-      `Both addresses are ${named.from}. Remove the block.`,
+      "Redundant moved block",
+      `The "from" and "to" addresses are both ${named.from}. Remove the block.`,
     );
   return true;
 }
@@ -77,14 +79,14 @@ function isNew(
   report: Report,
 ): boolean {
   if (sameFrom?.to === to) {
-    const detail = `${fileAndLine(sameFrom.range)} says the same. Once is enough.`;
-    report(warningDiagnostic("duplicate-move", `${from} is moved twice`, detail, { range }));
+    const detail = `The same move is already declared at ${fileAndLine(sameFrom.range)}. Remove one of the blocks.`;
+    report(warningDiagnostic("duplicate-move", `Duplicate move of ${from}`, detail, { range }));
   } else if (sameFrom !== undefined) {
-    const detail = `At ${fileAndLine(sameFrom.range)} it becomes ${sameFrom.to}, here it becomes ${to}. It can become one of them only.`;
-    report(errorDiagnostic("ambiguous-move-source", `${from} is moved to two places`, detail, { range }));
+    const detail = `The block at ${fileAndLine(sameFrom.range)} moves it to ${sameFrom.to}, but this block moves it to ${to}. An object can have only one destination, so remove or correct one of the blocks.`;
+    report(errorDiagnostic("ambiguous-move-source", `Ambiguous move of ${from}`, detail, { range }));
   } else if (sameTo !== undefined) {
-    const detail = `At ${fileAndLine(sameTo.range)} ${sameTo.from} becomes it, here ${from} does. Where it had both names one after the other, move the first to the second.`;
-    report(errorDiagnostic("ambiguous-move-destination", `Two things are moved to ${to}`, detail, { range }));
+    const detail = `The block at ${fileAndLine(sameTo.range)} moves ${sameTo.from} to this address, and this block moves ${from} to it. If one object was renamed twice, chain the moves: from the first name to the second, and from the second to the current one.`;
+    report(errorDiagnostic("ambiguous-move-destination", `Ambiguous move to ${to}`, detail, { range }));
   }
   return sameFrom === undefined && sameTo === undefined;
 }
@@ -98,8 +100,8 @@ function checkCircles(moves: ReadonlyMap<string, Named>, report: Report): void {
       done.add(at);
       names.push(at);
       if (moves.get(at)?.to === start) {
-        const detail = `They become each other: ${[...names, start].join(" → ")}. Remove one of these blocks.`;
-        report(errorDiagnostic("move-cycle", "Moves in a circle", detail, { range }));
+        const detail = `These moves form a cycle: ${[...names, start].join(" → ")}. Remove one of the moved blocks.`;
+        report(errorDiagnostic("move-cycle", "Cycle in moved blocks", detail, { range }));
       }
     }
   }

@@ -80,11 +80,14 @@ const isRoot = (name: string): boolean =>
 /** @param node a name alone, or the root of a reference */
 function unknownRoot({ name, ...range }: Variable): Diagnostic {
   if (ofCircuits.includes(name)) {
-    const detail = "It has one in the steps and handlers of circuits only.";
-    return errorDiagnostic("reference-not-allowed", `"${name}" has no meaning here`, detail, { range });
+    const detail = `The "${name}" object is available only in the steps and handlers of a circuit.`;
+    return errorDiagnostic("reference-not-allowed", `"${name}" cannot be used outside a circuit`, detail, {
+      range,
+    });
   }
   const near = nearest(name, [...roots, "each", "host", "step"]);
-  const advice = near === undefined ? `For the text itself write "${name}".` : suggestName(near);
+  const advice =
+    near === undefined ? `If you meant a string, put it in quotes: "${name}".` : suggestName(near);
   return errorDiagnostic(
     "undeclared-reference",
     "Unknown variable",
@@ -178,7 +181,7 @@ function undeclaredModule(
   return errorDiagnostic(
     "module-in-other-circuit",
     `Module "${name}" is in circuit "${call.member.circuit}"`,
-    `Outside of that circuit's steps, modules and handlers, write module.${call.name}.`,
+    `Outside the steps, modules and handlers of that circuit, refer to the module as module.${call.name}.`,
     { range },
   );
 }
@@ -187,10 +190,10 @@ function undeclaredType(node: AttributeAccess, type: string, types: readonly str
   const near = nearest(type, types);
   return errorDiagnostic(
     "undeclared-reference",
-    `There is no ${type} ${quoted(node.name)}`,
+    `Undeclared ${type} ${quoted(node.name)}`,
     near === undefined
-      ? "Nothing in this directory declares one."
-      : `Nothing in this directory declares one. ${suggestText(`${near}.${node.name}`)}`,
+      ? "No resource of this type is declared in this directory."
+      : `No resource of this type is declared in this directory. ${suggestText(`${near}.${node.name}`)}`,
     { range: node },
   );
 }
@@ -214,8 +217,8 @@ function undeclaredName(
   const written = what === "local value" ? all.filter((one) => !isHostsLocalName(one)) : all;
   return errorDiagnostic(
     "undeclared-reference",
-    `There is no ${what} ${quoted(name)}`,
-    `Nothing in this directory declares it. ${suggestion(name, written)}`,
+    `Undeclared ${what} ${quoted(name)}`,
+    `No ${what} with this name is declared in this directory. ${suggestion(name, written)}`,
     { range },
   );
 }

@@ -58,7 +58,7 @@ export function checkSettings(
     report(
       errorDiagnostic(
         "missing-argument",
-        `${inQuotes(context.what)} needs ${quoted(name)}`,
+        `Missing required setting ${quoted(name)} in ${inQuotes(context.what)}`,
         attribute.description,
         {
           range: context.block.header,
@@ -89,26 +89,26 @@ function checkAttribute(
   };
   const elsewhere = ownValue(context.elsewhere, name);
   if (elsewhere !== undefined)
-    return fail("misplaced-setting", `${quoted(name)} does not go here`, elsewhere);
+    return fail("misplaced-setting", `Misplaced setting ${quoted(name)}`, elsewhere);
   const attribute = ownValue(schema.attributes, name);
   if (attribute === undefined) {
     return ownValue(schema.blocks, name) === undefined
       ? fail(
           "unsupported-argument",
           `Unknown setting ${quoted(name)}`,
-          `${inQuotes(context.what)} has no setting of that name. ${suggestion(name, offered(schema, context))}`,
+          `${inQuotes(context.what)} has no setting with this name. ${suggestion(name, offered(schema, context))}`,
         )
       : fail(
           "block-written-as-argument",
-          `${quoted(name)} is a block`,
-          `Write it without an equals sign: ${name} { … }.`,
+          `${quoted(name)} must be a block`,
+          `Remove the equals sign: ${name} { … }.`,
         );
   }
   if (!isConfigurable(attribute)) {
     return fail(
       "read-only-attribute",
       `${quoted(name)} cannot be set`,
-      "It is found by Conn3x, for other places to refer to. Remove it.",
+      "This attribute is read-only: Conn3x computes its value, and other expressions can refer to it. Remove the argument.",
     );
   }
   const isSecret = attribute.sensitive === true || attribute.writeOnly !== undefined;
@@ -130,7 +130,7 @@ function checkBlock(
   };
   const elsewhere = ownValue(context.elsewhere, type);
   if (elsewhere !== undefined)
-    return fail("misplaced-setting", `${quoted(type)} does not go here`, elsewhere);
+    return fail("misplaced-setting", `Misplaced setting ${quoted(type)}`, elsewhere);
   const made = type === "dynamic" ? ownValue(schema.blocks, typeOfBlocks(item)) : undefined;
   if (made?.repeated) {
     const content = readDynamic(item, report)?.content;
@@ -144,18 +144,26 @@ function checkBlock(
       ? fail(
           "unsupported-block",
           `Unknown block ${quoted(type)}`,
-          `${inQuotes(context.what)} has no block of that type. ${suggestion(type, offered(schema, context))}`,
+          `${inQuotes(context.what)} does not support blocks of this type. ${suggestion(type, offered(schema, context))}`,
         )
       : fail(
           "argument-written-as-block",
-          `${quoted(type)} is an argument`,
-          `Write it with an equals sign: ${type} = ….`,
+          `${quoted(type)} must be an argument`,
+          `Use an equals sign to set it: ${type} = ….`,
         );
   }
   if (present.has(type) && !block.repeated)
-    return fail("duplicate-block", `Second ${quoted(type)} block`, "There can be only one. Merge them.");
+    return fail(
+      "duplicate-block",
+      `Duplicate ${quoted(type)} block`,
+      "Only one block of this type is allowed here. Merge the blocks.",
+    );
   if (item.labels.length > 0)
-    return fail("unexpected-block-label", `${quoted(type)} takes no name`, `Write ${type} { … }.`);
+    return fail(
+      "unexpected-block-label",
+      `Unexpected label on ${quoted(type)} block`,
+      `Blocks of this type have no labels. Use ${type} { … }.`,
+    );
   const body = checkSettings(item.body, block, { what: type, block: item }, report);
   return body === item.body ? item : { ...item, body };
 }
@@ -185,8 +193,8 @@ function checkGroups(body: Body, schema: BlockSchema, report: Report): ReadonlyS
       report(
         errorDiagnostic(
           "conflicting-settings",
-          `${quoted(name)} and ${quoted(other.name)} exclude each other`,
-          "Set only one of them.",
+          `Conflicting settings ${quoted(name)} and ${quoted(other.name)}`,
+          "These settings are mutually exclusive. Set only one of them.",
           {
             range: item.kind === "attribute" ? item.nameRange : item.typeRange,
           },

@@ -19,8 +19,13 @@ export function wrongKey(step: StepDeclaration, node: AttributeAccess | IndexAcc
   if (step.forEach === undefined) {
     // An attribute may be in brackets; without brackets it is checked with the resource's attributes.
     if (isName || isAttribute) return undefined;
-    const detail = `It has no for_each, and so one instance on each host: write step.${step.name}.NAME.`;
-    return errorDiagnostic("unexpected-instance-key", `Step "${step.name}" has no keys`, detail, { range });
+    const detail = `The step does not set for_each, so it has a single instance on each host. Use step.${step.name}.NAME.`;
+    return errorDiagnostic(
+      "unexpected-instance-key",
+      `Unexpected instance key for step "${step.name}"`,
+      detail,
+      { range },
+    );
   }
   const keys = literalKeys(step.forEach);
   if (keys === undefined || keys.includes(key)) return undefined;
@@ -28,8 +33,8 @@ export function wrongKey(step: StepDeclaration, node: AttributeAccess | IndexAcc
     "unknown-instance-key",
     `Step "${step.name}" has no key ${quoted(key)}`,
     isName && isAttribute
-      ? `It has a for_each, and so an instance for each of its keys: write step.${step.name}[${quoted(keys[0] ?? "KEY")}].${key}.`
-      : `Its for_each has no such key. ${suggestion(key, keys)}`,
+      ? `The step sets for_each, so the reference must select an instance. Use step.${step.name}[${quoted(keys[0] ?? "KEY")}].${key}.`
+      : `The for_each value of the step does not contain this key. ${suggestion(key, keys)}`,
     { range },
   );
 }

@@ -205,7 +205,12 @@ function hasItsLabels(block: Block, report: Report): boolean {
   const form = [type, ...wanted.map(quoted), "{ … }"].join(" ");
   const range = labels[wanted.length] ?? header;
   report(
-    errorDiagnostic("invalid-block-labels", `This ${type} is not named right`, `Write ${form}.`, { range }),
+    errorDiagnostic(
+      "invalid-block-labels",
+      `Invalid ${type} block labels`,
+      `The block must have the form ${form}.`,
+      { range },
+    ),
   );
   return false;
 }
@@ -242,8 +247,8 @@ function checkAllowedHere(block: Block, what: string, report: Report): void {
   report(
     errorDiagnostic(
       "extension-in-opentofu-file",
-      `${what} in a file of OpenTofu`,
-      "OpenTofu would not understand it. Move it into a file whose name ends in .circuit.hcl.",
+      `${what} is not allowed in an OpenTofu file`,
+      "OpenTofu reads this file directly and does not support this block type. Move the block to a file whose name ends in .circuit.hcl.",
       { range: block.header },
     ),
   );
@@ -255,8 +260,8 @@ function topLevelBlocks(body: Body, report: Report): readonly Block[] {
       report(
         errorDiagnostic(
           "top-level-argument",
-          `Argument ${quoted(item.name)} outside of a block`,
-          "A file holds blocks only. A value that others refer to goes into locals { … }.",
+          `Unexpected top-level argument ${quoted(item.name)}`,
+          "Only blocks are allowed at the top level of a file. To define a named value, put it in a locals { … } block.",
           { range: item.nameRange },
         ),
       );
@@ -267,7 +272,7 @@ function topLevelBlocks(body: Body, report: Report): readonly Block[] {
       errorDiagnostic(
         "unsupported-block",
         `Unknown block ${quoted(item.type)}`,
-        `There is no block of this type at the top of a file. ${suggestion(item.type, topLevelTypes)}`,
+        `Blocks of this type are not allowed at the top level of a file. ${suggestion(item.type, topLevelTypes)}`,
         { range: item.typeRange },
       ),
     );

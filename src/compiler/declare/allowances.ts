@@ -11,7 +11,7 @@ import { literalKey, literalString } from "../hosts/literal.ts";
 import type { Allowance } from "../model.ts";
 
 const advice =
-  'Name each rule with its analyzer, and say why: allow_findings = { "security/world-writable" = "Scanners drop files here." }.';
+  'Each key must have the form ANALYZER/RULE, and each value must be a literal string that gives the reason. For example: allow_findings = { "security/world-writable" = "Scanners drop files here." }.';
 
 /** @returns undefined without the argument; wrong entries are reported and left out */
 export function declareAllowances(
@@ -25,13 +25,11 @@ export function declareAllowances(
   };
   const { expression } = attribute;
   if (expression.kind !== "object")
-    return fail("literal-required", '"allow_findings" must be written out as a map', expression);
+    return fail("literal-required", '"allow_findings" must be a literal map', expression);
   return expression.items.flatMap(({ key, value }) => {
     const [rule = "", reason = ""] = [literalKey(key), literalString(value)?.trim()];
-    if (!/^[^\s/*]+\/[^\s/*]+$/.test(rule))
-      return fail("invalid-rule-id", "This is not the identifier of a rule", key);
-    if (reason === "")
-      return fail("missing-allowance-reason", "An allowed finding needs a reason that is written out", value);
+    if (!/^[^\s/*]+\/[^\s/*]+$/.test(rule)) return fail("invalid-rule-id", "Invalid rule ID", key);
+    if (reason === "") return fail("missing-allowance-reason", "Missing reason for allowed finding", value);
     return [{ rule, reason, range: key }];
   });
 }

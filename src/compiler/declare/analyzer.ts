@@ -30,9 +30,10 @@ function sourceOf(expression: Expression | undefined, report: Report): string | 
   if (expression === undefined) return undefined;
   const source = literalString(expression);
   if (source) return source;
-  const detail = 'Analyzers are loaded before anything is evaluated. Write source = "./policy/house.ts".';
+  const detail =
+    'Analyzers are loaded before any expression is evaluated. Use a path such as source = "./policy/house.ts".';
   report(
-    errorDiagnostic("literal-required", '"source" must be a path that is written out', detail, {
+    errorDiagnostic("literal-required", '"source" must be a literal path', detail, {
       range: expression,
     }),
   );
@@ -41,7 +42,8 @@ function sourceOf(expression: Expression | undefined, report: Report): string | 
 
 /** A module must not bring code along, nor turn its caller's rules off. */
 export function warnOfAnalyzersInModule(analyzers: readonly AnalyzerBlock[], report: Report): void {
-  const detail = "The root module chooses the analyzers, which check its modules too. Move the block there.";
+  const detail =
+    "Only the root module can configure analyzers, and they also check its child modules. Move this block to the root module.";
   for (const { range } of analyzers)
     report(
       warningDiagnostic("analyzer-in-module", "An analyzer in a module has no effect", detail, { range }),

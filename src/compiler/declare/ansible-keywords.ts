@@ -6,19 +6,22 @@
 const loop = "Use for_each, with each.key and each.value.";
 
 const ofBoth = [
-  ["become", "It is a login setting: ssh { become = true }."],
-  ["become_user", 'It is a login setting: ssh { become_user = "NAME" }.'],
-  ["remote_user", 'It is a login setting: ssh { user = "NAME" }.'],
+  ["become", "Privilege escalation is a login setting. Use ssh { become = true }."],
+  ["become_user", 'The become user is a login setting. Use ssh { become_user = "NAME" }.'],
+  ["remote_user", 'The remote user is a login setting. Use ssh { user = "NAME" }.'],
 ] as const;
 
 /** Advice in a circuit, by keyword. */
 export const playKeywords: ReadonlyMap<string, string> = new Map([
   ...ofBoth,
-  ["serial", "To go through the hosts in batches write rollout { batch = 1 }."],
-  ["max_fail_percentage", 'Write rollout { max_failures = "10%" }.'],
-  ["roles", 'A role is a module among the steps: module "NAME" { source = "./DIRECTORY" }.'],
-  ["gather_facts", "Facts are read where host.facts is used."],
-  ["vars", "Use variable and locals blocks beside the circuit, or the vars of a host."],
+  ["serial", "To apply changes to the hosts in batches, use rollout { batch = 1 }."],
+  ["max_fail_percentage", 'To limit the number of failed hosts, use rollout { max_failures = "10%" }.'],
+  [
+    "roles",
+    'The equivalent of a role is a module block in the circuit: module "NAME" { source = "./DIRECTORY" }.',
+  ],
+  ["gather_facts", "Facts are gathered automatically if the circuit refers to host.facts."],
+  ["vars", "Use variable and locals blocks outside the circuit, or set vars on a host."],
 ]);
 
 /** Advice in a step, by keyword. */
@@ -26,6 +29,6 @@ export const taskKeywords: ReadonlyMap<string, string> = new Map([
   ...ofBoth,
   ["loop", loop],
   ["with_items", loop],
-  ["register", "Later steps have its results as step.NAME."],
-  ["delegate_to", "To run it on another host use run_on."],
+  ["register", "Later steps can refer to the results of a step as step.NAME."],
+  ["delegate_to", "To run the step on another host, use run_on."],
 ]);

@@ -28,9 +28,10 @@ export function jumpHostsOfBlocks(blocks: readonly Block[], report: Report): Exp
       parts.push(jumpHostsOfDynamic(block, report));
     } else {
       if (block.labels.length > 0) {
-        const detail = "A jump host is identified by its address. Write bastion { … }.";
+        const detail =
+          "A jump host is identified by its address, so the block has no label. Use bastion { … }.";
         report(
-          errorDiagnostic("unexpected-block-label", '"bastion" takes no name', detail, {
+          errorDiagnostic("unexpected-block-label", 'Unexpected label on "bastion" block', detail, {
             range: block.header,
           }),
         );

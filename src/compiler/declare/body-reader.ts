@@ -60,15 +60,15 @@ function strayAttribute(attribute: Attribute, rules: BodyRules): Diagnostic {
   if (rules.blocks.includes(name)) {
     return errorDiagnostic(
       "block-written-as-argument",
-      `${quoted(name)} is a block`,
-      `In ${rules.where} it is written without an equals sign: ${name} { … }.`,
+      `${quoted(name)} must be a block`,
+      `In ${rules.where}, ${quoted(name)} is a nested block. Remove the equals sign: ${name} { … }.`,
       { range },
     );
   }
   return errorDiagnostic(
     "unsupported-argument",
     `Unknown argument ${quoted(name)}`,
-    unknownDetail(name, rules, `There is no argument of that name in ${rules.where}.`),
+    unknownDetail(name, rules, `This argument is not supported in ${rules.where}.`),
     { range },
   );
 }
@@ -78,15 +78,15 @@ function strayBlock(block: Block, rules: BodyRules): Diagnostic {
   if (rules.attributes.includes(type)) {
     return errorDiagnostic(
       "argument-written-as-block",
-      `${quoted(type)} is an argument`,
-      `In ${rules.where} it is written with an equals sign: ${type} = ….`,
+      `${quoted(type)} must be an argument`,
+      `In ${rules.where}, ${quoted(type)} is an argument. Use an equals sign to set it: ${type} = ….`,
       { range },
     );
   }
   return errorDiagnostic(
     "unsupported-block",
     `Unknown block ${quoted(type)}`,
-    unknownDetail(type, rules, `There is no block of that type in ${rules.where}.`),
+    unknownDetail(type, rules, `Blocks of this type are not supported in ${rules.where}.`),
     { range },
   );
 }
@@ -106,8 +106,8 @@ export function onlyOne(blocks: readonly Block[], where: string, report: Report)
     report(
       errorDiagnostic(
         "duplicate-block",
-        `Second "${extra.type}" block`,
-        `There can be only one in ${where}. Merge them.`,
+        `Duplicate "${extra.type}" block`,
+        `Only one block of this type is allowed in ${where}. Merge the blocks.`,
         {
           range: extra.header,
         },

@@ -16,7 +16,7 @@ export function declareCheck(block: Block, report: Report): Check | undefined {
   if (name === undefined) return undefined;
   const { blocks } = readBody(
     block.body,
-    { where: "a check", attributes: [], blocks: ["assert", "data"] },
+    { where: "a check block", attributes: [], blocks: ["assert", "data"] },
     report,
   );
   const assertions = blocks.filter(({ type }) => type === "assert");
@@ -24,8 +24,8 @@ export function declareCheck(block: Block, report: Report): Check | undefined {
     report(
       errorDiagnostic(
         "check-without-assertion",
-        `Check "${name}" asserts nothing`,
-        "Add assert { condition = …, error_message = … } to it.",
+        `Missing assert block in check "${name}"`,
+        "A check must contain at least one assertion. Add assert { condition = …, error_message = … }.",
         {
           range: block.header,
         },
@@ -34,7 +34,9 @@ export function declareCheck(block: Block, report: Report): Check | undefined {
   }
   return {
     name,
-    assertions: assertions.flatMap((assertion) => declareCondition(assertion, "an assertion", report) ?? []),
+    assertions: assertions.flatMap(
+      (assertion) => declareCondition(assertion, "an assert block", report) ?? [],
+    ),
     range: block.header,
   };
 }

@@ -26,15 +26,20 @@ export function declareCircuitMove(block: Block, report: Report): CircuitMove | 
   checkNoLabels(block, report);
   const { attributes } = readBody(
     block.body,
-    { where: "moved", attributes: ["from", "to"], blocks: [] },
+    { where: "a moved block", attributes: ["from", "to"], blocks: [] },
     report,
   );
   for (const name of ["from", "to"]) {
     if (attributes.has(name)) continue;
     report(
-      errorDiagnostic("missing-argument", `"moved" needs "${name}"`, `Add ${name} = step.NAME to it.`, {
-        range: block.header,
-      }),
+      errorDiagnostic(
+        "missing-argument",
+        `Missing required argument "${name}" in "moved"`,
+        `Add ${name} = step.NAME to the block.`,
+        {
+          range: block.header,
+        },
+      ),
     );
   }
   const [from, to] = ["from", "to"].map((name) => namedBy(attributes.get(name), report));
@@ -43,8 +48,8 @@ export function declareCircuitMove(block: Block, report: Report): CircuitMove | 
     report(
       errorDiagnostic(
         "move-kind-mismatch",
-        `A ${from.what} cannot become a ${to.what}`,
-        "Both names must be of steps, of handlers, of modules, of hosts or of circuits.",
+        `Cannot move a ${from.what} to a ${to.what}`,
+        'The "from" and "to" addresses must refer to the same type of object: two steps, handlers, modules, hosts or circuits.',
         { range: to.range },
       ),
     );
@@ -69,8 +74,8 @@ function namedBy(attribute: Attribute | undefined, report: Report): Named | unde
   report(
     errorDiagnostic(
       "invalid-move-address",
-      `"${attribute.name}" does not name what a circuit has`,
-      "In a circuit it is step.NAME, handler.NAME, module.NAME, host.NAME or circuit.NAME. Other addresses go into a moved block outside of it.",
+      `Invalid "${attribute.name}" address`,
+      "Inside a circuit, the address must be step.NAME, handler.NAME, module.NAME, host.NAME or circuit.NAME. For other addresses, use a moved block outside the circuit.",
       { range: expression },
     ),
   );
@@ -119,16 +124,16 @@ function movedTwice(from: string, to: string, before: string, first: Block, seco
   return to === before
     ? warningDiagnostic(
         "duplicate-move",
-        `${from} is moved twice`,
-        `${fileAndLine(first.header)} says the same. Once is enough.`,
+        `Duplicate move of ${from}`,
+        `The same move is already declared at ${fileAndLine(first.header)}. Remove one of the blocks.`,
         {
           range,
         },
       )
     : errorDiagnostic(
         "ambiguous-move-source",
-        `${from} is moved to two places`,
-        `At ${fileAndLine(first.header)} it becomes ${before}, here it becomes ${to}. It can become one of them only.`,
+        `Ambiguous move of ${from}`,
+        `The block at ${fileAndLine(first.header)} moves it to ${before}, but this block moves it to ${to}. An object can have only one destination, so remove or correct one of the blocks.`,
         { range },
       );
 }
@@ -142,7 +147,7 @@ function isMemberMove({ from, to }: MemberMove, circuit: CircuitDeclaration, rep
       errorDiagnostic(
         "unknown-move-destination",
         `Unknown ${to.role} "${to.name}"`,
-        `Circuit "${circuit.name}" has no ${to.role} of that name. ${suggestion(to.name, known)}`,
+        `Circuit "${circuit.name}" has no ${to.role} with this name. ${suggestion(to.name, known)}`,
         { range: to.range },
       ),
     );
@@ -165,8 +170,8 @@ function isNameMove(
     report(
       errorDiagnostic(
         "move-to-other-circuit",
-        `"${to}" is another circuit`,
-        `The block stands in the circuit that had another name: to = circuit.${circuit.name}.`,
+        `Cannot move to another circuit "${to}"`,
+        `A moved block that renames a circuit must be inside the renamed circuit. Use to = circuit.${circuit.name}, or put the block in circuit "${to}".`,
         { range: toRange },
       ),
     );
@@ -180,7 +185,7 @@ function isNameMove(
 const stillThere = (what: string, name: string, range: Named["range"] | NameMove["fromRange"]) =>
   errorDiagnostic(
     "moved-object-still-declared",
-    `${what} "${name}" is still there`,
-    "What is moved from has the name no longer. Remove the block, or the one of the old name.",
+    `${what} "${name}" is still declared`,
+    'The "from" address must be an old name that is no longer in use. Remove either the moved block or the declaration with the old name.',
     { range },
   );

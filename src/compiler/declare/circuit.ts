@@ -76,9 +76,14 @@ function refuseFleet(circuit: string, { attributes, blocks }: BodyContent, repor
     ),
   ];
   for (const { name, nameRange: range } of written) {
-    const detail = `Circuit "${circuit}" runs where a module block calls it, and the outermost circuit decides this for all of its modules. Move it there, or give this circuit hosts.`;
+    const detail = `Circuit "${circuit}" has no hosts, so it runs only as a module and inherits this setting from the outermost calling circuit. Move the setting to that circuit, or add hosts to this one.`;
     report(
-      errorDiagnostic("setting-requires-hosts", `"${name}" in a circuit without hosts`, detail, { range }),
+      errorDiagnostic(
+        "setting-requires-hosts",
+        `"${name}" is not allowed in a circuit without hosts`,
+        detail,
+        { range },
+      ),
     );
   }
 }

@@ -33,8 +33,8 @@ export function declareCondition(block: Block, where: string, report: Report): C
 const aboutNothing = (range: SourceRange) =>
   errorDiagnostic(
     "condition-without-reference",
-    "The condition is about nothing",
-    "It must refer to something, such as a variable, an attribute or a host: else it would check nothing.",
+    "Invalid constant condition",
+    "The condition must refer to at least one object, such as a variable, an attribute or a host. Otherwise its result would never change.",
     { range },
   );
 
@@ -48,9 +48,14 @@ export function required(
   const found = content.attributes.get(name)?.expression;
   if (found === undefined) {
     report(
-      errorDiagnostic("missing-argument", `"${block.type}" needs "${name}"`, `Add ${name} = … to it.`, {
-        range: block.header,
-      }),
+      errorDiagnostic(
+        "missing-argument",
+        `Missing required argument "${name}" in "${block.type}"`,
+        `Add ${name} = … to the block.`,
+        {
+          range: block.header,
+        },
+      ),
     );
   }
   return found;
@@ -68,7 +73,7 @@ const lifecycleBlocks = ["precondition", "postcondition"];
 export function checkLifecycle(block: Block, report: Report): void {
   const content = readBody(
     block.body,
-    { where: "lifecycle", attributes: lifecycleArguments, blocks: lifecycleBlocks },
+    { where: "a lifecycle block", attributes: lifecycleArguments, blocks: lifecycleBlocks },
     report,
   );
   for (const condition of content.blocks) declareCondition(condition, `a ${condition.type}`, report);

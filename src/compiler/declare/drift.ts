@@ -24,8 +24,8 @@ export function checkDrift(drift: Block, kind: KindDeclaration, report: Report):
     report(
       errorDiagnostic(
         "unsupported-drift-setting",
-        `"drift" means nothing for "${kind.name}"`,
-        "Nothing that it sets is read from the host, so nothing of it can be seen to change there. Remove the block.",
+        `"drift" is not supported for "${kind.name}"`,
+        "This kind does not read any of its settings from the host, so it cannot detect drift. Remove the block.",
         { range: drift.header },
       ),
     );
@@ -44,12 +44,9 @@ function checkIgnored(drift: Block, kind: KindDeclaration, report: Report): void
     const problem = name === undefined ? undefined : whyNotIgnored(name, kind.schema);
     if (name === undefined || problem === undefined) continue;
     report(
-      errorDiagnostic(
-        "setting-cannot-be-ignored",
-        `${quoted(name)} cannot be left to somebody else`,
-        problem,
-        { range: item },
-      ),
+      errorDiagnostic("setting-cannot-be-ignored", `Setting ${quoted(name)} cannot be ignored`, problem, {
+        range: item,
+      }),
     );
   }
 }

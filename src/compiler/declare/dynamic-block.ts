@@ -35,9 +35,10 @@ export function readDynamic(block: Block, report: Report): DynamicBlock | undefi
   };
   const [label, extra] = block.labels;
   if (label === undefined || extra !== undefined) {
-    const detail = "It has one, the type of the blocks that it makes.";
+    const detail =
+      "A dynamic block must have exactly one label, which is the type of the blocks to generate.";
     fail(
-      errorDiagnostic("invalid-block-labels", 'A "dynamic" block has one name', detail, {
+      errorDiagnostic("invalid-block-labels", "Invalid dynamic block labels", detail, {
         range: extra ?? block.header,
       }),
     );
@@ -46,28 +47,34 @@ export function readDynamic(block: Block, report: Report): DynamicBlock | undefi
   const forEach = attributes.get("for_each")?.expression;
   const [content, second] = blocks;
   if (forEach === undefined) {
-    const detail = "It says for which elements there is a block: for_each = [ … ].";
+    const detail = "Add for_each = [ … ] to the block. One block is generated for each element.";
     fail(
-      errorDiagnostic("missing-argument", 'This "dynamic" block has no "for_each"', detail, {
+      errorDiagnostic("missing-argument", 'Missing required argument "for_each" in "dynamic"', detail, {
         range: block.header,
       }),
     );
   }
   if (content === undefined || second !== undefined) {
-    const detail = "It has one, with what each of the blocks holds: content { … }.";
+    const detail = "Define the body of the generated blocks in a single content { … } block.";
     fail(
-      errorDiagnostic("invalid-dynamic-content", 'A "dynamic" block has one "content" block', detail, {
-        range: (second ?? block).header,
-      }),
+      errorDiagnostic(
+        "invalid-dynamic-content",
+        'A "dynamic" block requires exactly one "content" block',
+        detail,
+        {
+          range: (second ?? block).header,
+        },
+      ),
     );
   }
   for (const one of blocks) checkNoLabels(one, fail);
   const given = attributes.get("iterator")?.expression;
   const iterator = given === undefined ? label?.value : iteratorName(given);
   if (given !== undefined && iterator === undefined) {
-    const detail = "It names the variable that stands for an element, without quotes: iterator = hop.";
+    const detail =
+      "The iterator must be a single unquoted name for the current element, such as iterator = hop.";
     fail(
-      errorDiagnostic("invalid-dynamic-iterator", "The iterator is not a single name", detail, {
+      errorDiagnostic("invalid-dynamic-iterator", "Invalid dynamic block iterator", detail, {
         range: given,
       }),
     );

@@ -60,8 +60,8 @@ function oneWord<W extends string>(
     report(
       errorDiagnostic(
         "invalid-keyword",
-        `"${attribute.name}" must be one of a few words`,
-        `Write ${words.map((one) => `"${one}"`).join(" or ")}.`,
+        `Invalid value for "${attribute.name}"`,
+        `The value must be the literal string ${words.map((one) => `"${one}"`).join(" or ")}.`,
         { range: attribute.expression },
       ),
     );

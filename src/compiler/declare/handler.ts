@@ -51,8 +51,8 @@ const reportOfSteps = ({ type, typeRange }: Block, report: Report): void =>
   report(
     errorDiagnostic(
       "misplaced-setting",
-      `"${type}" does not go here`,
-      "It is for steps only: a handler is nothing but an action.",
+      `Misplaced setting "${type}"`,
+      "This block is supported only in steps, not in handlers. Remove it.",
       {
         range: typeRange,
       },
@@ -64,19 +64,19 @@ function advice(name: string): string | undefined {
     case "for_each":
       return "A handler has one instance per host.";
     case "notify":
-      return "Only a step notifies. A step that must follow a handler says depends_on = [handler.NAME].";
+      return "Only steps can notify handlers. To run a step after a handler, add depends_on = [handler.NAME] to the step.";
     case "when":
-      return "A handler applies where a step applies that notifies it. Put the condition into these steps.";
+      return "A handler runs only on hosts where a step notifies it. Set the condition on the notifying steps instead.";
     case "run_once":
     case "run_on":
-      return "A handler runs on each host where a step that notifies it changed something.";
+      return "A handler runs on each host where a notifying step made a change.";
     case "ignore_errors":
     case "on_remove":
-      return "It is for steps only.";
+      return "It is available only in steps.";
     case "depends_on":
-      return "A handler runs after all steps of its circuit and the handlers before it, or before the first step that names it in depends_on.";
+      return "A handler runs after all steps and earlier handlers of its circuit. To run it sooner, list it in the depends_on of the step that must follow it.";
     case "tags":
-      return "A handler runs whenever a chosen step notifies it. Put the tags on these steps.";
+      return "A handler runs whenever a selected step notifies it. Set the tags on the notifying steps instead.";
     default:
       return undefined;
   }

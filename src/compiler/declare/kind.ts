@@ -45,8 +45,8 @@ export function declareKind(
     report(
       errorDiagnostic(
         "multiple-kinds",
-        `This ${role} has two kinds`,
-        `"${first!.type}" comes first. ${role === "step" ? "Give each a step of its own: they run in the order they are written." : "Give each a handler of its own."}`,
+        `Multiple kind blocks in ${role}`,
+        `This ${role} already has a "${first!.type}" block. ${role === "step" ? "Put each block in a separate step. Steps run in the order in which they are written." : "Put each block in a separate handler."}`,
         { range: second.header },
       ),
     );
@@ -66,8 +66,8 @@ function reportUnknown(block: Block, role: string, known: readonly string[], rep
   report(
     errorDiagnostic(
       "unknown-kind",
-      `Unknown kind of ${role} ${quoted(block.type)}`,
-      `There is no kind of ${role} of that name. ${block.type === "facts" ? "What is found on a host is host.facts, without a step." : suggestion(block.type, known)}`,
+      `Unknown ${role} kind ${quoted(block.type)}`,
+      `No ${role} kind with this name exists. ${block.type === "facts" ? "Facts do not need a step: refer to host.facts directly." : suggestion(block.type, known)}`,
       { range: block.typeRange },
     ),
   );
@@ -77,8 +77,8 @@ function reportLabel(block: Block, report: Report): void {
   report(
     errorDiagnostic(
       "unexpected-block-label",
-      `${quoted(block.type)} takes no name`,
-      "The step or handler around it has the name. Remove what stands between the word and the brace.",
+      `Unexpected label on ${quoted(block.type)} block`,
+      "The name belongs on the enclosing step or handler. Remove the label from this block.",
       { range: block.labels[0]! },
     ),
   );
@@ -88,8 +88,8 @@ function reportNone(member: Block, role: string, known: readonly string[], repor
   report(
     errorDiagnostic(
       "missing-kind",
-      `This ${role} has no kind`,
-      `Say what it does with one block: ${known.map((name) => `${name} { … }`).join(", ")}.`,
+      `Missing kind block in ${role}`,
+      `A ${role} must contain exactly one block that defines its action. Add one of these: ${known.map((name) => `${name} { … }`).join(", ")}.`,
       { range: member.header },
     ),
   );

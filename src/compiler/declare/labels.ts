@@ -18,12 +18,12 @@ export function nameLabel(
 ): Label | undefined {
   const [label, extra] = block.labels;
   if (label === undefined || extra !== undefined) {
-    const summary = label === undefined ? `This ${role} has no name` : `This ${role} has more than one name`;
+    const summary = label === undefined ? `Missing ${role} name` : `Too many labels on ${role} block`;
     report(
       errorDiagnostic(
         "invalid-block-labels",
         summary,
-        `Write one name in quotes: ${role} ${quoted(label?.value ?? "name")} { … }.`,
+        `The block must have exactly one label, which is its name: ${role} ${quoted(label?.value ?? "name")} { … }.`,
         {
           range: extra ?? block.header,
         },
@@ -44,8 +44,8 @@ export function singleName(block: Block, report: Report): string | undefined {
   report(
     errorDiagnostic(
       "invalid-block-labels",
-      `This ${block.type} is not named right`,
-      `Write ${block.type} "name" { … }. A name has letters, digits, underscores and dashes, and does not start with a digit.`,
+      `Invalid ${block.type} block labels`,
+      `The block must have the form ${block.type} "name" { … }. The name must start with a letter or underscore and may contain only letters, digits, underscores and dashes.`,
       { range: extra ?? label ?? block.header },
     ),
   );
@@ -57,9 +57,14 @@ export function checkNoLabels(block: Block, report: Report): void {
   const [label] = block.labels;
   if (label === undefined) return;
   report(
-    errorDiagnostic("unexpected-block-label", `"${block.type}" takes no name`, `Write ${block.type} { … }.`, {
-      range: label,
-    }),
+    errorDiagnostic(
+      "unexpected-block-label",
+      `Unexpected label on "${block.type}" block`,
+      `Blocks of this type have no labels. Use ${block.type} { … }.`,
+      {
+        range: label,
+      },
+    ),
   );
 }
 
@@ -77,8 +82,8 @@ export function withoutRepeats<D extends { readonly name: string; readonly nameR
       report(
         errorDiagnostic(
           "duplicate-declaration",
-          `Second ${role} "${member.name}"`,
-          `The first is at ${fileAndLine(first.nameRange)}. Give this one a name of its own.`,
+          `Duplicate ${role} "${member.name}"`,
+          `This name is already declared at ${fileAndLine(first.nameRange)}. Rename one of the two.`,
           { range: member.nameRange },
         ),
       );

@@ -11,7 +11,7 @@ import { literalString } from "../hosts/literal.ts";
 export function literalText(attribute: Attribute | undefined, report: Report): string {
   if (attribute === undefined) return "";
   const text = literalString(attribute.expression);
-  if (text === undefined) reportNotLiteral(attribute, "text in quotes without ${…}", report);
+  if (text === undefined) reportNotLiteral(attribute, "a quoted string without ${…}", report);
   return text ?? "";
 }
 
@@ -40,8 +40,8 @@ const reportNotLiteral = (attribute: Attribute, what: string, report: Report): v
   report(
     errorDiagnostic(
       "literal-required",
-      `"${attribute.name}" must be written out`,
-      `It is needed before anything is evaluated: write ${what}.`,
+      `"${attribute.name}" must be a literal value`,
+      `This argument is read before any expression is evaluated. Use ${what}.`,
       {
         range: attribute.expression,
       },

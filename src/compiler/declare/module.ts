@@ -42,8 +42,8 @@ export function declareModule(
     report(
       errorDiagnostic(
         "missing-module-source",
-        `Module "${name}" has no source`,
-        'Say where it is: source = "./modules/web".',
+        `Missing source for module "${name}"`,
+        'Add the location of the module, for example source = "./modules/web".',
         {
           range: block.header,
         },
@@ -73,13 +73,17 @@ function checkSource(source: Expression | undefined, report: Report): void {
   const kind = source && literalKind(source);
   if (source === undefined || kind === undefined) return;
   const problem =
-    kind !== "a string" ? `It is ${kind}.` : literalString(source) === "" ? "It is empty." : undefined;
+    kind !== "a string"
+      ? `The source is ${kind}.`
+      : literalString(source) === ""
+        ? "The source is empty."
+        : undefined;
   if (problem === undefined) return;
   report(
     errorDiagnostic(
       "invalid-module-source",
-      "This is not a module's source",
-      `${problem} Say where the module is: source = "./modules/web".`,
+      "Invalid module source",
+      `${problem} It must be a string with the location of the module, for example source = "./modules/web".`,
       { range: source },
     ),
   );
@@ -89,8 +93,8 @@ const reportBlock = (block: Block, report: Report): void =>
   report(
     errorDiagnostic(
       "unsupported-block",
-      `Block ${quoted(block.type)} in a module`,
-      `A module's inputs are arguments: ${block.type} = ….`,
+      `Unexpected ${quoted(block.type)} block in a module call`,
+      `Module inputs are arguments, not blocks. Use ${block.type} = ….`,
       {
         range: block.header,
       },
@@ -118,7 +122,7 @@ function checkInputs(
       errorDiagnostic(
         "undeclared-variable",
         `Module "${name}" has no variable ${quoted(input.name)}`,
-        `Nothing in its directory declares it. ${suggestion(input.name, declared)}`,
+        `The module does not declare a variable with this name. ${suggestion(input.name, declared)}`,
         { range: input.nameRange },
       ),
     );
@@ -128,8 +132,8 @@ function checkInputs(
     report(
       errorDiagnostic(
         "missing-variable-value",
-        `Module "${name}" needs "${variable.name}"`,
-        `Add ${variable.name} = … to it.`,
+        `Missing required variable "${variable.name}" for module "${name}"`,
+        `The variable has no default value. Add ${variable.name} = … to the module block.`,
         {
           range: block.header,
         },

@@ -39,15 +39,15 @@ export function declareRemoved(block: Block, report: Report): Removed | undefine
 }
 
 function readDestroy(lifecycle: Block, report: Report): boolean {
-  const rules = { where: "lifecycle of a removed block", attributes: ["destroy"], blocks: [] };
+  const rules = { where: "the lifecycle block of a removed block", attributes: ["destroy"], blocks: [] };
   const destroy = readBody(lifecycle.body, rules, report).attributes.get("destroy")?.expression;
   if (destroy === undefined) return true;
   if (destroy.kind === "keyword" && destroy.value !== null) return destroy.value;
   report(
     errorDiagnostic(
       "literal-required",
-      '"destroy" must be written out',
-      "Write true or false: nothing is evaluated for it.",
+      '"destroy" must be a literal value',
+      "This argument is read before any expression is evaluated. Use true or false.",
       {
         range: destroy,
       },
@@ -78,8 +78,8 @@ function addressIn(content: BodyContent, name: string, block: Block, report: Rep
     report(
       errorDiagnostic(
         "invalid-resource-address",
-        `"${name}" is not an address`,
-        'Write the address of a resource, an instance or a module, without quotes: conn3x_file.web__config, conn3x_file.web__config["web1"], module.web.',
+        `Invalid "${name}" address`,
+        'The value must be the unquoted address of a resource, an instance or a module, such as conn3x_file.web__config, conn3x_file.web__config["web1"] or module.web.',
         { range: expression },
       ),
     );
@@ -91,9 +91,14 @@ function needed(content: BodyContent, name: string, block: Block, report: Report
   const found = content.attributes.get(name)?.expression;
   if (found === undefined) {
     report(
-      errorDiagnostic("missing-argument", `"${block.type}" needs "${name}"`, `Add ${name} = … to it.`, {
-        range: block.header,
-      }),
+      errorDiagnostic(
+        "missing-argument",
+        `Missing required argument "${name}" in "${block.type}"`,
+        `Add ${name} = … to the block.`,
+        {
+          range: block.header,
+        },
+      ),
     );
   }
   return found;

@@ -16,8 +16,8 @@ export function referenceList(attribute: Attribute, report: Report): readonly Ex
     report(
       errorDiagnostic(
         "invalid-reference-list",
-        `"${name}" is not a list`,
-        `Write the references in brackets: ${name} = [ … ].`,
+        `"${name}" must be a list`,
+        `Put the references in square brackets: ${name} = [ … ].`,
         {
           range: expression,
         },
@@ -30,8 +30,8 @@ export function referenceList(attribute: Attribute, report: Report): readonly Ex
     report(
       errorDiagnostic(
         "invalid-reference-list",
-        `"${name}" holds something that is not a reference`,
-        "Name what is to be waited for, without quotes: circuit.base, aws_instance.web, module.network.",
+        `Invalid reference in "${name}"`,
+        "Each element must be an unquoted reference, such as circuit.base, aws_instance.web or module.network.",
         { range: item },
       ),
     );

@@ -69,8 +69,8 @@ function resourceLabels({ labels, header }: Block, report: Report): readonly [La
   report(
     errorDiagnostic(
       "invalid-block-labels",
-      "This resource is not named right",
-      'Write resource "type" "name" { … }. A name has letters, digits, underscores and dashes, and does not start with a digit.',
+      "Invalid resource block labels",
+      'The block must have the form resource "type" "name" { … }. The name must start with a letter or underscore and may contain only letters, digits, underscores and dashes.',
       { range: header },
     ),
   );
@@ -101,8 +101,8 @@ function reportCircuitNames({ expression }: Attribute, report: Report): void {
     report(
       errorDiagnostic(
         "reference-not-allowed",
-        `"${root}" means nothing outside of circuits`,
-        "Name the resources that they become, such as conn3x_file.web__config: CIRCUIT__STEP.",
+        `"${root}" cannot be used outside a circuit`,
+        "Refer to the generated resource instead. Its name has the form CIRCUIT__STEP, as in conn3x_file.web__config.",
         { range: item },
       ),
     );

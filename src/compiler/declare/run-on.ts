@@ -34,8 +34,8 @@ export function runOnLogin(
     report(
       errorDiagnostic(
         "invalid-run-on",
-        `"run_on" is ${kind}`,
-        'Name a host of the circuit, or write { address = "10.0.1.9" }. Without it the step is done on its own host.',
+        `"run_on" cannot be ${kind}`,
+        'The value must be the name of a host in the circuit, or an object such as { address = "10.0.1.9" }. Omit run_on to run the step directly on each host.',
         { range: runOn },
       ),
     );
@@ -47,7 +47,7 @@ export function runOnLogin(
       errorDiagnostic(
         "unknown-host",
         `Unknown host ${quoted(text)}`,
-        `Circuit "${scope.circuit.name}" has no host of that name. ${suggestion(text, hosts.names)} A host that is not in the circuit is written as { address = "10.0.1.9" }.`,
+        `Circuit "${scope.circuit.name}" has no host with this name. ${suggestion(text, hosts.names)} For a host outside the circuit, use an object such as { address = "10.0.1.9" }.`,
         { range: runOn },
       ),
     );
@@ -87,8 +87,8 @@ function ownLogin(object: Expression & { readonly kind: "object" }, scope: Scope
     report(
       errorDiagnostic(
         "unsupported-run-on-setting",
-        `"${name}" mean nothing in run_on`,
-        "The step is about its own host: so are host and each.",
+        `"${name}" is not supported in run_on`,
+        `In a step with run_on, host and each still refer to the original host. Remove "${name}", or set it on that host.`,
         { range },
       ),
     );

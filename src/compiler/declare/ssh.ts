@@ -37,7 +37,7 @@ export function declareSsh(
     report(
       errorDiagnostic(
         "duplicate-setting",
-        '"ssh" is given twice',
+        'Duplicate setting "ssh"',
         `Use either a block or an argument in ${where}, not both.`,
         {
           range: block.header,
@@ -103,8 +103,8 @@ function checkJumpPath(settings: ReadonlyMap<string, Expression>, report: Report
 const bastionTwice = (range: Expression) =>
   errorDiagnostic(
     "duplicate-setting",
-    '"bastion" is given twice',
-    "Write blocks, one for each hop, or a list of them, not both.",
+    'Duplicate setting "bastion"',
+    "Use either one bastion block for each hop or a bastion argument with a list, not both.",
     {
       range,
     },

@@ -92,9 +92,9 @@ function rulesFor(kinds: KindRegistry): BodyRules {
     blocks: blockTypes,
     otherBlocks: true,
     advice: (name) => {
-      if (stepKinds.includes(name)) return `The kind of a step is a block: ${name} { … }.`;
-      if (name === "count") return "To have several instances on a host use for_each.";
-      if (settings.has(name)) return "It is a setting of the step's kind: move it into the kind's block.";
+      if (stepKinds.includes(name)) return `The kind of a step must be a block: ${name} { … }.`;
+      if (name === "count") return "To create multiple instances on a host, use for_each.";
+      if (settings.has(name)) return "If it is a setting of the step's kind, move it into the kind block.";
       return taskKeywords.get(name);
     },
   };
@@ -108,8 +108,8 @@ export function runsOnce(attribute: Attribute | undefined, report: Report): bool
   report(
     errorDiagnostic(
       "literal-required",
-      '"run_once" must be written out',
-      "Write true or false: it decides what instances there are.",
+      '"run_once" must be a literal value',
+      "This argument determines which instances exist, so it cannot be an expression. Use true or false.",
       {
         range: expression,
       },
@@ -136,8 +136,8 @@ export function notifications(notify: Attribute, report: Report): readonly Notif
     report(
       errorDiagnostic(
         "invalid-notify",
-        '"notify" is not a list',
-        "Write the handlers in brackets: notify = [handler.reload].",
+        '"notify" must be a list',
+        "Put the handlers in square brackets: notify = [handler.reload].",
         { range: expression },
       ),
     );
@@ -151,8 +151,8 @@ export function notifications(notify: Attribute, report: Report): readonly Notif
       report(
         errorDiagnostic(
           "invalid-notify",
-          '"notify" holds something that is not a handler',
-          'Name handlers of this circuit: handler.reload, or "reload".',
+          'Invalid handler reference in "notify"',
+          'Each element must refer to a handler of this circuit, such as handler.reload or "reload".',
           { range: item },
         ),
       );

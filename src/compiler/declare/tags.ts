@@ -19,8 +19,8 @@ export function declareTags(attribute: Attribute | undefined, report: Report): r
   const notLiteral = (range: Expression) =>
     fail(
       "literal-required",
-      '"tags" must be written out',
-      'Steps are chosen before anything is evaluated. Write a list of texts without ${…}: tags = ["app", "config"].',
+      '"tags" must be a literal value',
+      'Steps are selected before any expression is evaluated. Use a list of strings without ${…}, such as tags = ["app", "config"].',
       range,
     );
   const { expression } = attribute;
@@ -29,9 +29,7 @@ export function declareTags(attribute: Attribute | undefined, report: Report): r
     const tag = literalString(item);
     if (tag === undefined) return notLiteral(item);
     const problem = tagProblem(tag);
-    return problem === undefined
-      ? [tag]
-      : fail("invalid-tag", `${quoted(tag)} cannot be a tag`, problem, item);
+    return problem === undefined ? [tag] : fail("invalid-tag", `Invalid tag ${quoted(tag)}`, problem, item);
   });
   return [...new Set(tags)];
 }
@@ -39,8 +37,8 @@ export function declareTags(attribute: Attribute | undefined, report: Report): r
 function tagProblem(tag: string): string | undefined {
   // Ansible skips what has this tag: a step that was taken over from there must not begin to run.
   if (tag === "never")
-    return "A run without -tags takes every step, whatever its tags. For a step that runs on request only, write when = var.NAME.";
+    return "Unlike Ansible, Conn3x runs every step unless you pass -tags, so this tag would not skip the step. To run a step only on request, use when = var.NAME.";
   return /^[\p{L}\p{N}_.:-]+$/u.test(tag)
     ? undefined
-    : 'A tag has letters, digits, dots, colons, underscores and dashes. Several tags are several texts: tags = ["app", "config"].';
+    : 'A tag may contain only letters, digits, dots, colons, underscores and dashes. Use a separate string for each tag: tags = ["app", "config"].';
 }

@@ -20,10 +20,10 @@ test.each([
 });
 
 test.each([
-  ["", '"template" needs "source"'],
+  ["", 'Missing required setting "source" in "template"'],
   ['sorce = "t"', 'Unknown setting "sorce"'],
   ['source = "t"\ncontent = "x"', 'Unknown setting "content"'],
-  ['source = "t"\nsecret = host.name == "h"', '"secret" must be written out'],
+  ['source = "t"\nsecret = host.name == "h"', '"secret" must be a literal value'],
 ])("%j is one error", (settings, summary) =>
   expect(compile(settings).diagnostics).toMatchObject([{ summary }]),
 );

@@ -33,7 +33,10 @@ function isSecret(attribute: Attribute | undefined, report: Report): boolean {
   if (attribute === undefined) return false;
   const { expression } = attribute;
   if (expression.kind === "keyword") return expression.value === true;
-  const detail = "Write true or false: it decides which setting of the file gets the text.";
-  report(errorDiagnostic("literal-required", '"secret" must be written out', detail, { range: expression }));
+  const detail =
+    "This argument determines which setting of the file receives the rendered template, so it cannot be an expression. Use true or false.";
+  report(
+    errorDiagnostic("literal-required", '"secret" must be a literal value', detail, { range: expression }),
+  );
   return true;
 }

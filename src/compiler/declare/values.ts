@@ -23,8 +23,8 @@ export function declareLocals(block: Block, report: Report): readonly NamedExpre
       report(
         errorDiagnostic(
           "unsupported-block",
-          `Block ${quoted(item.type)} in locals`,
-          `Locals are arguments: ${item.type} = ….`,
+          `Unexpected ${quoted(item.type)} block in locals`,
+          `Local values are arguments, not blocks. Use ${item.type} = ….`,
           {
             range: item.header,
           },

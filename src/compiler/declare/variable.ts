@@ -42,13 +42,13 @@ export function declareVariable(block: Block, report: Report): Variable | undefi
 }
 
 function declareValidation(block: Block, variable: string, report: Report): Condition | undefined {
-  const declared = declareCondition(block, "a validation", report);
+  const declared = declareCondition(block, "a validation block", report);
   if (declared !== undefined && !refersTo(variable, declared.condition)) {
     report(
       errorDiagnostic(
         "validation-without-variable",
-        "The condition is not about its variable",
-        `It must refer to var.${variable}: a value that is given is tested by it.`,
+        "Invalid variable validation condition",
+        `The condition must refer to var.${variable} so that it tests the value of the variable.`,
         { range: declared.condition },
       ),
     );
@@ -83,8 +83,8 @@ const reservedNames: readonly string[] = [
 const reservedName = (name: string, range: SourceRange) =>
   errorDiagnostic(
     "reserved-variable-name",
-    `"${name}" cannot name a variable`,
-    "In a module block it has a meaning of its own. Choose another name.",
+    `Reserved variable name "${name}"`,
+    "This name has a special meaning in module blocks. Rename the variable.",
     { range },
   );
 
@@ -95,14 +95,14 @@ function checkDefault(written: Expression, report: Report): void {
       errorDiagnostic(
         code,
         summary,
-        "A default stands for itself. What is made of other values goes into locals { … }.",
+        "The default value of a variable must be a constant. To compute a value, use a locals { … } block.",
         { range },
       ),
     );
   visitExpression(written, (node, hidden) => {
     if (node.kind === "variable" && !hidden.has(node.name))
-      fail("reference-in-constant", "A default cannot refer to anything", node);
+      fail("reference-in-constant", "References are not allowed in a default value", node);
     else if (node.kind === "call")
-      fail("function-call-in-constant", "A default cannot call functions", node.nameRange);
+      fail("function-call-in-constant", "Function calls are not allowed in a default value", node.nameRange);
   });
 }

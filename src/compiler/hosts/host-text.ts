@@ -64,8 +64,8 @@ export function checkNames(hosts: ObjectExpression, report: Report): void {
       report(
         errorDiagnostic(
           "duplicate-host",
-          `Second host ${quoted(name)}`,
-          "A host can be listed only once in a circuit.",
+          `Duplicate host ${quoted(name)}`,
+          "A host can be listed only once in a circuit. Remove or rename one of the entries.",
           {
             range: key,
           },

@@ -241,7 +241,7 @@ export function checkHostsScope(hosts: Expression, report: Report): void {
       errorDiagnostic(
         "reference-not-allowed",
         `"${node.name}" cannot be used in hosts`,
-        "It has a meaning only inside the steps and handlers, which are made for each of the hosts.",
+        `The "${node.name}" object is available only in steps and handlers, which are evaluated after the hosts are known.`,
         { range: node },
       ),
     );

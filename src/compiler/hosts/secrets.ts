@@ -263,14 +263,14 @@ const fromOurs = (secret: Expression): Diagnostic =>
   errorDiagnostic(
     "login-secret-from-provider",
     "A login secret cannot come from a Conn3x resource or function",
-    "All of these log in with the provider's configuration, which the secret becomes a part of: they would wait for each other. Take it from a variable, a file, or another provider's resource.",
+    "Login secrets become part of the provider configuration, which all Conn3x resources and functions depend on, so this would create a dependency cycle. Use a variable, a file or a resource of another provider instead.",
     { range: secret },
   );
 
 const forOurs = (secret: Expression): Diagnostic =>
   errorDiagnostic(
     "login-secret-for-computed-hosts",
-    "Hosts that come from a Conn3x resource or function cannot have login secrets of their own",
-    "The secrets become a part of the provider's configuration, by the hosts' names, and the resource that the hosts come from waits for it. Set one secret for the whole circuit, or name the hosts without that resource.",
+    "Computed hosts cannot have per-host login secrets",
+    "These hosts come from a Conn3x resource or function, which depends on the provider configuration. Per-host secrets become part of that configuration, so this would create a dependency cycle. Set one secret for the whole circuit, or define the hosts without that resource or function.",
     { range: secret },
   );

@@ -167,16 +167,16 @@ describe("configuration in JSON", () => {
   });
 
   it.each<[string, string, string, string]>([
-    ["a missing comma", '{ "a": 1 «"»b": 2 }', "This is not JSON", "comma"],
-    ["a name without quotes", "{ «a»: 1 }", "This is not JSON", "double quotes"],
-    ["no colon", '{ "a" «1» }', "This is not JSON", "colon"],
-    ["no value", '{ "a": «}» ', "This is not JSON", "value"],
-    ["text that does not end", '{ «"a» }', "This is not JSON", "does not end"],
-    ["a wrong escape", '{ "a«\\x»": 1 }', "This is not JSON", "backslash"],
-    ["something after the end", "{} «{»}", "This is not JSON", "complete"],
-    ["no object at the top", "«12»", "Here there must be an object", "block"],
-    ["no object for a block", '{ "locals": «"x"» }', "Here there must be an object", "block"],
-    ["an argument twice", '{ "locals": { "a": 1, «"a"»: 2 } }', "Attribute set twice", "Delete one"],
+    ["a missing comma", '{ "a": 1 «"»b": 2 }', "Invalid JSON", "comma"],
+    ["a name without quotes", "{ «a»: 1 }", "Invalid JSON", "double quotes"],
+    ["no colon", '{ "a" «1» }', "Invalid JSON", "colon"],
+    ["no value", '{ "a": «}» ', "Invalid JSON", "value"],
+    ["text that does not end", '{ «"a» }', "Invalid JSON", "no closing quote"],
+    ["a wrong escape", '{ "a«\\x»": 1 }', "Invalid JSON", "backslash"],
+    ["something after the end", "{} «{»}", "Invalid JSON", "Extra characters"],
+    ["no object at the top", "«12»", "JSON object required", "block"],
+    ["no object for a block", '{ "locals": «"x"» }', "JSON object required", "block"],
+    ["an argument twice", '{ "locals": { "a": 1, «"a"»: 2 } }', "Duplicate attribute", "Remove one"],
   ])("says what is wrong: %s", (_, marked, summary, detail) => {
     const { text, expected } = readMarks(marked);
     const { diagnostics } = compile(text, "main.tf.json");
@@ -187,12 +187,12 @@ describe("configuration in JSON", () => {
 
   it.each<[string, string, string]>([
     ["an unknown setting", '{ "file": { "path": "/a", «"contnet"»: "x" } }', 'Unknown setting "contnet"'],
-    ["an unknown kind", '{ «"fiel"»: { "path": "/a" } }', 'Unknown kind of step "fiel"'],
+    ["an unknown kind", '{ «"fiel"»: { "path": "/a" } }', 'Unknown step kind "fiel"'],
     ["an unknown step in a template", '{ "file": { "path": "\\t/${step.«b».path}" } }', 'Unknown step "b"'],
     [
       "an unknown variable after escapes",
       '{ "file": { "path": "\\u0041\\n${«var.x»}" } }',
-      'There is no variable "x"',
+      'Undeclared variable "x"',
     ],
     ["an unknown handler", '{ "file": { "path": "/a" }, "notify": [«"h"»] }', 'Unknown handler "h"'],
   ])("points into the file: %s", (_, step, summary) => {
@@ -234,7 +234,7 @@ describe("configuration in JSON", () => {
 
   it("refuses what is nested without end", () => {
     const { diagnostics } = compile(`{ "locals": { "a": ${"[".repeat(100_000)}`, "main.tf.json");
-    expect(diagnostics).toMatchObject([{ summary: "This is not JSON" }]);
+    expect(diagnostics).toMatchObject([{ summary: "Invalid JSON" }]);
   });
 });
 

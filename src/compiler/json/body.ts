@@ -70,8 +70,8 @@ function itemsOf(node: JsonNode, owner: BlockContext, context: Context): readonl
 export const setTwice = (key: JsonString): Diagnostic =>
   errorDiagnostic(
     "duplicate-attribute",
-    "Attribute set twice",
-    `${quoted(key.value)} is set before. Delete one of them.`,
+    "Duplicate attribute",
+    `${quoted(key.value)} is already set. Remove one of the definitions.`,
     {
       range: key,
     },
@@ -85,8 +85,8 @@ function membersOf(node: JsonNode, { report }: Context): readonly JsonMember[] {
     report(
       errorDiagnostic(
         "json-object-required",
-        "Here there must be an object",
-        "The content of a block is written as a JSON object.",
+        "JSON object required",
+        "The body of a block must be a JSON object.",
         {
           range: object,
         },

@@ -22,24 +22,24 @@ export function parseJson(file: SourceFile): ParsedJson {
 }
 
 const advice: Readonly<Record<JsonExpected, string>> = {
-  value: "Here there must be a value.",
-  object: "Here there must be an object.",
-  array: "Here there must be an array.",
-  string: "Here there must be a text in double quotes.",
-  key: "Here there must be a name in double quotes.",
-  colon: "Here there must be a colon, and then the value.",
-  itemOrEndOfObject: "Here there must be a comma, or } as the end.",
-  itemOrEndOfArray: "Here there must be a comma, or ] as the end.",
-  closingQuote: "The text does not end on its line.",
-  escape: 'A backslash is followed by one of "\\/bfnrt, or by u and four hexadecimal digits.',
-  lessNesting: `It is nested more than ${deepest} levels deep.`,
-  end: "The value is complete here. Delete what follows.",
+  value: "A value is required here.",
+  object: "An object is required here.",
+  array: "An array is required here.",
+  string: "A string in double quotes is required here.",
+  key: "A property name in double quotes is required here.",
+  colon: "A colon is required between the property name and its value.",
+  itemOrEndOfObject: "A comma or a closing } is required here.",
+  itemOrEndOfArray: "A comma or a closing ] is required here.",
+  closingQuote: "The string has no closing quote on this line.",
+  escape: 'A backslash must be followed by one of "\\/bfnrt, or by u and four hexadecimal digits.',
+  lessNesting: `The value is nested more than ${deepest} levels deep.`,
+  end: "Extra characters follow the JSON value. Remove them.",
 };
 
 function notJson(file: SourceFile, { expected, at, start: from }: JsonSyntaxError): Diagnostic {
   const end = Math.min(Math.max(at, from + 1), file.text.length);
   const range = { file, start: Math.min(from, end), end };
-  return errorDiagnostic("invalid-json", "This is not JSON", advice[expected], { range });
+  return errorDiagnostic("invalid-json", "Invalid JSON", advice[expected], { range });
 }
 
 interface Reading {

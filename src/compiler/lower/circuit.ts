@@ -200,7 +200,7 @@ const mayNotify = ({ block }: StepOrCall): boolean =>
     (item) => item.kind === "attribute" && item.name === "notify" && isBroken(item.expression),
   );
 
-const ofCaller = " A handler of the calling circuit is notified there, in the module block.";
+const ofCaller = " To notify a handler of the calling circuit, set notify in the module block.";
 
 /** Reports notified handlers that do not exist, and handlers that nothing notifies. */
 function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
@@ -213,7 +213,7 @@ function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
       errorDiagnostic(
         "unknown-handler",
         `Unknown handler ${quoted(handler)}`,
-        `Circuit "${circuit.name}" has no handler of that name. ${suggestion(handler, names)}${circuit.isCalled ? ofCaller : ""}`,
+        `Circuit "${circuit.name}" has no handler with this name. ${suggestion(handler, names)}${circuit.isCalled ? ofCaller : ""}`,
         { range },
       ),
     );
@@ -224,8 +224,8 @@ function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
       report(
         warningDiagnostic(
           "duplicate-notification",
-          `Handler "${handler}" is notified twice`,
-          "Once is enough: it runs once.",
+          `Duplicate notification of handler "${handler}"`,
+          "The handler runs once, even if it is listed more than once. Remove the duplicate entry.",
           {
             range,
           },
@@ -240,8 +240,8 @@ function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
     report(
       warningDiagnostic(
         "unused-handler",
-        `Nothing notifies handler "${handler.name}"`,
-        `It runs once, when it is first applied, and never again. Add notify = [handler.${handler.name}] to the steps that need it, or remove it.`,
+        `Unused handler "${handler.name}"`,
+        `The handler never runs, because no step or module notifies it. Add notify = [handler.${handler.name}] to the steps that should trigger it, or remove the handler.`,
         { range: handler.nameRange },
       ),
     );

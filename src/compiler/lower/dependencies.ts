@@ -71,8 +71,8 @@ function dependency(
   if (name === undefined || valuesOnly.includes(root!)) {
     return fail(
       "invalid-dependency",
-      `"${root}" is not something to depend on`,
-      "Name what is to be waited for: circuit.base, aws_instance.web, module.network.",
+      `Invalid dependency on "${root}"`,
+      "Each element of depends_on must refer to an object such as circuit.base, aws_instance.web or module.network.",
     );
   }
   if (root === "circuit") {
@@ -81,7 +81,7 @@ function dependency(
       ? fail(
           "unknown-circuit",
           `Unknown circuit ${quoted(name)}`,
-          `There is no circuit of that name. ${suggestion(name, [...circuits.keys()])}`,
+          `No circuit with this name is declared in this directory. ${suggestion(name, [...circuits.keys()])}`,
         )
       : finalAddresses(other, circuits);
   }
@@ -93,13 +93,13 @@ function dependency(
     return exists
       ? fail(
           "invalid-dependency",
-          `"step.${name}" cannot be waited for here`,
-          "A step waits for earlier steps only.",
+          `Invalid dependency on "step.${name}"`,
+          "Only later steps and modules in the same circuit can depend on a step. Reorder them, or remove the dependency.",
         )
       : fail(
           "unknown-step",
           `Unknown step "${name}"`,
-          `Circuit "${circuit.name}" has no step of that name. ${suggestion(name, [...steps.keys()])}`,
+          `Circuit "${circuit.name}" has no step with this name. ${suggestion(name, [...steps.keys()])}`,
         );
   }
   const call = callNamed(item, circuit.calls);
@@ -108,8 +108,8 @@ function dependency(
       ? addressOf(circuit, call)
       : fail(
           "invalid-dependency",
-          `"module.${name}" cannot be waited for here`,
-          "Only what comes after it in its circuit can wait for it.",
+          `Invalid dependency on "module.${name}"`,
+          "Only later steps and modules in the same circuit can depend on this module. Reorder them, or remove the dependency.",
         );
   }
   return root === "handler" ? handlerDependency(item, name, circuit, fail) : [outsideAddress(item)];
@@ -124,8 +124,8 @@ function handlerDependency(
   if (circuit.dependsOn.includes(item)) {
     return fail(
       "invalid-dependency",
-      "A circuit cannot wait for a handler",
-      "Name it in the depends_on of the step that needs it. For a handler of another circuit, wait for that: circuit.NAME.",
+      "A circuit cannot depend on a handler",
+      "List the handler in the depends_on of the step that must follow it. To wait for a handler of another circuit, depend on that circuit with circuit.NAME.",
     );
   }
   const handler = circuit.handlers.find((one) => one.name === name);
@@ -135,7 +135,7 @@ function handlerDependency(
   return fail(
     "unknown-handler",
     `Unknown handler ${quoted(name)}`,
-    `Circuit "${circuit.name}" has no handler of that name. ${suggestion(name, names)}`,
+    `Circuit "${circuit.name}" has no handler with this name. ${suggestion(name, names)}`,
   );
 }
 

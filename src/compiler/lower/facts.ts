@@ -29,7 +29,8 @@ export function declareFacts(circuit: CircuitDeclaration, kinds: KindRegistry): 
       meaning: {
         code: "unsupported-feature",
         summary: '"host.facts" is not supported by this version',
-        detail: "It belongs to the language, but there is no kind of resource here that finds facts.",
+        detail:
+          "Host facts require the resource type that gathers them, which is not available in this version.",
       },
     };
   }

@@ -216,8 +216,8 @@ const reportedOf =
     report(
       errorDiagnostic(
         "unknown-managed-paths",
-        `Step "${step.name}" cannot know what step "${other.name}" puts there`,
-        `Its path refers to a step that is not before "${step.name}", which ${possible(step, "purge") === undefined ? "sets what is in a directory" : "purges a directory"} and has to spare what other steps put into it. Move "${step.name}" behind the steps that the path refers to.`,
+        `Step "${step.name}" cannot determine the path of step "${other.name}"`,
+        `Step "${step.name}" ${possible(step, "purge") === undefined ? "manages the contents of a directory" : "purges a directory"} and must exclude the paths that other steps manage. However, the path of "${other.name}" refers to a step that does not run before "${step.name}". Move "${step.name}" after the steps that the path refers to.`,
         { range: searchOf(step)! },
       ),
     );

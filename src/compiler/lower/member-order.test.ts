@@ -41,11 +41,11 @@ testErrors("waiting for a handler", {
   "a later step notifies it": {
     text: circuit("c", notifying, waiting, step("c", "notify = [«handler.reload»]"), handler("reload")),
     summary: 'Handler "reload" is notified after it has run',
-    detail: 'Move "c" before "b", or declare a second handler',
+    detail: 'Move "c" before "b", or notify a second handler',
   },
   "it refers to a step after it": {
     text: circuit("c", notifying, waiting, handler("reload", "x ${step.«b».revision}")),
-    summary: 'Step "b" comes later',
+    summary: 'Reference to later step "b"',
     detail: 'Handler "reload" may refer to earlier steps only',
   },
   "it is misspelt": {
@@ -55,7 +55,7 @@ testErrors("waiting for a handler", {
   },
   "its own circuit waits for it": {
     text: circuit("c", "depends_on = [«handler.reload»]\n", notifying, handler("reload")),
-    summary: "A circuit cannot wait for a handler",
+    summary: "A circuit cannot depend on a handler",
     detail: "circuit.NAME",
   },
 });

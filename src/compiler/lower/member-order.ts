@@ -62,14 +62,14 @@ export function checkLateNotifications(circuit: CircuitDeclaration, report: Repo
         step === waiting
           ? errorDiagnostic(
               "dependency-cycle",
-              `"${step.name}" and handler "${name}" wait for each other`,
-              "A handler runs after what notifies it, and before what names it in depends_on. Remove one of the two, or declare a second handler to notify.",
+              `Dependency cycle between "${step.name}" and handler "${name}"`,
+              "A handler runs after the steps that notify it and before the steps that list it in depends_on, so one step cannot do both. Remove one of the two references, or notify a second handler instead.",
               { range },
             )
           : errorDiagnostic(
               "handler-notified-too-late",
               `Handler "${name}" is notified after it has run`,
-              `It runs once, before "${waiting.name}", which waits for it. Move "${step.name}" before "${waiting.name}", or declare a second handler for it to notify.`,
+              `The handler runs once, before "${waiting.name}", which depends on it. Move "${step.name}" before "${waiting.name}", or notify a second handler instead.`,
               { range },
             ),
       );

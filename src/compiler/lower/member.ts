@@ -51,15 +51,15 @@ export interface MemberPosition {
 }
 
 const elsewhere = {
-  ssh: "How the host is reached is set beside this block, not in it.",
-  when: "Where the step applies is set beside this block, not in it.",
-  drift: "What is somebody else's is set beside this block, not in it.",
-  skipped: "Conn3x makes it.",
-  applied: "Conn3x makes it.",
-  managed: "The compiler writes it, from what the steps of the circuits put on the host.",
-  removed_later: "The compiler writes it, from the packages that later steps remove.",
-  id: "Conn3x makes it.",
-  revision: "Conn3x makes it.",
+  ssh: "Login settings belong in the enclosing step or handler. Move them out of the kind block.",
+  when: "The condition belongs in the enclosing step. Move it out of the kind block.",
+  drift: "Drift settings belong in the enclosing step. Move them out of the kind block.",
+  skipped: "Conn3x computes this attribute. Remove it.",
+  applied: "Conn3x computes this attribute. Remove it.",
+  managed: "Conn3x generates this setting from the paths that other steps manage on the host. Remove it.",
+  removed_later: "Conn3x generates this setting from the packages that later steps remove. Remove it.",
+  id: "Conn3x computes this attribute. Remove it.",
+  revision: "Conn3x computes this attribute. Remove it.",
 };
 
 /** @returns undefined when the step has no usable kind, which was reported */
@@ -259,16 +259,16 @@ function withLogin(
 const nothingToRemove = (onRemove: Attribute, kind: KindDeclaration): Diagnostic =>
   errorDiagnostic(
     "unsupported-on-remove",
-    `"on_remove" means nothing for "${kind.name}"`,
-    "Removing a step of this kind changes nothing on the host. Remove the argument.",
+    `"on_remove" is not supported for "${kind.name}"`,
+    "Removing a step of this kind never changes the host. Remove the argument.",
     { range: onRemove.nameRange },
   );
 
 const givenTwice = (second: Attribute): Diagnostic =>
   errorDiagnostic(
     "duplicate-setting",
-    '"on_remove" is given twice',
-    "It is set in the step already. Remove it here.",
+    'Duplicate setting "on_remove"',
+    "The enclosing step already sets on_remove. Remove it from the kind block.",
     {
       range: second.nameRange,
     },

@@ -28,8 +28,8 @@ export function withCircuitLogins(
     report(
       errorDiagnostic(
         "circuit-logins-conflict",
-        '"circuit_logins" would be replaced',
-        "The compiler writes it for circuits that have login secrets. Put these into the circuit's ssh block, or its hosts, and remove it here.",
+        'Conflicting "circuit_logins" setting',
+        "Conn3x generates this setting when a circuit has login secrets, and would overwrite this value. Move the secrets to the circuit's ssh block or its hosts, and remove the setting from the provider block.",
         { range: own.nameRange },
       ),
     );

@@ -72,9 +72,14 @@ function resolveRoot(
   if (name === "host") return scope.host(build);
   if (name === "step") {
     report(
-      errorDiagnostic("incomplete-reference", '"step" alone means nothing', "Name one: step.config.", {
-        range,
-      }),
+      errorDiagnostic(
+        "incomplete-reference",
+        'Incomplete reference to "step"',
+        "The reference must include a step name, as in step.config.",
+        {
+          range,
+        },
+      ),
     );
     return build.broken();
   }
@@ -121,7 +126,8 @@ function resolveModule(
 ): Expression | undefined {
   if (!circuit.calls.some((call) => call.name === name)) return undefined;
   if (modules === undefined) {
-    const detail = "It runs after logging in. Take the value from a variable or a local value.";
+    const detail =
+      "The module runs after the login, so its outputs are not available yet. Use a variable or a local value instead.";
     return meaningless(
       { code: "reference-not-allowed", summary: `Module "${name}" cannot be used to log in`, detail },
       range,
@@ -130,14 +136,15 @@ function resolveModule(
     );
   }
   if (modules.has(name)) return build.path("module", resourceName(circuit.name, name));
-  const rule = "The outputs of a module in a circuit are there for what comes after it.";
+  const rule =
+    "The outputs of a module in a circuit are available only to later steps, modules and handlers.";
   report(
     where === `module "${name}"`
       ? errorDiagnostic("self-reference", `Module "${name}" refers to itself`, rule, { range })
       : errorDiagnostic(
           "forward-reference",
-          `Module "${name}" comes later`,
-          `${rule} Move it before ${where}.`,
+          `Reference to later module "${name}"`,
+          `${rule} Move module "${name}" before ${where}.`,
           { range },
         ),
   );
@@ -167,7 +174,7 @@ function resolveHost(node: AttributeAccess, scope: Scope, build: Builder, report
     errorDiagnostic(
       "unsupported-attribute",
       `Unknown attribute "${node.name}" of host`,
-      `A host has no such attribute. ${suggestion(node.name, hostAttributes)} What else is known of it goes into its vars.`,
+      `The host object has no attribute with this name. ${suggestion(node.name, hostAttributes)} Put custom values in the host's vars.`,
       { range: node.nameRange },
     ),
   );
@@ -227,7 +234,7 @@ function earlierStep(node: AttributeAccess, scope: Scope, report: Report): StepD
       errorDiagnostic(
         "unknown-step",
         `Unknown step "${node.name}"`,
-        `Circuit "${scope.circuit.name}" has no step of that name. ${suggestion(node.name, [...scope.steps.keys()])}`,
+        `Circuit "${scope.circuit.name}" has no step with this name. ${suggestion(node.name, [...scope.steps.keys()])}`,
         { range },
       ),
     );
@@ -246,7 +253,7 @@ function earlierStep(node: AttributeAccess, scope: Scope, report: Report): StepD
     report(
       errorDiagnostic(
         "forward-reference",
-        `Step "${node.name}" comes later`,
+        `Reference to later step "${node.name}"`,
         `${scope.where.replace(/^\w/, (first) => first.toUpperCase())} may refer to earlier steps only. Move the step "${node.name}" before it.`,
         { range },
       ),
@@ -259,14 +266,14 @@ const misplaced = (root: "handler" | "circuit", range: SourceRange): Diagnostic 
   root === "handler"
     ? errorDiagnostic(
         "reference-not-allowed",
-        '"handler" is only for notify',
-        "A handler has no values to refer to. Write notify = [handler.reload] in the step.",
+        '"handler" cannot be used as a value',
+        "A handler has no attributes to refer to. To trigger it, add notify = [handler.reload] to a step.",
         { range },
       )
     : errorDiagnostic(
         "reference-not-allowed",
-        '"circuit" is only for depends_on',
-        "A circuit has no values to refer to. Refer to one of its resources: conn3x_file.web__config[host.name].",
+        '"circuit" cannot be used as a value',
+        "A circuit can be referenced only in depends_on. To read a value, refer to one of its resources, such as conn3x_file.web__config[host.name].",
         { range },
       );
 
@@ -277,6 +284,6 @@ const hiddenCarrier = (
   errorDiagnostic(
     "reference-not-allowed",
     `"${root.name}" cannot be used here`,
-    `A for expression around it has a variable named "${carrier}", which hides what it is made of. Rename that variable.`,
+    `This reference compiles to an expression that uses "${carrier}", but an enclosing for expression declares a variable with the same name. Rename that variable.`,
     { range: root.range },
   );

@@ -90,7 +90,8 @@ export const forEachScope = (base: ScopeBase): Scope => ({
   each: {
     code: "reference-not-allowed",
     summary: '"each" cannot be used in for_each',
-    detail: "for_each makes what each stands for. The host it is made for is host.",
+    detail:
+      'The "each" object is defined by for_each, so it is not available in that expression. Use "host" to refer to the current host.',
   },
 });
 
@@ -107,13 +108,13 @@ export const secretScope = (base: Pick<ScopeBase, "circuit" | "where">, ownKeys:
         code: "reference-not-allowed",
         summary: '"each" cannot be used in a login secret here',
         detail:
-          "A step logs in to a host in one way, whatever its for_each says. The host it is made for is host.",
+          'All for_each instances of a step share the same login secrets on a host. Use "host" to refer to the current host.',
       }
     : { key: hostVariable.hostName, value: hostVariable.host },
   facts: {
     code: "reference-not-allowed",
     summary: '"host.facts" cannot be used to log in',
-    detail: "Facts are found after logging in. What is known of a host beforehand goes into its vars.",
+    detail: "Facts are gathered after the login. Put the values that the login needs in the host's vars.",
   },
 });
 
@@ -127,6 +128,6 @@ export const circuitScope = (member: Scope): Scope => ({
   facts: {
     code: "reference-not-allowed",
     summary: '"host.facts" cannot be used to log in',
-    detail: "Facts are found after logging in. What is known of a host beforehand goes into its vars.",
+    detail: "Facts are gathered after the login. Put the values that the login needs in the host's vars.",
   },
 });

@@ -40,7 +40,7 @@ describe("planning outputs", () => {
     );
     expect(actions).toEqual([]);
     expect(diagnostics).toMatchObject([
-      { severity: "error", summary: "main.circuit.tf was changed by hand" },
+      { severity: "error", summary: "Generated file main.circuit.tf was modified" },
     ]);
     expect(diagnostics[0]!.detail).toContain("main.circuit.hcl");
   });
@@ -51,7 +51,9 @@ describe("planning outputs", () => {
       files({ "main.circuit.tf": "locals {}\n" }),
     );
     expect(actions).toEqual([]);
-    expect(diagnostics).toMatchObject([{ severity: "error", summary: "main.circuit.tf is in the way" }]);
+    expect(diagnostics).toMatchObject([
+      { severity: "error", summary: "Output file main.circuit.tf already exists" },
+    ]);
   });
 
   it("removes the outputs of circuit files that are gone, in both formats, and nobody else's", () => {
@@ -79,7 +81,9 @@ describe("planning outputs", () => {
       files({ "a.circuit.tf": `${generated("a\n", "a.circuit.hcl")}# mine\n` }),
     );
     expect(actions).toEqual([]);
-    expect(diagnostics).toMatchObject([{ severity: "error", summary: "a.circuit.tf was changed by hand" }]);
+    expect(diagnostics).toMatchObject([
+      { severity: "error", summary: "Generated file a.circuit.tf was modified" },
+    ]);
   });
 });
 
@@ -118,7 +122,7 @@ describe("writing outputs", () => {
   it("creates a directory that is not there; a check says that it is missing", async () => {
     const missing = join(directory, "missing");
     const { diagnostics } = await checkOutputs(missing, files({}));
-    expect(diagnostics).toMatchObject([{ severity: "error", summary: `Cannot read ${missing}` }]);
+    expect(diagnostics).toMatchObject([{ severity: "error", summary: `Failed to read ${missing}` }]);
     await writeOutputs(missing, files({ "main.circuit.tf": generated("new\n") }));
     expect(await readdir(missing)).toEqual(["main.circuit.tf"]);
   });
@@ -161,7 +165,7 @@ describe("outputs that are no plain files", () => {
     const { actions, diagnostics } = await writeOutputs(directory, outputs);
     expect(actions).toEqual([]);
     expect(diagnostics).toMatchObject([
-      { severity: "error", summary: `Cannot read ${path("main.circuit.tf")}` },
+      { severity: "error", summary: `Failed to read ${path("main.circuit.tf")}` },
     ]);
     expect(diagnostics[0]!.detail).toContain(why);
   });

@@ -45,7 +45,7 @@ export async function writeOutputs(
   } catch (error) {
     const problem = errorDiagnostic(
       "directory-create-failed",
-      "Directory cannot be made",
+      "Failed to create directory",
       `${directory}: ${systemErrorSentence(error)}`,
     );
     return { actions: [], diagnostics: [problem] };
@@ -74,7 +74,7 @@ export async function carryOut(directory: string, plan: OutputPlan): Promise<Out
 const cannot = (what: string, path: string, error: unknown): Diagnostic =>
   errorDiagnostic(
     "generated-file-update-failed",
-    `Cannot ${what} ${path}`,
+    `Failed to ${what} ${path}`,
     sentence(systemErrorSentence(error)),
   );
 

@@ -41,5 +41,5 @@ test("instances in removed blocks", () => {
   const configuration = compileText(froms.map(removed).join(""));
   expect(
     embeddedOnly(configuration).map(({ summary, range }) => [summary, range?.file.lineOf(range.start)]),
-  ).toEqual([7, 10, 13].map((line) => ["OpenTofu removes no single instances", line]));
+  ).toEqual([7, 10, 13].map((line) => ["OpenTofu does not support instance keys in removed blocks", line]));
 });

@@ -60,8 +60,8 @@ const ofMoves = ({ moved }: Circuit): readonly Diagnostic[] =>
       resource === undefined ? `${what}["KEY"].TYPE.NAME["${hosts.from}"]` : `${what}["${hosts.from}/KEY"]`;
     return warningDiagnostic(
       "host-move-requires-embedded-engine",
-      "OpenTofu moves a part of a renamed host only",
-      `What ${what} made on ${hosts.from} has keys that are known only when its for_each is evaluated: plain OpenTofu and Terraform destroy it and make it again. Add a moved block for each: from = ${instance}.`,
+      "OpenTofu cannot move all instances of a renamed host",
+      `The instance keys of ${what} on ${hosts.from} are not known until its for_each is evaluated, so plain OpenTofu and Terraform would destroy and recreate these instances. Add a moved block for each instance, with from = ${instance}.`,
       { range },
     );
   });
@@ -69,11 +69,11 @@ const ofMoves = ({ moved }: Circuit): readonly Diagnostic[] =>
 function ofRemoved({ from: { modules, resource }, range }: Removed): readonly Diagnostic[] {
   if (resource?.key === undefined && modules.every(({ key }) => key === undefined)) return [];
   const detail =
-    "Plain OpenTofu and Terraform remove whole resources and modules so, and take this block for an error. An instance is removed by taking it out of its for_each or count.";
+    "Plain OpenTofu and Terraform accept only whole resources and modules in a removed block, and will reject this one. To remove a single instance, take it out of its for_each or count.";
   return [
     warningDiagnostic(
       "instance-removal-requires-embedded-engine",
-      "OpenTofu removes no single instances",
+      "OpenTofu does not support instance keys in removed blocks",
       detail,
       { range },
     ),
@@ -83,8 +83,8 @@ function ofRemoved({ from: { modules, resource }, range }: Removed): readonly Di
 const ofAnalyzer = ({ name, range }: AnalyzerBlock): Diagnostic =>
   warningDiagnostic(
     "analyzers-require-embedded-engine",
-    "OpenTofu runs no analyzers",
-    `Plain OpenTofu and Terraform plan without analyzer "${name}". conn3x plan -engine=tofu runs it.`,
+    "OpenTofu does not run analyzers",
+    `Plain OpenTofu and Terraform create plans without running analyzer "${name}". To run it, use conn3x plan -engine=tofu.`,
     { range },
   );
 
@@ -107,7 +107,7 @@ const noEffect = (
         warningDiagnostic(
           "setting-requires-embedded-engine",
           `${settings.join(" and ")} ${settings.length === 1 ? "has" : "have"} no effect with OpenTofu`,
-          `${what} sets ${settings.join(" and ")}, which the embedded engine acts on. Plain OpenTofu and Terraform do not know of it.`,
+          `${what} sets ${settings.join(" and ")}, which only the embedded engine supports. Plain OpenTofu and Terraform ignore ${settings.length === 1 ? "this setting" : "these settings"}.`,
           { range },
         ),
       ];

@@ -18,16 +18,19 @@ test.each([
 ])("is for the embedded engine as well: %s", (text) => expect(why(text)).toBe(undefined));
 
 test.each([
-  ['module "a" {\n source = "hashicorp/consul/aws"\n}', "fetches nothing"],
+  ['module "a" {\n source = "hashicorp/consul/aws"\n}', "does not download modules"],
   [
     'module "a" {\n source = "git::https://example.com/a.git"\n}',
-    '"git::https://example.com/a.git" is not a directory',
+    '"git::https://example.com/a.git" is not a local path',
   ],
   [
     'module "a" {\n source = "./a"\n providers = { conn3x = conn3x.other }\n}',
-    "Several configurations of the provider",
+    "Multiple provider configurations",
   ],
-  ['module "a" {\n source = "./a"\n lifecycle {\n enabled = false\n }\n}', '"lifecycle" of a module'],
-  ['import {\n to = conn3x_file.a\n id = "x"\n provider = conn3x.b\n}', "Several configurations"],
+  [
+    'module "a" {\n source = "./a"\n lifecycle {\n enabled = false\n }\n}',
+    '"lifecycle" blocks in module calls',
+  ],
+  ['import {\n to = conn3x_file.a\n id = "x"\n provider = conn3x.b\n}', "Multiple provider configurations"],
   ['check "a" {\n data "http" "b" {\n }\n}', "another provider (http)"],
 ])("is not: %s", (text, reason) => expect(why(text)).toContain(reason));

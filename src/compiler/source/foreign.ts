@@ -43,9 +43,9 @@ export function whyForeign(block: Block): string | undefined {
       return whyForeignModule(block);
     case "import":
       return has(block, "attribute", "provider")
-        ? notYet("Several configurations of the provider")
+        ? notYet("Multiple provider configurations")
         : has(block, "attribute", "identity")
-          ? notYet('"identity" in import blocks')
+          ? notYet('"identity" arguments in import blocks')
           : undefined;
     case "check":
       return whyForeignCheck(block);
@@ -60,10 +60,10 @@ export function whyForeign(block: Block): string | undefined {
 const notYet = (what: string): string => `${what} are not supported by the embedded engine in this version.`;
 
 const otherProvider = (block: Block): string =>
-  `It belongs to another provider (${(block.labels[0]?.value ?? "").replace(/_.*/s, "")}): the embedded engine has only conn3x.`;
+  `This block belongs to another provider (${(block.labels[0]?.value ?? "").replace(/_.*/s, "")}), but the embedded engine supports only the conn3x provider.`;
 
 function whyForeignResource(block: Block): string | undefined {
-  if (has(block, "attribute", "provider")) return notYet("Several configurations of the provider");
+  if (has(block, "attribute", "provider")) return notYet("Multiple provider configurations");
   for (const type of ["provisioner", "connection", "dynamic"]) {
     if (has(block, "block", type)) return notYet(`"${type}" blocks`);
   }
@@ -71,28 +71,26 @@ function whyForeignResource(block: Block): string | undefined {
 }
 
 const whyForeignProvider = (block: Block): string | undefined =>
-  has(block, "attribute", "alias") ? notYet("Several configurations of the provider") : undefined;
+  has(block, "attribute", "alias") ? notYet("Multiple provider configurations") : undefined;
 
 function whyForeignCheck({ body }: Block): string | undefined {
   const data = body.items.find((item): item is Block => item.kind === "block" && item.type === "data");
-  return (
-    data && (ours(data.labels[0]?.value) ? notYet("Data sources inside of checks") : otherProvider(data))
-  );
+  return data && (ours(data.labels[0]?.value) ? notYet("Data sources in check blocks") : otherProvider(data));
 }
 
 function whyForeignModule(block: Block): string | undefined {
   const source = moduleSource(block);
   const written = sourceOf(block);
   if (source === undefined && written !== undefined && literalKind(written) === undefined) {
-    return 'Its source is not written out: the embedded engine reads modules before it knows values. OpenTofu takes what follows from variables and local values, Terraform takes text only. Write source = "./modules/web".';
+    return 'The module source is not a literal string such as "./modules/web", and the embedded engine loads modules before it evaluates expressions. OpenTofu allows variables and local values in a source, but Terraform does not.';
   }
   if (source !== undefined && source !== "" && !isLocalSource(source)) {
-    return `Its source "${source}" is not a directory beside this one (./ or ../): the embedded engine fetches nothing.`;
+    return `The module source "${source}" is not a local path that starts with ./ or ../, and the embedded engine does not download modules.`;
   }
-  if (has(block, "block", "lifecycle")) return notYet('"lifecycle" of a module');
+  if (has(block, "block", "lifecycle")) return notYet('"lifecycle" blocks in module calls');
   const providers = block.body.items.find((item) => item.kind === "attribute" && item.name === "providers");
   return providers?.kind === "attribute" && !passesProvidersOn(providers.expression)
-    ? notYet("Several configurations of the provider")
+    ? notYet("Multiple provider configurations")
     : undefined;
 }
 

@@ -23,7 +23,7 @@ function unknown(blocks: string): readonly string[] {
   return diagnostics.map(({ summary }) => summary).filter((summary) => /nope|lost/.test(summary));
 }
 
-const nope = ['Unknown step "nope"', 'Unknown handler "nope"', 'There is no conn3x_file "web__nope"'];
+const nope = ['Unknown step "nope"', 'Unknown handler "nope"', 'Undeclared conn3x_file "web__nope"'];
 
 it.each<[what: string, blocks: string, ...wanted: string[]]>([
   ["a misspelt type of block, which may be either", `  stpe "lost" {\n${file}  }\n`, ...nope],
@@ -54,8 +54,8 @@ it.each<[what: string, blocks: string, ...wanted: string[]]>([
     'Unknown step "nope"',
     'Unknown handler "lost"',
     'Unknown handler "nope"',
-    'There is no conn3x_file "web__lost"',
-    'There is no conn3x_file "web__nope"',
+    'Undeclared conn3x_file "web__lost"',
+    'Undeclared conn3x_file "web__nope"',
   ],
 ])("%s", (_, blocks, ...wanted) => {
   expect([...unknown(blocks)].sort()).toEqual([...wanted].sort());

@@ -78,7 +78,7 @@ describe("loading a directory", () => {
     });
     const name = join(directory, "main.circuit.tf");
     expect(configuration.diagnostics).toMatchObject([
-      { severity: "warning", summary: `${name} was changed by hand` },
+      { severity: "warning", summary: `Generated file ${name} was modified` },
     ]);
   });
 
@@ -107,8 +107,8 @@ describe("loading a directory", () => {
   });
 
   it.each([
-    ["nothing to read", {}, "No configuration here"],
-    ["broken JSON", { "a.tf.json": "{" }, "This is not JSON"],
+    ["nothing to read", {}, "No configuration files"],
+    ["broken JSON", { "a.tf.json": "{" }, "Invalid JSON"],
     [
       "override files",
       { "a_override.tf": "locals {\n}\n" },
@@ -135,7 +135,9 @@ describe("loading a directory", () => {
 
   it("refuses a circuit in a file that OpenTofu reads", async () => {
     const { diagnostics } = await load({ "main.tf": circuit("web") });
-    expect(diagnostics.map(({ summary }) => summary)).toEqual(["A circuit in a file of OpenTofu"]);
+    expect(diagnostics.map(({ summary }) => summary)).toEqual([
+      "A circuit is not allowed in an OpenTofu file",
+    ]);
   });
 
   describe("with modules", () => {
@@ -185,13 +187,13 @@ describe("loading a directory", () => {
     });
 
     it.each<[string, Readonly<Record<string, string>>, string]>([
-      ["is not there", { "main.tf": call("a", "./m") }, "The module is not there"],
+      ["is not there", { "main.tf": call("a", "./m") }, "Module not found"],
       [
         "contains itself",
         { "main.tf": call("a", "./m"), "m/main.tf": call("b", "../n"), "n/main.tf": call("a", "../m") },
-        "A module cannot contain itself",
+        "Recursive module call",
       ],
-      ["has no source", { "main.tf": 'module "a" {\n}\n' }, 'Module "a" has no source'],
+      ["has no source", { "main.tf": 'module "a" {\n}\n' }, 'Missing source for module "a"'],
       [
         "has no such variable",
         { "main.tf": call("a", "./m", "  nmae = 1\n"), "m/main.tf": 'variable "name" {\n  default = 1\n}\n' },
@@ -200,7 +202,7 @@ describe("loading a directory", () => {
       [
         "needs a variable",
         { "main.tf": call("a", "./m"), "m/main.tf": 'variable "name" {\n}\n' },
-        'Module "a" needs "name"',
+        'Missing required variable "name" for module "a"',
       ],
       [
         "has no such output",
@@ -216,9 +218,9 @@ describe("loading a directory", () => {
           "main.tf": `${call("a", "./m", "  count = 2\n")}locals {\n  x = module.a.address\n}\n`,
           "m/main.tf": 'output "address" {\n  value = 1\n}\n',
         },
-        "module.a needs an instance's key",
+        "Missing instance key for module.a",
       ],
-      ["is not declared", { "main.tf": "locals {\n  x = module.a.y\n}\n" }, 'There is no module "a"'],
+      ["is not declared", { "main.tf": "locals {\n  x = module.a.y\n}\n" }, 'Undeclared module "a"'],
     ])("says that one %s", async (_, files, summary) => {
       const configuration = await load(files);
       expect(summaries(configuration)).toEqual([summary]);

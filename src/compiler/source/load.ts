@@ -108,13 +108,13 @@ async function loadModule(
   }
   const path = await realpath(directory).catch(() => undefined);
   if (path === undefined || !(await stat(path)).isDirectory()) {
-    const detail = `There is no directory ${directory}. A module's source is relative to the directory that calls it.`;
-    return { problem: errorDiagnostic("module-not-found", "The module is not there", detail, { range }) };
+    const detail = `The directory ${directory} does not exist. A module source is relative to the directory of the calling module.`;
+    return { problem: errorDiagnostic("module-not-found", "Module not found", detail, { range }) };
   }
   if (trail.includes(path)) {
-    const detail = `${directory} calls it, directly or through other modules. Remove one of these calls.`;
+    const detail = `The module in ${directory} calls itself, directly or through other modules. Remove one of the calls.`;
     return {
-      problem: errorDiagnostic("recursive-module", "A module cannot contain itself", detail, { range }),
+      problem: errorDiagnostic("recursive-module", "Recursive module call", detail, { range }),
     };
   }
   const loading = loader.modules.get(path) ?? loadDirectory(directory, trail, loader);
@@ -187,15 +187,15 @@ function checkSource(name: string, file: SourceFile): Diagnostic | undefined {
       ? undefined
       : warningDiagnostic(
           "generated-file-modified",
-          `${file.name} was changed by hand`,
-          `It is generated from ${header.source}, which is what counts here: the change has no effect. Make it there.`,
+          `Generated file ${file.name} was modified`,
+          `This file is generated from ${header.source}. Conn3x reads only the source, so the manual changes have no effect. Make the changes in the source instead.`,
         );
   }
   if (isOverride(name)) {
     return errorDiagnostic(
       "unsupported-feature",
       "Override files are not supported by this version",
-      `OpenTofu merges ${file.name} into the other files. Put its settings there.`,
+      `OpenTofu would merge ${file.name} into the other files, but Conn3x cannot. Move its settings into the blocks that they override.`,
       { range: { file, start: 0, end: 0 } },
     );
   }
@@ -205,13 +205,13 @@ function checkSource(name: string, file: SourceFile): Diagnostic | undefined {
 function noConfiguration(directory: string, compiled: readonly string[]): Diagnostic {
   const isWorkedIn = directory === ".";
   const where = isWorkedIn ? "this directory" : directory;
-  const advice = isWorkedIn ? " `conn3x init -example` writes one to start from." : "";
+  const advice = isWorkedIn ? " Run `conn3x init -example` to create an example configuration." : "";
   return errorDiagnostic(
     "no-configuration",
-    "No configuration here",
+    "No configuration files",
     compiled.length === 0
-      ? `There is no file in ${where} that ends in .circuit.hcl, .tf or .tofu (or one of these and .json).${advice}`
-      : `All that is left in ${where} is what circuits were compiled to: ${compiled.join(", ")}. Bring the circuit files back, or remove the rest with conn3x compile.`,
+      ? `No .circuit.hcl, .tf or .tofu files (or their .json variants) were found in ${where}.${advice}`
+      : `Only generated files remain in ${where}: ${compiled.join(", ")}. Restore the circuit files, or run conn3x compile to remove the generated files.`,
   );
 }
 
@@ -219,5 +219,5 @@ const sameOutput = (name: string, directory: string): Diagnostic =>
   errorDiagnostic(
     "output-file-collision",
     `${name} and ${name}.json compile to the same file`,
-    `Rename one of the two in ${directory}, or merge them.`,
+    `Rename one of the two files in ${directory}, or merge them.`,
   );

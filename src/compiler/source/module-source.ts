@@ -57,8 +57,8 @@ export async function checkReadyMade(name: string, range?: SourceRange): Promise
   if (names.includes(name)) return undefined;
   const detail =
     names.length === 0
-      ? `${readyMadeDirectory(".")} is missing or empty. Install Conn3x again.`
-      : `There is no ${quoted(name)}.${didYouMean(name, names)} conn3x circuits list shows all of them.`;
+      ? `The directory ${readyMadeDirectory(".")} is missing or empty. Reinstall Conn3x.`
+      : `Conn3x does not include a circuit named ${quoted(name)}.${didYouMean(name, names)} Run conn3x circuits list to see the available circuits.`;
   return errorDiagnostic(
     "unknown-ready-made-circuit",
     "Unknown ready-made circuit",

@@ -25,9 +25,9 @@ export function requiredVersionProblem({ body }: Block): string | undefined {
   const text = expression.kind === "number" ? expression.text : literalString(expression);
   const results = text?.split(",").map(isSatisfied);
   if (results === undefined || results.includes(undefined))
-    return 'Its required_version is not a literal version constraint such as ">= 1.11, < 2.0".';
+    return 'The required_version argument is not a literal version constraint such as ">= 1.11, < 2.0".';
   return results.includes(false)
-    ? `Its required_version is "${text}", but the embedded engine implements OpenTofu ${languageVersion.join(".")}. Change the constraint, or run an engine that satisfies it.`
+    ? `The required_version constraint is "${text}", but the embedded engine implements OpenTofu ${languageVersion.join(".")}. Change the constraint, or run an engine that satisfies it.`
     : undefined;
 }
 

@@ -44,7 +44,7 @@ function outcomeOf(expression: Expression, scope: Scope, secret: boolean, tally:
       expression,
       "value-too-large",
       "Value too large",
-      `This expression fails: ${tooLarge(error)}.`,
+      `Failed to evaluate this expression: ${tooLarge(error)}.`,
     );
     return { value, diagnostics };
   }
@@ -98,7 +98,7 @@ function evaluated(expression: Expression, at: Evaluator): Value {
         expression,
         "invalid-number",
         "Invalid number",
-        `${expression.text} is too large or too small a number.`,
+        `The number ${expression.text} is outside the supported range.`,
       );
     }
     case "keyword":

@@ -26,7 +26,7 @@ export function evaluateFor(expression: For, at: Evaluator): Value {
   const items = iterated(collection, expression.collection, at);
   if (items === undefined) return isUnknown(collection) ? withMarksOf(anything, collection) : anything;
   if (!at.count(items.length)) {
-    const detail = `An expression may go through ${mostItems} items, all that is nested counted.`;
+    const detail = `An expression can iterate over at most ${mostItems} items, including those of nested loops.`;
     return failed(at, expression, "too-many-items", "Too many items", detail);
   }
   const marks = new Set<Mark>(collection.marks);

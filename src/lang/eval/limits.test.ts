@@ -20,7 +20,7 @@ describe("what would fill the memory or never end", () => {
     ["setproduct(range(1000), range(1000), range(1000))", "the product has more than 2000000 elements"],
     [
       '[for a in [1, 2]: [for b in concat([for c in range(3): split("", format("%999999d", 1))]...): b]]',
-      "An expression may go through 2000000 items, all that is nested counted.",
+      "An expression can iterate over at most 2000000 items, including those of nested loops.",
     ],
     [`yamldecode("a0: &a0 {a: 1}\\n${aliases.join("")}")`, "document contains excessive aliasing."],
     ["sum([1 / 0, -1 / 0])", "the result is not a number."],

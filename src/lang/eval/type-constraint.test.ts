@@ -14,10 +14,10 @@ describe("typeConstraint", () => {
 
   it.each([
     ["strnig", 'The keyword "strnig" is not a valid type specification. Did you mean "string"?', "strnig"],
-    ["list", "The list type constructor requires one argument: write for example list(string).", "list"],
+    ["list", "The list type constructor requires one argument, for example list(string).", "list"],
     ["lst(string)", 'The keyword "lst" is not a valid type constructor. Did you mean "list"?', "lst"],
     ["list(string, number)", "The list type constructor requires one argument.", "number"],
-    ['"number"', "A type is written without quotes.", '"number"'],
+    ['"number"', "A type must not be in quotes. Remove the quotes.", '"number"'],
     [
       "object(string)",
       "The object type constructor requires a map of attribute types: object({ name = string }).",
@@ -28,7 +28,11 @@ describe("typeConstraint", () => {
       "The tuple type constructor requires a list of element types: tuple([string, number]).",
       "string",
     ],
-    ["optional(string)", "optional() is possible only for an attribute of object().", "optional(string)"],
+    [
+      "optional(string)",
+      "The optional() modifier is allowed only for the attributes of an object() type.",
+      "optional(string)",
+    ],
     [
       'object({ "a" = string })',
       "Object constructor map keys must be attribute names, written without quotes.",

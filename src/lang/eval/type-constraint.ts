@@ -84,7 +84,7 @@ function readName(name: string, range: SourceRange, refuse: Refuse): TypeConstra
     refuse(
       "invalid-type-constraint",
       invalid,
-      `The ${name} type constructor requires one argument: write for example ${example}.`,
+      `The ${name} type constructor requires one argument, for example ${example}.`,
       range,
     );
   } else {
@@ -107,7 +107,7 @@ function readQuoted(expression: Expression, refuse: Refuse): TypeConstraint | un
   if (part.value === "string") return { type: stringType, defaults: undefined };
   if (part.value === "list") return { type: listOf(dynamicType), defaults: undefined };
   if (part.value === "map") return { type: mapOf(dynamicType), defaults: undefined };
-  refuse("invalid-type-constraint", invalid, "A type is written without quotes.", expression);
+  refuse("invalid-type-constraint", invalid, "A type must not be in quotes. Remove the quotes.", expression);
   return anyType;
 }
 
@@ -117,7 +117,7 @@ function readConstructor(call: FunctionCall, refuse: Refuse): TypeConstraint {
     refuse(
       "invalid-type-constraint",
       invalid,
-      "optional() is possible only for an attribute of object().",
+      "The optional() modifier is allowed only for the attributes of an object() type.",
       call,
     );
     return anyType;
@@ -192,7 +192,7 @@ function readObject(argument: Expression, refuse: Refuse): TypeConstraint {
       refuse(
         "invalid-type-constraint",
         invalid,
-        `The attribute ${JSON.stringify(name)} is there before: the names must differ.`,
+        `The attribute ${JSON.stringify(name)} is already declared. Attribute names must be unique.`,
         key,
       );
     types.push([name, attribute.type]);
@@ -231,7 +231,7 @@ function readAttribute(expression: Expression, refuse: Refuse): AttributeConstra
     refuse(
       "invalid-type-constraint",
       invalid,
-      "optional() takes the attribute's type and, if there is one, its default value.",
+      "The optional() modifier requires the attribute type, and accepts a default value as its second argument.",
       extra ?? expression,
     );
     return { ...anyType, optional: true };

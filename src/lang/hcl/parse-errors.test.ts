@@ -24,39 +24,43 @@ describe("each error is reported once, where it is", () => {
     ["x\n", "1: Attribute or block expected «x»"],
     ["x =\n", "1: Missing expression «=»"],
     ["x = 1 +\n", "1: Missing expression «+»"],
-    ["x = 1 2\n", "1: Missing line end after an attribute «2»"],
-    ["x = 1, y = 2\n", "1: Comma after an attribute «,»"],
-    ["x {} y = 1\n", "1: Missing line end after a block «y»"],
-    ['"x" = 1\n', '1: Quoted name «"»'],
-    ["x = 'a'\n", "1: Single quotes «'»"],
-    ["x = “a”\n", "1: Typographic quotes «“»"],
-    ["x = `a`\n", "1: Backquotes «`»"],
+    ["x = 1 2\n", "1: Missing newline after attribute «2»"],
+    ["x = 1, y = 2\n", "1: Unexpected comma after an attribute «,»"],
+    ["x {} y = 1\n", "1: Missing newline after block «y»"],
+    ['"x" = 1\n', '1: Invalid quoted name «"»'],
+    ["x = 'a'\n", "1: Invalid single quotes «'»"],
+    ["x = “a”\n", "1: Invalid typographic quotes «“»"],
+    ["x = `a`\n", "1: Invalid backquotes «`»"],
     ["x = 1;\n", "1: Unexpected semicolon «;»"],
-    ["x = a & b\n", "1: Unknown operator «&»"],
-    ["x = 2 ** 3\n", "1: Unknown operator «**»"],
-    ["x = ${a}\n", "1: Template sequence outside of quotes «$»"],
+    ["x = a & b\n", "1: Unsupported operator «&»"],
+    ["x = 2 ** 3\n", "1: Unsupported operator «**»"],
+    ["x = ${a}\n", "1: Template sequence outside a string «$»"],
     ["x = 10.0.0.1\n", "1: Invalid number «10.0.0.1»"],
     ["x = a.0.1\n", "1: Invalid index «0.1»"],
     ["x = a.\n", "1: Missing attribute name «.»"],
     ["x = a.*.b.*\n", "1: Nested attribute splat «*»"],
-    ["x = a ? b\n", '1: Missing ":" in a condition «b»'],
-    ["x = a\n  ? b\n  : c\ny = 'd'\n", "2: Expression over several lines «?»", "4: Single quotes «'»"],
-    ["a = 1\nb = 2\na = 3\n", "3: Attribute set twice «a»"],
+    ["x = a ? b\n", '1: Missing ":" in a conditional expression «b»'],
+    [
+      "x = a\n  ? b\n  : c\ny = 'd'\n",
+      "2: Invalid multi-line expression «?»",
+      "4: Invalid single quotes «'»",
+    ],
+    ["a = 1\nb = 2\na = 3\n", "3: Duplicate attribute «a»"],
     ["}\n", "1: Unexpected closing bracket «}»"],
     ["x = 1]\n", "1: Unexpected closing bracket «]»"],
-    ['x "y" = 1\n', '1: Block with "=" «=»'],
+    ['x "y" = 1\n', '1: Unexpected "=" after block labels «=»'],
     ["x y\n{\n  z = 1\n}\n", '1: Missing "{" «x y»'],
-    ["x { a = 1, b = 2 }\n", "1: Invalid block on one line «,»"],
-    ["x { y {} }\n", "1: Invalid block on one line «y»"],
-    ["x { a = 1\n}\n", "1: Invalid block on one line «1»"],
-    ['x "a${b}" {\n}\n', "1: Template in a label «${»"],
-    ['x "a {\n}\ny = 1\n', '1: Unclosed quotes «"»'],
-    ["x = a::b\n", "1: Missing arguments «b»"],
+    ["x { a = 1, b = 2 }\n", "1: Invalid single-line block «,»"],
+    ["x { y {} }\n", "1: Invalid single-line block «y»"],
+    ["x { a = 1\n}\n", "1: Invalid single-line block «1»"],
+    ['x "a${b}" {\n}\n', "1: Invalid template sequence in a label «${»"],
+    ['x "a {\n}\ny = 1\n', '1: Unterminated string «"»'],
+    ["x = a::b\n", "1: Missing function arguments «b»"],
     ["x = f(1 2)\n", "1: Missing comma «2»"],
-    ["x = f(a..., b)\n", '1: Argument after "..." «,»'],
+    ["x = f(a..., b)\n", '1: Unexpected argument after "..." «,»'],
     ["x = [1 2]\n", "1: Missing comma «2»"],
     ["x = { a 1 }\n", '1: Missing "=" in an object «1»'],
-    ["x = { a = 1 b = 2 }\n", "1: Missing comma or line end «b»"],
+    ["x = { a = 1 b = 2 }\n", "1: Missing comma or newline «b»"],
     ["x = (1 2)\n", "1: Missing closing parenthesis «2»"],
     ["x = [for a : b]\n", '1: Missing "in" «:»'],
     ["x = [for a in b]\n", '1: Missing ":" in a for expression «]»'],
@@ -69,7 +73,7 @@ describe("each error is reported once, where it is", () => {
     ["x = f(\n", "1: Unclosed parenthesis «(»"],
     ["x = a[\n", "1: Unclosed bracket «[»"],
     ["/* a\nx = 1\n", "1: Unclosed comment «/*»"],
-    ["x = \u00a01\n", "1: No-break space «\u00a0»"],
+    ["x = \u00a01\n", "1: Invalid no-break space «\u00a0»"],
     ["x = 1\ry = 2\n", "1: Carriage return without line feed «\r»"],
   ])("%j", (text, ...wanted) => {
     expect(errors(text)).toEqual(wanted);
@@ -78,8 +82,8 @@ describe("each error is reported once, where it is", () => {
 
 describe("templates", () => {
   test.each<[text: string, ...wanted: string[]]>([
-    ['x = "abc\ny = 2\nz = "d"\n', '1: Unclosed quotes «"abc»'],
-    ['x = "abc\ndef"\ny = 2\n', '1: Line end in quotes «"abc»'],
+    ['x = "abc\ny = 2\nz = "d"\n', '1: Unterminated string «"abc»'],
+    ['x = "abc\ndef"\ny = 2\n', '1: Invalid multi-line string «"abc»'],
     ['x = "${a"\ny = 1\n', "1: Unclosed template sequence «${»"],
     [
       'x = "${a b} ${c d}"\n',
@@ -99,7 +103,7 @@ describe("templates", () => {
     ["x = <<EOT\na\n", "1: Unclosed heredoc «<<EOT»"],
     ["x = <<EOT\na\nEOT", "1: Unclosed heredoc «<<EOT»"],
     ["x = f(<<EOT\na\nEOT)\n", "1: Unclosed heredoc «<<EOT»"],
-    ["x = <<EOT \na\nEOT\ny = 1\n", "1: Text after a heredoc's marker «<<EOT»"],
+    ["x = <<EOT \na\nEOT\ny = 1\n", "1: Unexpected text after heredoc marker «<<EOT»"],
     ["x = <<'EOT'\na\nEOT\ny = 1\n", "1: Quoted heredoc marker «<<'EOT'»"],
     ["x = <<EOT\na\rb\nEOT\n", "2: Carriage return without line feed «\r»"],
   ])("%j", (text, ...wanted) => {
@@ -107,8 +111,8 @@ describe("templates", () => {
   });
 
   test("a heredoc's end is looked for", () => {
-    expect(details("x = f(<<EOT\na\nEOT)\n")[0]).toContain("On line 3 something follows the marker");
-    expect(details("x = <<EOT\na\nEOT")[0]).toContain("the file ends directly after the marker on line 3");
+    expect(details("x = f(<<EOT\na\nEOT)\n")[0]).toContain("Other text follows the marker on line 3");
+    expect(details("x = <<EOT\na\nEOT")[0]).toContain("The file ends immediately after the marker on line 3");
   });
 });
 
@@ -133,14 +137,14 @@ describe("recovery", () => {
     expect(errors(text)).toEqual([
       "1: Missing comma «2»",
       "1: Missing comma «4»",
-      "1: Single quotes «'»",
-      "3: Missing comma or line end «2»",
+      "1: Invalid single quotes «'»",
+      "3: Missing comma or newline «2»",
       '4: Missing "=" in an object «3»',
       "5: Missing comma «2»",
       "5: Missing comma «4»",
-      "9: Missing line end after an attribute «1»",
+      "9: Missing newline after attribute «1»",
       "11: Invalid expression «]»",
-      "14: Missing line end after an attribute «6»",
+      "14: Missing newline after attribute «6»",
     ]);
   });
 
@@ -156,10 +160,10 @@ describe("recovery", () => {
   test("an unclosed block names its line and where its end may be missing", () => {
     expect(errors('a "b" {\n  c = 1\n\nd {\n}\n')).toEqual(['1: Unclosed block «a "b"»']);
     expect(details('a "b" {\n  c = 1\n\nd {\n}\n')[0]).toMatch(
-      /on line 1 is never closed.*what begins on line 4/,
+      /on line 1 is never closed.*is missing before line 4/,
     );
     expect(details("a {\n  b {\n    c = 1\n\n  d = 2\n}\ne {\n}\n")[0]).toMatch(
-      /"}" on line 6 .* "{" on line 2/,
+      /"{" on line 2 .* "}" on line 6/,
     );
   });
 
@@ -176,7 +180,7 @@ test("every detail says something", () => {
 test("lone expressions and templates end with their text", () => {
   const summaries = (text: string): string[] =>
     parseExpression(new SourceFile("x", text)).diagnostics.map(({ summary }) => summary);
-  expect(summaries("1 2")).toEqual(["Text after the expression"]);
+  expect(summaries("1 2")).toEqual(["Extra characters after expression"]);
   expect(summaries("")).toEqual(["Missing expression"]);
   expect(summaries("1\n\n")).toEqual([]);
   const { diagnostics } = parseTemplate(new SourceFile("x", "a ${b"));

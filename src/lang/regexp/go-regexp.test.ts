@@ -62,14 +62,14 @@ describe("goRegExp", () => {
     // The mistake, and not what only the library does not take.
     ["(?P<a>x)(?P<a>y)[", "missing closing ] in ["],
     ["(?P<a>x)(?P<a>y)**", "invalid nested repetition operator in **"],
-    ["\\p{letter}(?=a)", "no look-around"],
+    ["\\p{letter}(?=a)", "does not support lookaround"],
     ["\\p{letter}[", "missing closing ] in ["],
   ])("refuses %s", (pattern, problem) => {
     expect(goRegExp(pattern)).toEqual({ problem: expect.stringContaining(problem) });
   });
 
   it.each(["(?=a)", "(?!a)", "(?<=a)b", "(?<!a)b", "(a)\\1"])("tells what %s is not", (pattern) => {
-    expect(goRegExp(pattern)).toEqual({ problem: expect.stringContaining("no look-around") });
+    expect(goRegExp(pattern)).toEqual({ problem: expect.stringContaining("does not support lookaround") });
   });
 
   it("takes time in proportion to the text", () => {

@@ -105,7 +105,7 @@ function invalid({ error, input }: RE2JSSyntaxException): PatternProblem {
   const part = input === null || input === "" ? "" : ` in ${input}`;
   const missing = /^(?:\(\?(?:[=!]|<[=!])|\\[1-9])/.test(input ?? "");
   const hint = missing
-    ? "; regular expressions are those of RE2, which have no look-around and no back references"
+    ? "; regular expressions use RE2 syntax, which does not support lookaround or backreferences"
     : "";
   return { problem: `${error}${part}${hint}` };
 }

@@ -187,9 +187,9 @@ ${file("after")}`);
       const moved = "  moved {\n    from = host.web2\n    to   = host.web3\n  }\n";
       write(keyed + moved, "web3");
       const compiled = await conn3x(directory, "compile");
-      expect(compiled.output).toContain("OpenTofu moves a part of a renamed host only");
+      expect(compiled.output).toContain("OpenTofu cannot move all instances of a renamed host");
       const ours = await conn3x(directory, "plan", `-engine=${engine.program}`);
-      expect(ours.output).toContain("OpenTofu moves a part of a renamed host only");
+      expect(ours.output).toContain("OpenTofu cannot move all instances of a renamed host");
       expect((await conn3x(directory, "plan", "-format=resources")).output).toContain(
         "0 to create, 0 to update, 0 to replace",
       );

@@ -95,7 +95,7 @@ test("does not remove what was changed by hand there, or is not the compiler's",
   appendFileSync(join(directory, "root/modules/a/a.circuit.tf"), "# mine\n");
   const refused = await compile();
   expect(refused.status).toBe(1);
-  expect(refused.stderr).toContain("a.circuit.tf was changed by hand");
+  expect(refused.stderr).toContain("Generated file a.circuit.tf was modified");
   expect(names("root/modules/a")).toEqual(["a.circuit.tf", "conn3x_override.tf"]);
 
   rmSync(join(directory, "root/modules/a/conn3x_override.tf"));

@@ -156,12 +156,12 @@ describe("compiled files that are left over", () => {
   };
 
   test("are removed with the last circuit, and no configuration for anything else", async () => {
-    expect((await conn3x("validate")).stderr).toContain("There is no file in this directory that ends in");
+    expect((await conn3x("validate")).stderr).toContain("No .circuit.hcl, .tf or .tofu files");
     await compiled();
     rmSync(join(directory, "web.circuit.hcl"));
     const { status, stderr } = await conn3x("plan");
     expect(status).toBe(1);
-    expect(stderr).toContain("\nconn3x_override.tf, web.circuit.tf. Bring");
+    expect(stderr).toContain(": conn3x_override.tf,\nweb.circuit.tf. Restore");
     expect(await conn3x("compile")).toMatchObject({ status: 0, stderr: "" });
     expect(readdirSync(directory)).toEqual([]);
     expect(await conn3x("compile")).toMatchObject({ stdout: "There is no circuit to compile.\n" });
@@ -172,9 +172,9 @@ describe("compiled files that are left over", () => {
     appendFileSync(join(directory, "web.circuit.tf"), "# mine\n");
     const { status, stdout, stderr } = await conn3x("compile");
     expect([status, stdout]).toEqual([1, ""]);
-    expect(stderr.match(/changed by hand/g)).toHaveLength(1);
+    expect(stderr.match(/was modified/g)).toHaveLength(1);
     expect((await conn3x("validate")).stdout).toContain(
-      "Warning: web.circuit.tf was changed by hand\n\nIt is",
+      "Warning: Generated file web.circuit.tf was modified\n\nThis file is",
     );
   });
 });
@@ -183,7 +183,7 @@ test("compile says when the directory of the outputs cannot be made", async () =
   writeFileSync(join(directory, "web.circuit.hcl"), good);
   const { status, stderr } = await conn3x("compile", "-out=web.circuit.hcl/x");
   expect(status).toBe(1);
-  expect(stderr).toContain("Error: Directory cannot be made");
+  expect(stderr).toContain("Error: Failed to create directory");
 });
 
 describe("files that cannot be read or written", () => {

@@ -230,7 +230,7 @@ describe("on a directory", () => {
 
   test("where no host can be found out, that is all that is wrong", async () => {
     const { status, stderr } = await conn3x(["run", "--", "true"]);
-    expect([status, stderr.match(/^Error: .*$/gm)]).toEqual([1, ["Error: No configuration here"]]);
+    expect([status, stderr.match(/^Error: .*$/gm)]).toEqual([1, ["Error: No configuration files"]]);
   });
 
   test("what a command lacks is named", async () => {

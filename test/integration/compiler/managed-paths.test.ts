@@ -91,7 +91,7 @@ describe("a step that purges a directory", () => {
   it("cannot know a path that comes from a step that is not before it", () => {
     const steps = [purge(), file("a", '"/etc/d/a"'), file("b", '"${step.a.path}-b"')].join("\n");
     expect(compile(steps).diagnostics).toEqual([
-      ["error", 'Step "conf" cannot know what step "b" puts there'],
+      ["error", 'Step "conf" cannot determine the path of step "b"'],
     ]);
   });
 

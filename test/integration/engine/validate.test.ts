@@ -252,10 +252,10 @@ circuit "none" {
     expect(found.text.map(({ summary }) => summary)).toEqual([
       'Unknown setting "usr"',
       'Unknown setting "contnt"',
-      'There is no variable "missing"',
+      'Undeclared variable "missing"',
       'Unknown handler "nope"',
-      'Unknown kind of step "fil"',
-      '"file" needs "path"',
+      'Unknown step kind "fil"',
+      'Missing required setting "path" in "file"',
       'Circuit "none" has no hosts',
     ]);
     expect(lines(found.values).map((line) => line.split(" | ")[1])).toEqual([
@@ -269,7 +269,7 @@ circuit "none" {
   it("circles of locals and steps are no endless ones", () => {
     const text = `locals {\n  a = local.b\n  b = local.a\n}\n${circuit('{ x = "y" }').replace('"x"\n', "local.a\n").replace('"/a"', '"a"')}`;
     const found = validate(text);
-    expect(found.text.map(({ summary }) => summary)).toEqual(["These need each other in a circle"]);
+    expect(found.text.map(({ summary }) => summary)).toEqual(["Dependency cycle"]);
     expect(found.values).toHaveLength(1);
   });
 });
@@ -460,7 +460,7 @@ describe("what nothing refers to", () => {
     const found = validate(text);
     expect(lines([...found.values, ...found.text])).toEqual([
       'Too many function arguments | Function "upper" expects only 1 argument(s). | 2',
-      '"step" has no meaning here | It has one in the steps and handlers of circuits only. | step',
+      '"step" cannot be used outside a circuit | The "step" object is available only in the steps and handlers of a circuit. | step',
     ]);
   });
 

@@ -48,7 +48,7 @@ describe("functionTable", () => {
 
   it("says why a function is not there", () => {
     expect(shown('bcrypt("x")')).toContain(
-      "this function is not available: its result is different each time",
+      "this function is not available: it returns a different result on each call",
     );
   });
 });

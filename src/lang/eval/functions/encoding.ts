@@ -77,9 +77,9 @@ function gunzip(encoded: string): string | FunctionError {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE")
       return functionError(
-        `failed to uncompress the given bytes: they make more than ${longestText / 2 ** 20} MiB`,
+        `failed to uncompress the given bytes: the result exceeds ${longestText / 2 ** 20} MiB`,
       );
-    return functionError("failed to uncompress the given bytes: they are not in gzip form");
+    return functionError("failed to uncompress the given bytes: the data is not in gzip format");
   }
 }
 

@@ -51,11 +51,11 @@ function readBytes(baseDirectory: string, path: string): Uint8Array | FunctionEr
     if (isBoundaryError(error)) return refused(path, error);
     const code = error instanceof Error && "code" in error ? error.code : undefined;
     if (code === "EISDIR") return functionError(`${JSON.stringify(path)} is a directory, not a file`, 0);
-    if (code === "EINVAL") return functionError(`${JSON.stringify(path)} is no regular file`, 0);
+    if (code === "EINVAL") return functionError(`${JSON.stringify(path)} is not a regular file`, 0);
     if (code !== "ENOENT" && code !== "ENOTDIR")
       return functionError(`failed to read ${JSON.stringify(path)} (${code})`, 0);
     return functionError(
-      `no file exists at ${JSON.stringify(path)}; this function works only with files that are there before anything is planned, so if a resource of this configuration creates this file you must instead obtain this result from an attribute of that resource`,
+      `no file exists at ${JSON.stringify(path)}; this function works only with files that exist before planning starts, so if a resource in this configuration creates this file you must instead obtain this result from an attribute of that resource`,
       0,
     );
   }

@@ -77,8 +77,8 @@ function uuid({ now }: Clock): FunctionDefinition {
 /** What OpenTofu has and makes no sense here, with the reason. */
 const reasons: Readonly<Record<string, string>> = {
   bcrypt:
-    "its result is different each time, so that every plan would show a change; hash the password once and keep the hash in a variable",
-  rsadecrypt: "decrypted keys do not belong into a configuration; use a key file or an agent",
+    "it returns a different result on each call, so every plan would show a change; hash the password once and store the hash in a variable",
+  rsadecrypt: "decrypted keys should not be part of a configuration; use a key file or an SSH agent instead",
 };
 
 const unavailable = Object.entries(reasons).map(

@@ -31,7 +31,7 @@ function parseTime(value: string): Time | FunctionError {
   const milliseconds = date.getTime();
   const back = date.toISOString().slice(0, 19);
   if (back !== value.slice(0, 19))
-    return functionError("not a valid RFC3339 timestamp: there is no such date or time");
+    return functionError("not a valid RFC3339 timestamp: the date or time is out of range");
   const offset = zone === "Z" ? 0 : (Number(zoneHour) * 60 + Number(zoneMinute)) * (sign === "-" ? -1 : 1);
   const nanoseconds =
     BigInt(milliseconds - offset * 60_000) * 1_000_000n + BigInt(fraction.slice(0, 9).padEnd(9, "0"));

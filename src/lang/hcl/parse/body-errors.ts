@@ -11,8 +11,8 @@ import { failUnclosed, indentation } from "./recovery.ts";
 export function complainAboutDuplicate(p: Parser, earlier: Attribute, attribute: Attribute): void {
   const { name, nameRange } = attribute;
   const where = lineOf(p, earlier.start);
-  const detail = `"${name}" is already set on ${where}. Each attribute may be set once; delete one of them.`;
-  complain(p, "duplicate-attribute", "Attribute set twice", detail, nameRange.start, nameRange.end);
+  const detail = `"${name}" is already set on ${where}. Each attribute can be set only once, so remove one of the definitions.`;
+  complain(p, "duplicate-attribute", "Duplicate attribute", detail, nameRange.start, nameRange.end);
 }
 
 /** Tokens that an expression may go on with, but no item can begin with. */
@@ -28,22 +28,22 @@ export function failAtItem(p: Parser, kind: Kind): void {
     failHere(
       p,
       "multi-line-expression",
-      "Expression over several lines",
-      "An expression ends with its line unless brackets are open. Put it into parentheses: name = ( … ).",
+      "Invalid multi-line expression",
+      "An expression can continue on the next line only inside brackets. Wrap it in parentheses: name = ( … ).",
     );
   } else if (kind === Kind.OpenQuote) {
     failHere(
       p,
       "quoted-name",
-      "Quoted name",
-      "The name of an attribute or block is written without quotes here: name = VALUE.",
+      "Invalid quoted name",
+      "Attribute names and block types must not be quoted. Remove the quotes: name = VALUE.",
     );
   } else if (!failStrayCloser(p, kind)) {
     failHere(
       p,
       "attribute-or-block-expected",
       "Attribute or block expected",
-      'Here there must be an attribute, name = VALUE, or a block, type "label" { … }.',
+      'An attribute (name = VALUE) or a block (type "label" { … }) is required here.',
     );
   }
 }
@@ -56,7 +56,7 @@ function failStrayCloser(p: Parser, kind: Kind): boolean {
     p,
     "unexpected-closing-bracket",
     "Unexpected closing bracket",
-    "Nothing is open that it could close. Delete it, or add what it closes.",
+    "This bracket has no matching opening bracket. Remove it, or add the opening bracket.",
   );
   return true;
 }
@@ -70,29 +70,29 @@ export function failItemEnd(p: Parser, item: Attribute | Block): void {
     failHere(
       p,
       "unexpected-comma",
-      `Comma after ${isBlock ? "a block" : "an attribute"}`,
-      "Attributes and blocks end with their line. Delete the comma, and put what follows on a line of its own.",
+      `Unexpected comma after ${isBlock ? "a block" : "an attribute"}`,
+      "Attributes and blocks are separated by newlines, not commas. Remove the comma, and start each one on a new line.",
     );
   } else if (isBlock) {
     failHere(
       p,
       "missing-newline",
-      "Missing line end after a block",
-      "Put what follows the closing brace on a line of its own.",
+      "Missing newline after block",
+      "A block must end with a newline. Move the text after the closing brace to a new line.",
     );
   } else if (kind === Kind.CloseBrace) {
     failHere(
       p,
       "missing-newline",
-      "Missing line end",
-      "The closing brace of a block with several lines stands on a line of its own.",
+      "Missing newline before closing brace",
+      "The closing brace of a multi-line block must be on its own line.",
     );
   } else {
     failHere(
       p,
       "missing-newline",
-      "Missing line end after an attribute",
-      `The value of "${item.name}" ends before this. Put what follows on a line of its own, or, if it is part of the value, put that into quotes.`,
+      "Missing newline after attribute",
+      `Unexpected text follows the value of "${item.name}". Move the text to a new line or, if it is part of the value, put the whole value in quotes.`,
     );
   }
 }
@@ -101,17 +101,17 @@ export function failItemEnd(p: Parser, item: Attribute | Block): void {
 export function failAtName(p: Parser, name: string, range: SourceRange): void {
   const kind = peek(p);
   if (kind === Kind.Newline || kind === Kind.EndOfFile) {
-    const detail = `"${name}" alone means nothing. Write ${name} = VALUE for an attribute, or ${name} { … } for a block.`;
+    const detail = `"${name}" is not a complete definition. Use ${name} = VALUE for an attribute, or ${name} { … } for a block.`;
     fail(p, "attribute-or-block-expected", "Attribute or block expected", detail, range.start, range.end);
   } else if (kind === Kind.Dot) {
-    const detail = `An attribute's name has no dots. Write the nested values as an object: ${name} = { … }.`;
+    const detail = `An attribute name cannot contain dots. Use an object for nested values: ${name} = { … }.`;
     failHere(p, "missing-equals-sign", 'Missing "="', detail);
   } else {
     failHere(
       p,
       "missing-equals-sign",
       'Missing "="',
-      `After "${name}" there must be "=" and a value, or for a block its labels and "{".`,
+      `"${name}" must be followed by "=" and a value for an attribute, or by any labels and "{" for a block.`,
     );
   }
 }
@@ -122,7 +122,7 @@ export function failHeader(p: Parser, type: string, labels: readonly Label[], ra
   const written = labels.map((label) => (label.quoted ? quote(label.value) : label.value));
   const header = [type, ...written].join(" ");
   if (kind === Kind.Newline || kind === Kind.EndOfFile) {
-    const detail = `A block's "{" stands on the line of its header: ${header} {`;
+    const detail = `The opening brace must be on the same line as the block header: ${header} {`;
     const { at } = p;
     while (accept(p, Kind.Newline));
     if (peek(p) === Kind.OpenBrace) {
@@ -132,10 +132,10 @@ export function failHeader(p: Parser, type: string, labels: readonly Label[], ra
     p.at = at;
     fail(p, "missing-opening-brace", 'Missing "{"', detail, range.start, range.end);
   } else if (kind === Kind.Assign) {
-    const detail = `A block has no "=": write ${header} { … }. Only attributes, whose names have no labels, are set with "=".`;
-    failHere(p, "unexpected-equals-sign", 'Block with "="', detail);
+    const detail = `A block is defined without an equals sign, and an attribute cannot have labels. Use ${header} { … }.`;
+    failHere(p, "unexpected-equals-sign", 'Unexpected "=" after block labels', detail);
   } else {
-    const detail = `After ${header} there must be another label, which is quoted text or an identifier, or "{".`;
+    const detail = `The block header ${header} must be followed by "{" or by another label, which is a quoted string or an identifier.`;
     failHere(p, "missing-opening-brace", 'Missing "{"', detail);
   }
   return false;
@@ -145,8 +145,8 @@ export function failSingleLine(p: Parser, type: string): void {
   failHere(
     p,
     "invalid-single-line-block",
-    "Invalid block on one line",
-    `On one line a block can have one attribute: ${type} { name = VALUE }. With more than that, each attribute and block in it needs a line of its own, and so does the closing brace.`,
+    "Invalid single-line block",
+    `A single-line block can contain only one attribute: ${type} { name = VALUE }. Otherwise, put each attribute, each nested block and the closing brace on its own line.`,
   );
 }
 
@@ -191,7 +191,7 @@ function guessFromItems(p: Parser, opener: number, items: readonly (Attribute | 
   const limit = indentation(p, p.tokens.starts[opener]!);
   const item = items.find(({ start }) => indentation(p, start) <= limit);
   if (item === undefined) return undefined;
-  const text = `By its indentation, what begins on ${lineOf(p, item.start)} does not belong to it: perhaps the "}" is missing before that.`;
+  const text = `The indentation suggests that a "}" is missing before ${lineOf(p, item.start)}.`;
   return { at: item.start, text };
 }
 
@@ -209,7 +209,7 @@ function guessFromBraces(p: Parser, opener: number): Guess | undefined {
     const startsLine = before === Kind.Newline || before === Kind.LineComment;
     const [start, end] = [starts[at]!, starts[partner]!];
     if (!startsLine || indentation(p, start) === indentation(p, end)) continue;
-    const text = `By its indentation, the "}" on ${lineOf(p, end)} does not belong to the "{" on ${lineOf(p, start)} which it closes: perhaps that one lacks its "}".`;
+    const text = `The indentation suggests that the "{" on ${lineOf(p, start)} is missing its "}", and that the "}" on ${lineOf(p, end)} was meant to close an outer block.`;
     return { at: end, text };
   }
   return undefined;

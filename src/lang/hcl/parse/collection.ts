@@ -50,7 +50,7 @@ function parseTuple(p: Parser, opener: number, start: number, parseExpression: P
         opener,
         "missing-comma",
         "Missing comma",
-        'The elements of a list are separated by commas and end with "]".',
+        'The elements of a list must be separated by commas, and the list must end with "]".',
       );
       recoverInList(p, first, p.partners[opener]!, false);
     }
@@ -105,8 +105,8 @@ function parseObject(
         p,
         opener,
         "missing-item-separator",
-        "Missing comma or line end",
-        'The attributes of an object are separated by commas or line ends, and end with "}".',
+        "Missing comma or newline",
+        'The attributes of an object must be separated by commas or newlines, and the object must end with "}".',
       );
       recoverInList(p, first, p.partners[opener]!, true);
     }
@@ -132,7 +132,7 @@ function parseObjectItem(
       opener,
       "missing-equals-sign",
       'Missing "=" in an object',
-      'Each attribute of an object is written KEY = VALUE. A key that is no identifier, or holds dots or blanks, must be quoted: "my key" = VALUE.',
+      'Each attribute of an object must have the form KEY = VALUE. Quote a key that is not an identifier, such as one with dots or spaces: "my key" = VALUE.',
     );
     return undefined;
   }
@@ -183,7 +183,7 @@ function parseFor(p: Parser, opener: number, start: number, parseExpression: Par
 }
 
 const forms =
-  "A for expression is written [for NAME in COLLECTION : VALUE if CONDITION] for a list, {for NAME in COLLECTION : KEY => VALUE if CONDITION} for an object; the condition may be left out.";
+  "Use [for NAME in COLLECTION : VALUE if CONDITION] to build a list, or {for NAME in COLLECTION : KEY => VALUE if CONDITION} to build an object. The condition is optional.";
 
 function closeFor(p: Parser, opener: number, closer: Kind): void {
   if (p.failed || peek(p) !== closer) {
@@ -212,7 +212,7 @@ function checkForm(
       p,
       "invalid-for-expression",
       "Missing key in a for expression",
-      `In braces a for expression makes an object. ${forms}`,
+      `A for expression in braces builds an object, so it requires a key. ${forms}`,
       value.start,
       value.end,
     );
@@ -221,7 +221,7 @@ function checkForm(
       p,
       "invalid-for-expression",
       "Unexpected key in a for expression",
-      `In brackets a for expression makes a list. ${forms}`,
+      `A for expression in square brackets builds a list, so it cannot have a key. ${forms}`,
       key.start,
       key.end,
     );
@@ -230,7 +230,7 @@ function checkForm(
       p,
       "invalid-for-expression",
       'Unexpected "..." in a for expression',
-      `Only values of an object can be grouped. ${forms}`,
+      `Values can be grouped only when building an object. ${forms}`,
       groupEnd - 3,
       groupEnd,
     );

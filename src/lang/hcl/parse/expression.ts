@@ -47,8 +47,8 @@ function finishConditional(p: Parser, condition: Expression): Conditional {
     failHere(
       p,
       "missing-conditional-colon",
-      'Missing ":" in a condition',
-      `The "?" on line ${p.file.lineOf(questionMark)} needs both results: CONDITION ? THEN : OTHERWISE.`,
+      'Missing ":" in a conditional expression',
+      `The "?" on line ${p.file.lineOf(questionMark)} requires both a true and a false result: CONDITION ? THEN : OTHERWISE.`,
     );
   }
   const otherwise = p.failed ? placeholder(p) : parseExpression(p);
@@ -152,7 +152,7 @@ function failMissing(p: Parser, kind: Kind): void {
       p,
       "missing-expression",
       "Missing expression",
-      "A value is missing here. Write it on the same line.",
+      "A value is required here, and it must start on the same line.",
       start,
       p.lastEnd,
     );
@@ -162,7 +162,7 @@ function failMissing(p: Parser, kind: Kind): void {
     p,
     "invalid-expression",
     "Invalid expression",
-    `A value must begin here, but "${tokenText(p)}" cannot begin one: a text in double quotes, a number, true, false, null, a name, "[", "{" or "(".`,
+    `Expected an expression, but found "${tokenText(p)}". An expression can start with a double-quoted string, a number, true, false, null, a name, "[", "{" or "(".`,
   );
 }
 
@@ -176,7 +176,7 @@ function parseNumber(p: Parser): Expression {
       p,
       "invalid-number",
       "Invalid number",
-      `"${text}" is not a number. Write digits with at most one decimal point and one exponent, like 1.5 or 2e10, and put versions and addresses into quotes.`,
+      `"${text}" is not a valid number. A number can have at most one decimal point and one exponent, as in 1.5 or 2e10. Put versions and IP addresses in quotes.`,
       start,
       p.lastEnd,
     );
@@ -210,7 +210,7 @@ function parseCall(p: Parser, firstName: string, start: number): FunctionCall {
         p,
         "missing-function-name",
         "Missing function name",
-        'After "::" there must be a name, as in provider::aws::arn_parse(…).',
+        'A name must follow "::", as in provider::aws::arn_parse(…).',
       );
     }
   }
@@ -220,8 +220,8 @@ function parseCall(p: Parser, firstName: string, start: number): FunctionCall {
     failHere(
       p,
       "missing-function-arguments",
-      "Missing arguments",
-      `The function ${call.name} must be called, with its arguments in parentheses.`,
+      "Missing function arguments",
+      `The function name ${call.name} must be followed by its arguments in parentheses.`,
     );
   }
   if (p.failed) return { ...call, args: [], expandFinal: false, end: p.lastEnd };
@@ -246,12 +246,12 @@ function parseArguments(p: Parser, name: string, start: number): Pick<FunctionCa
     if (kind !== Kind.Comma || expandFinal) {
       const detail = expandFinal
         ? 'The "..." expands the last argument and must be followed by ")".'
-        : `The arguments of ${name} are separated by commas and end with ")".`;
+        : `The arguments of ${name} must be separated by commas, and the call must end with ")".`;
       failInBrackets(
         p,
         opener,
         expandFinal ? "argument-after-expansion" : "missing-comma",
-        expandFinal ? 'Argument after "..."' : "Missing comma",
+        expandFinal ? 'Unexpected argument after "..."' : "Missing comma",
         detail,
       );
       recoverInList(p, first, p.partners[opener]!, false);

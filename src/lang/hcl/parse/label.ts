@@ -61,15 +61,15 @@ function failLabel(p: Parser, kind: Kind, start: number): void {
     failHere(
       p,
       "template-in-label",
-      "Template in a label",
-      `Labels are fixed text: nothing can be inserted with "${sign}". For the characters themselves write "${sign[0]}${sign}".`,
+      "Invalid template sequence in a label",
+      `A label must be a literal string, so it cannot contain a "${sign}" sequence. To include these characters literally, use "${sign[0]}${sign}".`,
     );
   } else {
     fail(
       p,
       "unclosed-string",
-      "Unclosed quotes",
-      `The label that begins on ${lineOf(p, start)} has no closing quote ("). Add it where the label ends.`,
+      "Unterminated string",
+      `The label that starts on ${lineOf(p, start)} has no closing quote ("). Add one at the end of the label.`,
       start,
       start + 1,
     );

@@ -25,7 +25,8 @@ export function decodeToken(p: Parser, kind: Kind): string {
     if (marker !== undefined) return `${marker}{`;
     const simple = symbol === undefined ? undefined : simpleEscapes[symbol];
     if (simple !== undefined) return simple;
-    const problem = symbol === undefined ? undefined : `A backslash followed by "${symbol}" means nothing`;
+    const problem =
+      symbol === undefined ? undefined : `A backslash followed by "${symbol}" is not a valid escape sequence`;
     return decodeUnicode(p, short ?? long, long !== undefined, problem, start + offset, whole.length);
   });
 }
@@ -44,19 +45,19 @@ function decodeUnicode(
   };
   if (problem !== undefined || digits === undefined) {
     return wrong(
-      `${problem}. The sequences are \\n, \\r, \\t, \\", \\\\, \\uNNNN and \\UNNNNNNNN; for a backslash itself write \\\\.`,
+      `${problem}. The valid sequences are \\n, \\r, \\t, \\", \\\\, \\uNNNN and \\UNNNNNNNN. For a literal backslash, use \\\\.`,
     );
   }
   const wanted = long ? 8 : 4;
   if (digits.length !== wanted) {
     return wrong(
-      `After \\${long ? "U" : "u"} there must be ${wanted} hexadecimal digits; pad the number with zeros on its left.`,
+      `\\${long ? "U" : "u"} must be followed by ${wanted} hexadecimal digits. Pad the number with leading zeros.`,
     );
   }
   const code = Number.parseInt(digits, 16);
   if (code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) {
     return wrong(
-      `There is no character U+${digits}. Write one beyond U+FFFF as \\U and eight digits, not as two surrogates.`,
+      `U+${digits} is not a valid Unicode character. For a character above U+FFFF, use \\U and eight digits instead of a surrogate pair.`,
     );
   }
   return String.fromCodePoint(code);

@@ -44,8 +44,8 @@ export function parseExpression(file: SourceFile): {
     failHere(
       p,
       "text-after-expression",
-      "Text after the expression",
-      "The expression is complete here. Delete what follows.",
+      "Extra characters after expression",
+      "Unexpected text follows the end of the expression. Remove it.",
     );
   }
   return { expression: parsed, diagnostics: sorted(p) };

@@ -169,7 +169,7 @@ function failTooDeep(p: Parser, start: number, end: number): void {
     p,
     "nesting-too-deep",
     "Nesting too deep",
-    `Blocks and expressions may be nested ${maximumDepth} levels deep, counting each operator of a chain. Move parts of this into local values.`,
+    `Blocks and expressions can be nested at most ${maximumDepth} levels deep, and each chained operator counts as one level. Move parts of the expression into local values.`,
     start,
     end,
   );

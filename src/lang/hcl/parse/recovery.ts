@@ -138,7 +138,7 @@ export function failUnclosed(p: Parser, opener: number): void {
     p,
     "unclosed-bracket",
     `Unclosed ${name}`,
-    `The "${p.text[start]}" on ${lineOf(p, start)} is never closed. Add "${closer}" where what it holds ends.`,
+    `The "${p.text[start]}" on ${lineOf(p, start)} is never closed. Add the matching "${closer}".`,
     start,
     start + 1,
   );

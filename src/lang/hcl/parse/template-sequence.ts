@@ -65,7 +65,7 @@ function closeSequence(p: Parser, opener: number, templateCloser: Kind): boolean
         p,
         "unclosed-template-sequence",
         "Unclosed template sequence",
-        `The "${sign}" on ${lineOf(p, start)} has no "}". If it is meant as text, for example for a shell, write "${sign[0]}${sign}".`,
+        `The "${sign}" on ${lineOf(p, start)} has no closing "}". To include these characters literally, for example in a shell script, use "${sign[0]}${sign}".`,
         start,
         p.tokens.ends[opener]!,
       );
@@ -75,7 +75,7 @@ function closeSequence(p: Parser, opener: number, templateCloser: Kind): boolean
         p,
         "invalid-template-sequence",
         "Unexpected text in a template sequence",
-        'The sequence must end with "}" here. If it is meant as text, for example for a shell, write "$${" instead of "${", or "%%{" instead of "%{".',
+        'The sequence must end with "}" here. To include it literally, for example in a shell script, use "$${" instead of "${", or "%%{" instead of "%{".',
       );
     }
     p.failed = false;
@@ -112,13 +112,13 @@ function parseDirective(p: Parser, parseExpression: ParseExpression): Content | 
     p,
     "invalid-template-directive",
     "Invalid template directive",
-    'After "%{" there must be if, else, endif, for or endfor. If it is meant as text, write "%%{".',
+    '"%{" must be followed by if, else, endif, for or endfor. To include these characters literally, use "%%{".',
   );
   return undefined;
 }
 
 function parseFor(p: Parser, parseExpression: ParseExpression): Content {
-  const names = parseForNames(p, "a template's for directive", "%{ for NAME in COLLECTION }");
+  const names = parseForNames(p, "a for directive", "%{ for NAME in COLLECTION }");
   const collection = p.failed ? placeholder(p) : parseExpression(p);
   return { kind: "for", ...names, collection };
 }
@@ -129,14 +129,14 @@ export function parseForNames(
   what: string,
   syntax: string,
 ): { readonly keyName: string | undefined; readonly valueName: string } {
-  const explanation = `It is written ${syntax}, with "KEY, NAME" for both key and value.`;
+  const explanation = `The syntax is ${syntax}. Use "KEY, NAME" to access both the key and the value.`;
   const name = (): string => {
     if (peek(p) !== Kind.Identifier) {
       failHere(
         p,
         "missing-loop-variable",
         "Missing variable name",
-        `${what[0]!.toUpperCase()}${what.slice(1)} needs a name here. ${explanation}`,
+        `${what[0]!.toUpperCase()}${what.slice(1)} requires a variable name here. ${explanation}`,
       );
       return "";
     }
@@ -153,7 +153,7 @@ export function parseForNames(
         p,
         "missing-in-keyword",
         'Missing "in"',
-        `The word "in" must follow the names of ${what}. ${explanation}`,
+        `The keyword "in" must follow the variable names in ${what}. ${explanation}`,
       );
   }
   return second === undefined

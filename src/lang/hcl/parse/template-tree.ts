@@ -86,15 +86,15 @@ function startElse(p: Parser, piece: Directive, open: Open | undefined): boolean
   }
   const detail =
     open === undefined
-      ? 'There is no "%{ if … }" before this.'
+      ? 'This else has no matching "%{ if … }".'
       : open.opening.kind === "for"
-        ? `The directive that is open here is the for on ${lineOf(p, open.opening.start)}, which has no else.`
-        : `The if on ${lineOf(p, open.opening.start)} has its else already.`;
+        ? `The innermost open directive is the for directive on ${lineOf(p, open.opening.start)}, which cannot have an else.`
+        : `The if directive on ${lineOf(p, open.opening.start)} already has an else.`;
   fail(
     p,
     "unexpected-template-directive",
     "Unexpected else directive",
-    `${detail} Delete it, or add the directives that are missing.`,
+    `${detail} Remove this else, or add the missing directives.`,
     piece.start,
     piece.end,
   );
@@ -127,8 +127,8 @@ function closeDirective(p: Parser, { opening, ...open }: Open, end: Directive): 
 function failAtEnd(p: Parser, piece: Directive, open: Open | undefined): void {
   const detail =
     open === undefined
-      ? "No directive is open here that it could end."
-      : `The directive that is open here is the ${open.opening.kind} on ${lineOf(p, open.opening.start)}, which ends with "%{ end${open.opening.kind} }".`;
+      ? "This directive has no matching opening directive."
+      : `The innermost open directive is the ${open.opening.kind} directive on ${lineOf(p, open.opening.start)}, which must end with "%{ end${open.opening.kind} }".`;
   fail(
     p,
     "unexpected-template-directive",
@@ -140,7 +140,7 @@ function failAtEnd(p: Parser, piece: Directive, open: Open | undefined): void {
 }
 
 function failUnclosed(p: Parser, { opening }: Open, opener: number): void {
-  const what = opener === -1 ? "template" : "text it stands in";
+  const what = opener === -1 ? "template" : "enclosing string";
   fail(
     p,
     "unclosed-template-directive",

@@ -51,14 +51,14 @@ function readMarker(p: Parser, introducer: string, start: number): string {
   const [, quotes = "", marker = "", rest = ""] = introducerForm.exec(introducer) ?? [];
   const end = start + introducer.trimEnd().length;
   if (quotes !== "") {
-    const detail = `A heredoc's marker has no quotes: <<${marker}. Its sequences are always read: what begins with "\${" and is meant as text begins with "$\${".`;
+    const detail = `A heredoc marker must not be quoted. Use <<${marker}. Template sequences are always evaluated in a heredoc, so escape a literal "\${" as "$\${".`;
     complain(p, "quoted-heredoc-marker", "Quoted heredoc marker", detail, start, end);
   } else if (!/^\r?\n$/.test(rest)) {
-    const detail = `The line must end directly after ${marker}, without blanks or a comment.`;
+    const detail = `The line must end immediately after ${marker}, without trailing spaces or a comment.`;
     complain(
       p,
       "text-after-heredoc-marker",
-      "Text after a heredoc's marker",
+      "Unexpected text after heredoc marker",
       detail,
       start,
       Math.max(end, start + introducer.indexOf(marker) + marker.length),
@@ -181,8 +181,8 @@ function complainAboutLines(p: Parser, opener: number): void {
   complain(
     p,
     "newline-in-string",
-    "Line end in quotes",
-    'Quoted text must end on the line it begins on. Write a line end as \\n, or the text as a heredoc that begins with "<<EOT" and ends with a line "EOT".',
+    "Invalid multi-line string",
+    'A quoted string cannot span multiple lines. Use \\n for a newline, or use a heredoc that starts with "<<EOT" and ends with "EOT" on its own line.',
     start,
     tokenStart(p),
   );
@@ -191,7 +191,7 @@ function complainAboutLines(p: Parser, opener: number): void {
 /** Fails at a token that no template can hold; true when the template ends with it. */
 function failAtEnd(p: Parser, kind: Kind, opener: number): boolean {
   if (kind === Kind.Invalid) {
-    failHere(p, "invalid-character", "Invalid character", "Delete it.");
+    failHere(p, "invalid-character", "Invalid character", "This character is not allowed here. Remove it.");
     p.failed = false;
     advance(p);
     return false;
@@ -214,8 +214,8 @@ function failAtEnd(p: Parser, kind: Kind, opener: number): boolean {
     fail(
       p,
       "unclosed-string",
-      "Unclosed quotes",
-      `The text that begins on line ${line} has no closing quote ("). Add it where the text ends; a quote inside the text is written \\".`,
+      "Unterminated string",
+      `The string that starts on line ${line} has no closing quote ("). Add one at the end of the string. To include a quote in a string, escape it as \\".`,
       start,
       Math.max(start + 1, Math.min(tokenStart(p), p.text.length)),
     );
@@ -228,12 +228,12 @@ function failAtEnd(p: Parser, kind: Kind, opener: number): boolean {
 }
 
 function explainUnclosed(p: Parser, marker: string, from: number): string {
-  const begin = `A heredoc ends with a line that holds only its marker, ${marker}`;
+  const begin = `A heredoc must end with a line that contains only its marker, ${marker}`;
   const lines = p.text.slice(from).split("\n");
   const index = lines.findIndex((line) => line.trimStart().startsWith(marker));
   if (index === -1) return `${begin}. Add that line after the text.`;
   const where = `line ${p.file.lineOf(from) + index}`;
   return lines[index]!.trim() === marker
-    ? `${begin}, and with its line end: the file ends directly after the marker on ${where}. Add a line end there.`
-    : `${begin}. On ${where} something follows the marker: put it on the next line.`;
+    ? `${begin}. The file ends immediately after the marker on ${where}, so add a newline after the marker.`
+    : `${begin}. Other text follows the marker on ${where}. Move that text to the next line.`;
 }

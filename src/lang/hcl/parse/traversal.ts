@@ -83,8 +83,8 @@ function parseStep(
     kind === Kind.Star ? "nested-attribute-splat" : "missing-attribute-name",
     kind === Kind.Star ? "Nested attribute splat" : "Missing attribute name",
     kind === Kind.Star
-      ? 'After ".*" only names may follow. Use the full splat for the outer list: [*].'
-      : 'After a dot there must be the name of an attribute. For a key that is no identifier write brackets and quotes, as in object["my key"].',
+      ? 'Only attribute names can follow ".*". Use the full splat operator, [*], for the outer list.'
+      : 'A dot must be followed by an attribute name. For a key that is not an identifier, use brackets and quotes, as in object["my key"].',
   );
   return undefined;
 }
@@ -99,7 +99,7 @@ function parseLegacyIndex(p: Parser, start: number): SplatStep {
       p,
       "invalid-index",
       "Invalid index",
-      `A dot may be followed by one index only. Write the indexes in brackets: ${indexes.join("")}.`,
+      `Numeric indexes cannot be chained with dots. Use square brackets instead: ${indexes.join("")}.`,
       numberStart,
       p.lastEnd,
     );
@@ -119,7 +119,7 @@ function parseIndex(p: Parser, parseExpression: ParseExpression, start: number):
         opener,
         "invalid-splat",
         "Invalid splat",
-        'The "*" of a splat must stand alone between the brackets: [*].',
+        'A splat operator must contain only "*" between the brackets: [*].',
       );
       return undefined;
     }

@@ -15,21 +15,21 @@ export interface Explanation {
 
 const typographic: Explanation = {
   code: "typographic-quotes",
-  summary: "Typographic quotes",
-  detail: 'Text is written in straight double quotes: "text".',
+  summary: "Invalid typographic quotes",
+  detail: 'Strings must be enclosed in straight double quotes: "text".',
 };
 
 const characters: Readonly<Record<string, Explanation>> = {
   "'": {
     code: "single-quotes",
-    summary: "Single quotes",
-    detail: 'Text is written in double quotes: "text".',
+    summary: "Invalid single quotes",
+    detail: 'Strings must be enclosed in double quotes: "text".',
   },
   "`": {
     code: "backquoted-string",
-    summary: "Backquotes",
+    summary: "Invalid backquotes",
     detail:
-      'Text is written in double quotes, and text of several lines as a heredoc that begins with "<<EOT" and ends with a line "EOT".',
+      'Strings must be enclosed in double quotes. For a multi-line string, use a heredoc that starts with "<<EOT" and ends with "EOT" on its own line.',
   },
   "“": typographic,
   "”": typographic,
@@ -38,54 +38,54 @@ const characters: Readonly<Record<string, Explanation>> = {
   "’": typographic,
   $: {
     code: "template-sequence-outside-string",
-    summary: "Template sequence outside of quotes",
-    detail: 'Only text has "${ … }" in it. Elsewhere write the expression itself, without "$".',
+    summary: "Template sequence outside a string",
+    detail:
+      'The "${ … }" syntax is valid only inside a string. Elsewhere, write the expression without "${" and "}".',
   },
   ";": {
     code: "unexpected-semicolon",
     summary: "Unexpected semicolon",
-    detail: "Arguments and blocks end with their line; put the next one on a line of its own.",
+    detail: "Arguments and blocks are separated by newlines, not semicolons. Start each one on a new line.",
   },
   "&": {
     code: "unknown-operator",
-    summary: "Unknown operator",
-    detail: 'There are no operators on bits. The logical "and" is "&&".',
+    summary: "Unsupported operator",
+    detail: 'Bitwise operators are not supported. For a logical "and", use "&&".',
   },
   "|": {
     code: "unknown-operator",
-    summary: "Unknown operator",
-    detail: 'There are no operators on bits. The logical "or" is "||".',
+    summary: "Unsupported operator",
+    detail: 'Bitwise operators are not supported. For a logical "or", use "||".',
   },
   "^": {
     code: "unknown-operator",
-    summary: "Unknown operator",
-    detail: "There are no operators on bits, and powers are written pow(base, exponent).",
+    summary: "Unsupported operator",
+    detail: "Bitwise operators are not supported. For exponentiation, use pow(base, exponent).",
   },
   "~": {
     code: "unknown-operator",
-    summary: "Unknown operator",
+    summary: "Unsupported operator",
     detail:
-      'There are no operators on bits. The logical "not" is "!". The marker that strips white space stands only next to the braces of a template sequence: ${~ … ~}.',
+      'Bitwise operators are not supported. For a logical "not", use "!". The whitespace strip marker is valid only next to the braces of a template sequence: ${~ … ~}.',
   },
   "\r": {
     code: "bare-carriage-return",
     summary: "Carriage return without line feed",
-    detail:
-      "A line ends with a line feed, alone or after a carriage return. Save the file with one of these line ends.",
+    detail: "Lines must end with LF or CRLF. Save the file with one of these line endings.",
   },
   "\ufffd": {
     code: "invalid-utf8",
-    summary: "Broken character",
-    detail: "The file is not valid UTF-8 here. Save it as UTF-8, without characters of another encoding.",
+    summary: "Invalid character encoding",
+    detail: "The file contains bytes that are not valid UTF-8. Save it with UTF-8 encoding.",
   },
   "\u00a0": {
     code: "no-break-space",
-    summary: "No-break space",
-    detail: "This looks like a blank but is another character. Replace it by a blank.",
+    summary: "Invalid no-break space",
+    detail: "This character looks like a space but is a no-break space. Replace it with a regular space.",
   },
   "\ufeff": {
     code: "unexpected-byte-order-mark",
-    summary: "Byte order mark",
+    summary: "Unexpected byte order mark",
     detail: "An invisible byte order mark is allowed only at the beginning of the file. Delete it.",
   },
 };
@@ -105,7 +105,7 @@ export function explainInvalid(
         characters[character] ?? {
           code: "invalid-character",
           summary: "Invalid character",
-          detail: `The character ${describe(character)} has no meaning here. Delete it, or put it into quotes if it belongs to a text.`,
+          detail: `The character ${describe(character)} is not allowed here. Remove it, or put it in quotes if it is part of a string.`,
         }
       );
     }
@@ -113,7 +113,7 @@ export function explainInvalid(
       return {
         code: "unclosed-comment",
         summary: "Unclosed comment",
-        detail: 'The comment that begins here has no end. Add "*/" where it ends.',
+        detail: 'The comment that starts here is never closed. Add "*/" at the end of the comment.',
         end: start + 2,
       };
     case Kind.Less:
@@ -122,8 +122,8 @@ export function explainInvalid(
       if (text[start - 1] !== "*") break;
       return {
         code: "unknown-operator",
-        summary: "Unknown operator",
-        detail: "Powers are written pow(base, exponent).",
+        summary: "Unsupported operator",
+        detail: "For exponentiation, use pow(base, exponent).",
         start: start - 1,
       };
   }
@@ -137,8 +137,8 @@ function explainHeredoc(text: string, start: number): Explanation | undefined {
     if (introducer === undefined) continue;
     return {
       code: "text-after-heredoc-marker",
-      summary: "Text after a heredoc's marker",
-      detail: `The line must end directly after "${introducer}", without blanks or a comment. The heredoc's text begins on the next line.`,
+      summary: "Unexpected text after heredoc marker",
+      detail: `The line must end immediately after "${introducer}", without trailing spaces or a comment. The content of the heredoc starts on the next line.`,
       start: from,
       end: from + introducer.length,
     };
