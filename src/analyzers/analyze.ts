@@ -32,12 +32,12 @@ export async function openAnalyzers(
         if (choices.findIndex(({ name }) => name === choice.name) < index)
           throw new AnalyzerError(
             choice.source === undefined
-              ? "An analyzer block with a source has this name. Rename the block, or pass the path of its source to -analyzer."
-              : `Another analyzer has this name. Give ${choice.source} its own in an analyzer block.`,
+              ? "An analyzer block with a source already uses this name. Rename the block, or pass the path of its source to -analyzer."
+              : `Another analyzer already uses this name. Declare ${choice.source} in an analyzer block with a different name.`,
           );
         return { ...choice, analyzer: await inTime(openChoice(choice, ends[index]!.signal), defaultTimeout) };
       } catch (error) {
-        return analyzerFailure(choice, "cannot be loaded", error);
+        return analyzerFailure(choice, "load", error);
       }
     }),
   );

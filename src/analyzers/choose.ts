@@ -77,18 +77,18 @@ export async function openChoice(
   if (shipped !== undefined && source === undefined) return openShipped(shipped);
   if (shipped !== undefined)
     throw new AnalyzerError(
-      `A shipped analyzer has this name. Give ${source} another one in an analyzer block.`,
+      `A built-in analyzer already uses this name. Declare ${source} in an analyzer block with a different name.`,
     );
-  const refused = mayStartPrograms() ? undefined : "-no-exec was given";
+  const refused = mayStartPrograms() ? undefined : "-no-exec is set";
   const context = { directory: ".", environment: process.env, refused };
   if (source === undefined) return (await import("./forms/program.ts")).openProgram(name, context, signal);
   const isPolicy = /\.ya?ml$/.test(source);
   if (!isPolicy && !/\.(?:m?ts|[mc]?js)$/.test(source))
     throw new AnalyzerError(
-      `${source} is neither CEL policies (.yaml, .yml) nor code (.ts, .mts, .js, .mjs, .cjs).`,
+      `The file ${source} has an unsupported extension. Use .yaml or .yml for CEL policies, and .ts, .mts, .js, .mjs or .cjs for code.`,
     );
   const bytes = await readRegular(source).catch((error: unknown) => {
-    throw new AnalyzerError(`${source}: ${systemErrorSentence(error)}`);
+    throw new AnalyzerError(`Could not read ${source}: ${systemErrorSentence(error)}`);
   });
   if (isPolicy) return openCel(bytes.toString("utf8"));
   const refusal = isTrusted && refused === undefined ? undefined : refusalOf([source], context);

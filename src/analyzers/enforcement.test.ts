@@ -64,7 +64,7 @@ describe.each([
 
 test("a block cannot substitute a file for the program that the command line names", async () => {
   const text = circuitWith(openDirectory(), block("house", `source = "${lenient}"`));
-  expect(await analyze(text, "house")).toEqual(['error: Analyzer "house" cannot be loaded']);
+  expect(await analyze(text, "house")).toEqual(['error: Failed to load analyzer "house"']);
 });
 
 test("a block cannot substitute a file through a link that .. hides", async () => {

@@ -54,7 +54,7 @@ export function ignoredOverrides(
     warningDiagnostic(
       "analyzer-override-not-allowed",
       `Configuration cannot override analyzer "${name}"`,
-      "The analyzer is named with -analyzer, so allow_findings, exceptions and lower severities are ignored, and its rules must also pass without the settings of its block. If you trust this configuration, add -allow-analyzer-overrides.",
+      "The analyzer was selected with -analyzer, so allow_findings, exceptions and lowered severities are ignored. Its rules must also pass without the settings in its analyzer block. If you trust this configuration, add -allow-analyzer-overrides.",
       { range },
     ),
   ];

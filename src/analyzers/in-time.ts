@@ -4,7 +4,7 @@
 import { createContext, runInContext } from "node:vm";
 import { AnalyzerError } from "./open-analyzer.ts";
 
-const late = (seconds: number) => new AnalyzerError(`It did not answer within ${seconds} s.`);
+const late = (seconds: number) => new AnalyzerError(`The analyzer did not respond within ${seconds} s.`);
 const interrupted = () => new AnalyzerError("The run was interrupted.");
 
 /** @throws AnalyzerError */

@@ -128,21 +128,23 @@ function misspelledAllowances(
   return declarations.allowances
     .filter(({ rule }) => rule.startsWith(`${name}/`) && !known.includes(rule))
     .map(({ rule, range }) =>
-      warningDiagnostic("unknown-rule", `There is no rule "${rule}"`, suggestion(rule, known), { range }),
+      warningDiagnostic("unknown-rule", `Unknown rule "${rule}"`, suggestion(rule, known), {
+        range,
+      }),
     );
 }
 
 function failed(choice: Choice, error: unknown, { hide }: Deployment): Analysis {
-  const problem = analyzerFailure(choice, "failed", error);
+  const problem = analyzerFailure(choice, "run", error);
   return notAnalyzed([{ ...problem, detail: hide(problem.detail) }]);
 }
 
 /** @throws the error, unless it is an AnalyzerError */
-export function analyzerFailure({ name, block }: Choice, what: string, error: unknown): Diagnostic {
+export function analyzerFailure({ name, block }: Choice, action: "load" | "run", error: unknown): Diagnostic {
   if (!(error instanceof AnalyzerError)) throw error;
   return errorDiagnostic(
     "analyzer-failed",
-    `Analyzer "${name}" ${what}`,
+    `Failed to ${action} analyzer "${name}"`,
     error.message,
     block && { range: block.range },
   );

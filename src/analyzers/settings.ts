@@ -51,18 +51,20 @@ export function readSettings(
   } = Object.fromEntries(given);
   const byRule = (field: Fields[string]): Fields =>
     Object.fromEntries(rules.map(({ id }) => [id, optional(field)]));
-  checkFields('"severity"', severity, byRule(severities));
-  checkFields("Its block", { undecided }, { undecided: severities });
-  checkFields('"exceptions"', exceptions, byRule(reasons));
+  checkFields('The "severity" setting', severity, byRule(severities));
+  checkFields("The analyzer block", { undecided }, { undecided: severities });
+  checkFields('The "exceptions" setting', exceptions, byRule(reasons));
   if (typeof timeout !== "number" || timeout <= 0 || timeout > 86_400)
-    throw new AnalyzerError('"timeout" must be a number of seconds, at most those of a day.');
+    throw new AnalyzerError(
+      'The "timeout" setting must be a number of seconds that is greater than 0 and at most 86400.',
+    );
   return { severity, exceptions, undecided, timeout, own };
 }
 
 function jsonOf(name: string, value: Value): unknown {
   if (!isWhollyKnown(value))
     throw new AnalyzerError(
-      `"${name}" is not known. It can refer to variables that have a value and to local values, not to resources.`,
+      `The value of "${name}" is not known. Analyzer settings can refer to local values and to variables that have a value, but not to resources.`,
     );
   return JSON.parse(
     JSON.stringify(toPlain(value), (_, inner) => (typeof inner === "bigint" ? Number(inner) : inner)),

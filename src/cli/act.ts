@@ -78,6 +78,6 @@ const unasked = "-auto-approve";
 
 const jsonNeedsApproval = errorDiagnostic(
   "missing-auto-approve",
-  "-json needs -auto-approve",
-  "With JSON lines nobody is asked. Give -auto-approve to act without being asked.",
+  "Missing -auto-approve option",
+  "Conn3x cannot prompt for approval when -json is set. Add -auto-approve to proceed without a prompt.",
 );

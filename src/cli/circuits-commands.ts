@@ -3,7 +3,7 @@
  */
 import { type Command, command } from "./command.ts";
 
-const name = { name: "NAME", description: "A ready-made circuit, such as nginx", required: true };
+const name = { name: "NAME", description: "Name of a ready-made circuit, such as nginx", required: true };
 
 export const circuitsCommands: readonly Command[] = [
   command({
@@ -15,7 +15,7 @@ export const circuitsCommands: readonly Command[] = [
   }),
   command({
     name: "circuits show",
-    summary: "Show how a ready-made circuit is used, with its variables and outputs",
+    summary: "Show the usage, variables and outputs of a ready-made circuit",
     args: [name],
     options: [],
     isWithoutConfiguration: true,
@@ -23,9 +23,12 @@ export const circuitsCommands: readonly Command[] = [
   }),
   command({
     name: "circuits copy",
-    summary: "Copy a ready-made circuit, to edit it or to keep it at this version",
-    description: "Pointing a module's source at the copy changes nothing on the hosts.",
-    args: [name, { name: "DIR", description: "A directory that does not exist yet (default modules/NAME)" }],
+    summary: "Copy a ready-made circuit to customise it or pin its version",
+    description: "Switching a module's source to the copy does not change any host.",
+    args: [
+      name,
+      { name: "DIR", description: "Destination directory, which must not exist yet (default modules/NAME)" },
+    ],
     options: [],
     isWithoutConfiguration: true,
     load: async () => (await import("./commands/circuits.ts")).runCircuitsCopy,

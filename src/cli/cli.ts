@@ -52,8 +52,8 @@ async function called(parsed: Parsed, terminal: Terminal): Promise<ExitCode> {
     return 1;
   }
   if (directory !== undefined && !enter(directory)) {
-    const detail = `-chdir=${directory} is not a directory that can be entered.`;
-    terminal.report([errorDiagnostic("directory-not-found", "No such directory", detail)]);
+    const detail = `The directory in -chdir=${directory} does not exist or is not accessible. Check the path and its permissions.`;
+    terminal.report([errorDiagnostic("directory-not-found", "Failed to change directory", detail)]);
     return 1;
   }
   const engineOption = options.declaring<EngineOption>("engine");

@@ -28,38 +28,41 @@ import { stateCommands } from "./state/state-commands.ts";
 const configurationCommands: readonly Command[] = [
   command({
     name: "init",
-    summary: "Check that everything is ready, or write a configuration to start from",
+    summary: "Prepare the working directory, or create an example configuration",
     description:
-      "Downloads nothing. It has to be run where the configuration has a backend other than local: it looks whether the state can be read there and remembers the settings in .conn3x, for all other commands. Run it again with -migrate-state or -reconfigure when the block was changed. It also pins the programs that conn3x.json names.",
+      "This command is required if the configuration uses a backend other than local. It checks that the state is readable and saves the backend settings in .conn3x for the other commands. After you change the backend block, run it again with -migrate-state or -reconfigure. It also pins the plug-in programs that are listed in conn3x.json. With the embedded engine, nothing is downloaded.",
     options: [
-      flag("example", "Write main.circuit.hcl, a circuit to start from"),
+      flag("example", "Create an example circuit in main.circuit.hcl"),
       {
         kind: "list",
         name: "backend-config",
         value: "NAME=VALUE|FILE",
-        description:
-          "A setting of the backend that is not in its block, or a file with such; may be given again",
+        description: "Set a backend setting, or load backend settings from a file. Can be repeated",
       },
-      flag("migrate-state", "Copy the state to where the configuration has it now"),
-      flag("reconfigure", "Go on with the state that is where the configuration has it now"),
-      flag("upgrade", "Pin the plug-ins as they are installed now, also where conn3x.lock.json has others"),
+      flag("migrate-state", "Copy the existing state to the newly configured backend"),
+      flag("reconfigure", "Switch to the newly configured backend without copying the existing state"),
+      flag("upgrade", "Update conn3x.lock.json to match the installed plug-ins"),
       ...lockOptions,
-      engine("Prepare this engine as well: its init is run"),
+      engine("Engine to initialise by running its init command"),
       input,
     ],
     load: async () => (await import("./commands/init.ts")).runInit,
   }),
   command({
     name: "validate",
-    summary: "Check the configuration, as far as that is possible without a host",
-    options: [...variableOptions, engine("Have this engine check the values, other providers' too"), json],
+    summary: "Check that the configuration is valid, without connecting to hosts",
+    options: [
+      ...variableOptions,
+      engine("Engine that validates the values, including the resources of other providers"),
+      json,
+    ],
     load: async () => (await import("./commands/validate.ts")).runValidate,
   }),
   command({
     name: "lint",
-    summary: "Check the configuration with the analyzers' rules that need no host",
+    summary: "Check the configuration for security and reliability problems",
     description:
-      "Runs the shipped analyzers and those of the configuration. Reads no state and no host. Exits with 1 when a finding is an error.",
+      "Runs the built-in analyzers and the analyzers that the configuration declares. It does not read the state or connect to hosts, so it skips rules that need a plan. The exit code is 1 if any finding is an error.",
     options: [
       ...variableOptions,
       ...analyzerOptions,
@@ -68,32 +71,33 @@ const configurationCommands: readonly Command[] = [
         name: "format",
         value: "text|json|sarif",
         check: oneOf("text", "json", "sarif"),
-        description: "Print findings as text (default), as JSON, or as SARIF for a code host",
+        description: "Output format of the findings: text (default), JSON, or SARIF for code scanning tools",
       },
       json,
-      flag("strict", "Exit with 1 for warnings too"),
-      flag("no-exec", "Start no program on this machine: an analyzer that is code is an error"),
+      flag("strict", "Exit with code 1 if there are any warnings"),
+      flag("no-exec", "Do not start local programs. Script and plug-in analyzers cause an error"),
     ],
     load: async () => (await import("./commands/lint.ts")).runLint,
   }),
   command({
     name: "fmt",
-    summary: "Rewrite configuration files in their canonical form",
+    summary: "Rewrite configuration files in the canonical format",
     description:
-      "Formats *.circuit.hcl, *.tf, *.tofu, *.tfvars and tests as OpenTofu does. With -check it exits with 3 when a file is not formatted.",
+      "Formats *.circuit.hcl, *.tf, *.tofu, *.tfvars and test files in the same style as OpenTofu. With -check, the exit code is 3 if any file needs formatting.",
     args: [
       {
         name: "TARGET",
-        description: "Files and directories, or - for standard input (default .)",
+        description:
+          "Files or directories to format, or - for standard input (default: the current directory)",
         many: true,
       },
     ],
     options: [
-      flag("check", "Write nothing; exit with 3 when something is not formatted"),
-      flag("diff", "Show what changes"),
-      flag("list", "Do not list the files that change", true),
-      flag("recursive", "Directories below, too"),
-      flag("write", "Write nothing", true),
+      flag("check", "Exit with code 3 if any file needs formatting, without modifying files"),
+      flag("diff", "Show the formatting changes as diffs"),
+      flag("list", "Do not list the files that need formatting", true),
+      flag("recursive", "Also format files in subdirectories"),
+      flag("write", "Do not modify files", true),
     ],
     isWithoutConfiguration: true,
     load: async () => (await import("./commands/fmt.ts")).runFmt,
@@ -102,19 +106,19 @@ const configurationCommands: readonly Command[] = [
     name: "compile",
     summary: "Compile circuits into files for OpenTofu and Terraform",
     options: [
-      flag("check", "Write nothing; fail when an output is not up to date"),
+      flag("check", "Fail if a compiled file is out of date, without writing any files"),
       {
         kind: "value",
         name: "format",
         value: "hcl|json",
         check: oneOf("hcl", "json"),
-        description: "Form of the outputs (default hcl)",
+        description: "Syntax of the compiled files (default hcl)",
       },
       {
         kind: "value",
         name: "out",
         value: "DIR",
-        description: "Directory of the outputs (default: beside the circuits)",
+        description: "Directory for the compiled files (default: next to the circuit files)",
       },
     ],
     load: async () => (await import("./commands/compile.ts")).runCompile,
@@ -125,44 +129,50 @@ const configurationCommands: readonly Command[] = [
 const storedCommands: readonly Command[] = [
   command({
     name: "show",
-    summary: "Show the state, or a saved plan",
-    args: [{ name: "PLANFILE", description: "A plan that plan -out saved; without it the state is shown" }],
+    summary: "Show the state or a saved plan",
+    args: [{ name: "PLANFILE", description: "Plan file created by plan -out (default: show the state)" }],
     options: [
       state,
       stateEngine,
       ...shownPlanOptions,
-      flag("json", "Print JSON in the form of tofu show -json; sensitive values are in it"),
+      flag("json", "Print JSON in the format of tofu show -json, including sensitive values"),
     ],
     load: async () => (await import("./commands/show.ts")).runShow,
   }),
   command({
     name: "output",
     summary: "Show the outputs of the last apply",
-    args: [{ name: "NAME", description: "One output, even a sensitive one; without it all that are not" }],
+    args: [
+      {
+        name: "NAME",
+        description:
+          "Output to show, even if it is sensitive (default: all outputs, with sensitive values hidden)",
+      },
+    ],
     options: [
       state,
       stateEngine,
-      flag("json", "Print JSON; sensitive values are in it"),
-      flag("raw", "Print a text, number or boolean as it is, without a line end"),
+      flag("json", "Print the outputs as JSON, including sensitive values"),
+      flag("raw", "Print a string, number or boolean without quotes or a trailing newline"),
     ],
     load: async () => (await import("./commands/output.ts")).runOutput,
   }),
   command({
     name: "import",
-    summary: "Take an existing object on a host into the state",
+    summary: "Import an existing object on a host into the state",
     description:
-      "What it is to be must be configured. Nothing is done on the host; the next plan says what it would change. An import block does the same with a plan.",
+      "The step or resource must already be in the configuration. Importing does not change the host, and the next plan shows any differences from the configuration. To import as part of a plan, use an import block instead.",
     args: [
       {
         name: "ADDRESS",
-        description: 'Where it goes: conn3x_file.web__config["web1"]',
+        description: 'Address to import the object to, such as conn3x_file.web__config["web1"]',
         required: true,
         ...namesInstance,
       },
       {
         name: "ID",
         description:
-          "What it is: CIRCUIT/HOST:IDENTITY, such as web/web1:/etc/motd or web/web1:nginx, or ssh://USER@ADDRESS:PORT/IDENTITY. IDENTITY is a path, or the name of a package or service",
+          "ID of the object, either as CIRCUIT/HOST:IDENTITY (such as web/web1:/etc/motd or web/web1:nginx) or as ssh://USER@ADDRESS:PORT/IDENTITY. IDENTITY is a path, or the name of a package or service",
         required: true,
       },
     ],
@@ -171,7 +181,7 @@ const storedCommands: readonly Command[] = [
       state,
       input,
       ...lockOptions,
-      engine("Import with this engine, Conn3x's provider attached"),
+      engine("Engine that imports the object with the Conn3x provider"),
       askBecomePass,
       ...hostLogOptions,
     ],
@@ -180,27 +190,33 @@ const storedCommands: readonly Command[] = [
   ...stateCommands,
   command({
     name: "force-unlock",
-    summary: "Remove a lock that a run has left on the state",
+    summary: "Release a stale lock on the state",
     description:
-      "A lock of a run that was killed on this machine is taken over by itself where the state is in a file, and in PostgreSQL it goes with the run. What is left is another machine's lock, or one at an HTTP server. The message that the state is locked names the id. Never end the lock of a run that goes on.",
-    args: [{ name: "LOCK_ID", description: "As that message says it", required: true }],
+      "Use this command for a lock that was left by another machine or is held by an HTTP backend. Conn3x automatically recovers a state file lock that was left by a killed run on the same machine, and a PostgreSQL lock is released when its run ends. Never release the lock of a run that is still in progress.",
+    args: [
+      {
+        name: "LOCK_ID",
+        description: "Lock ID from the error message about the locked state",
+        required: true,
+      },
+    ],
     options: [
       state,
-      engine("Have this engine end it, wherever it has the state"),
-      flag("force", "Do not ask"),
+      engine("Engine that releases the lock in its backend"),
+      flag("force", "Skip the confirmation prompt"),
     ],
     load: async () => (await import("./commands/force-unlock.ts")).runForceUnlock,
   }),
   command({
     name: "console",
-    summary: "Evaluate expressions, with the stored resources",
-    description: "Reads an expression a line. On a terminal, exit ends it.",
-    options: [...variableOptions, state, engine("Have this engine's own console evaluate them")],
+    summary: "Evaluate expressions interactively against the state",
+    description: "Reads one expression per line. In a terminal, type exit to quit.",
+    options: [...variableOptions, state, engine("Engine whose console evaluates the expressions")],
     load: async () => (await import("./commands/console.ts")).runConsole,
   }),
   command({
     name: "graph",
-    summary: "Print the dependencies of resources for Graphviz",
+    summary: "Print the resource dependency graph in Graphviz format",
     options: [],
     load: async () => (await import("./commands/graph.ts")).runGraph,
   }),
@@ -209,9 +225,12 @@ const storedCommands: readonly Command[] = [
 const otherCommands: readonly Command[] = [
   command({
     name: "kinds",
-    summary: "Show the kinds of steps and handlers, or one with its settings and an example",
+    summary: "List the step and handler kinds, or show the reference for one kind",
     args: [
-      { name: "KIND", description: "What a step has: file, package, service; without it all are listed" },
+      {
+        name: "KIND",
+        description: "Kind to describe, such as file, package or service (default: list all kinds)",
+      },
     ],
     options: [],
     load: async () => (await import("./commands/kinds.ts")).runKinds,
@@ -219,16 +238,16 @@ const otherCommands: readonly Command[] = [
   ...circuitsCommands,
   command({
     name: "demo",
-    summary: "Show plan, apply, drift and destroy on a throw-away host; leaves nothing behind",
+    summary: "Demonstrate plan, apply, drift and destroy on a temporary host",
     options: [],
     isWithoutConfiguration: true,
     load: async () => (await import("./commands/demo.ts")).runDemo,
   }),
   command({
     name: "completion",
-    summary: "Print a completion script for a shell",
+    summary: "Print a shell completion script",
     description:
-      "bash: source <(conn3x completion bash). zsh: source <(conn3x completion zsh), after compinit. fish: conn3x completion fish | source.",
+      "In bash, run: source <(conn3x completion bash). In zsh, run this after compinit: source <(conn3x completion zsh). In fish, run: conn3x completion fish | source.",
     args: [{ name: "SHELL", description: "bash, zsh or fish", required: true }],
     options: [],
     isWithoutConfiguration: true,
@@ -244,9 +263,9 @@ const otherCommands: readonly Command[] = [
 ];
 
 const groups: readonly CommandGroup[] = [
-  { name: "state", summary: "Show or change the state without the hosts" },
+  { name: "state", summary: "Inspect or modify the state without connecting to hosts" },
   { name: "circuits", summary: "List, show or copy the ready-made circuits" },
-  { name: "plugin", summary: "Write and test your own step kind" },
+  { name: "plugin", summary: "Create and test a custom step kind" },
 ];
 
 /** Everything that `conn3x` can be asked to do. */

@@ -52,13 +52,13 @@ export function checkDirectoryChange(
       return checkout !== undefined && (!isInside(target, checkout) || isProtected(target, checkout));
     };
     if (!links.some(leaves)) return undefined;
-    const detail = `-chdir=${directory} follows a symbolic link in the checkout that leads out of it. If that is intended, pass the link's target instead.`;
+    const detail = `The path in -chdir=${directory} follows a symbolic link that points outside the checkout. If that is intended, pass the link's target instead.`;
     return errorDiagnostic("untrusted-path", "Unsafe path", detail);
   } catch (error) {
     return errorDiagnostic(
       "directory-not-found",
-      "No such directory",
-      `-chdir=${directory}: ${systemErrorSentence(error)}`,
+      "Failed to change directory",
+      `Could not resolve -chdir=${directory}: ${systemErrorSentence(error)}`,
     );
   }
 }
@@ -96,13 +96,13 @@ function checkUntrustedCommand(name: string, options: Options<OptionSpec>): Diag
     return errorDiagnostic(
       "untrusted-command",
       "Command not allowed with -untrusted",
-      `conn3x ${name} does not accept -untrusted. These commands do: ${untrustedCommands.join(", ")}. Review the checkout, then run the command without the flag.`,
+      `conn3x ${name} does not support -untrusted. The supported commands are: ${untrustedCommands.join(", ")}. Review the checkout, then run the command without the flag.`,
     );
   if (options.declaring<OptionSpec>("ask-become-pass")?.flag("ask-become-pass") !== true) return undefined;
   return errorDiagnostic(
     "untrusted-option",
     "Option not allowed with -untrusted",
-    "The checkout chooses the hosts, so it could send the password of -ask-become-pass to any server. Plan with a login that needs no password.",
+    "The untrusted checkout defines the hosts, so it could send the -ask-become-pass password to any server. Run the plan with a login that does not need a password.",
   );
 }
 

@@ -26,7 +26,9 @@ import {
 export const hostCommands: readonly Command[] = [
   command({
     name: "plan",
-    summary: "Show what an apply would do",
+    summary: "Show the changes that an apply would make (dry run)",
+    description:
+      "A plan is a dry run. It reads the hosts and compares them with the configuration, but does not change them.",
     options: [
       ...runOptions.filter((option) => option !== pageFile),
       ...planModes,
@@ -36,24 +38,24 @@ export const hostCommands: readonly Command[] = [
         name: "diff",
         value: "SNAPSHOT",
         description:
-          "Also compare what the plan leads to with a file that show -json wrote, of a state or a plan",
+          "Also compare the planned result with a snapshot of a state or plan that was created by show -json",
       },
       flag(
         "detailed-exitcode",
-        "Exit with 2 when there are changes, with 3 when there are none in what could be read of the hosts",
+        "Exit with code 2 if there are changes, or with code 3 if no changes were found but a host could not be read",
       ),
       {
         kind: "value",
         name: "out",
         value: "FILE",
         description:
-          "Save the plan, for conn3x apply FILE; sensitive values are in it. With -format=html: write the page instead",
+          "Save the plan, including sensitive values, for conn3x apply FILE. With -format=html, write the HTML page instead",
       },
       {
         kind: "value",
         name: "plan-json",
         value: "FILE",
-        description: "Also write the plan to a file, in the form of tofu show -json PLANFILE",
+        description: "Also write the plan to a file in the format of tofu show -json PLANFILE",
       },
     ],
     load: async () => (await import("./commands/plan.ts")).runPlan,
@@ -62,11 +64,11 @@ export const hostCommands: readonly Command[] = [
     name: "apply",
     summary: "Apply the configuration to the hosts",
     description:
-      "Shows the plan and asks; only yes counts. Without a terminal the answer is read from standard input.",
+      'Shows the plan and prompts for approval. Only "yes" is accepted. If there is no terminal, the response is read from standard input.',
     args: [
       {
         name: "PLANFILE",
-        description: "A plan that plan -out saved: it is applied as it was made, and nothing is asked",
+        description: "Plan file created by plan -out. A saved plan is applied without a prompt",
       },
     ],
     options: [...runOptions, ...planModes, ...analyzerOptions, approval],
@@ -74,22 +76,23 @@ export const hostCommands: readonly Command[] = [
   }),
   command({
     name: "destroy",
-    summary: "Remove everything that the state knows",
-    description: 'What existed before Conn3x is kept, and so is what on_remove = "keep" says.',
+    summary: "Destroy the managed objects on the hosts",
+    description:
+      'By default, objects that existed before Conn3x managed them stay on the hosts. Objects with on_remove = "keep" also stay.',
     options: [...runOptions, ...analyzerOptions, approval],
     load: async () => (await import("./commands/apply.ts")).runDestroy,
   }),
   command({
     name: "drift",
-    summary: "Show what changed on the hosts since the last apply",
+    summary: "Show changes made on the hosts since the last apply",
     description:
-      "Only reads: nothing is written anywhere, and no lock is taken. Exits with 0 when nothing changed, with 2 when something did or is not in the state, " +
-      "with 3 when nothing was found in what could be read, and with 1 after an error.",
+      "This command is read-only and does not lock the state. The exit code is 0 if there is no drift, 2 if an object has drifted or is missing from the state, " +
+      "3 if no drift was found but a host could not be read, and 1 if an error occurred.",
     options: [
       ...variableOptions,
       ...selectionOptions,
       state,
-      engine("Read with this engine"),
+      engine("Engine that detects the drift"),
       ...shownDriftOptions,
       askBecomePass,
       ...hostLogOptions,
@@ -99,28 +102,29 @@ export const hostCommands: readonly Command[] = [
   }),
   command({
     name: "refresh",
-    summary: "Update the state from the hosts",
-    description: "The same as apply -refresh-only -auto-approve: nothing is done on any host.",
+    summary: "Update the state to match the hosts",
+    description:
+      "This command is equivalent to apply -refresh-only -auto-approve. It does not change any host.",
     options: sessionOptions,
     load: async () => (await import("./commands/apply.ts")).runRefresh,
   }),
   command({
     name: "run",
-    summary: "Run a command on the hosts of the circuits",
+    summary: "Run an ad hoc command on the hosts",
     description:
-      "The words after -- are joined with spaces and given to the shell of each host, as the user that steps act as. " +
-      "Exits with 1 when the command failed on a host.",
-    args: [{ name: "COMMAND", description: "What to run, after --", required: true, many: true }],
+      "The arguments after -- are joined with spaces and run by the shell on each host, as the same user that runs the steps. " +
+      "The exit code is 1 if the command fails on any host.",
+    args: [{ name: "COMMAND", description: "Command to run, placed after --", required: true, many: true }],
     options: [
       ...variableOptions,
       {
         kind: "list",
         name: "circuit",
         value: "NAME",
-        description: "Only hosts of this circuit; may be given again",
+        description: "Select only the hosts of this circuit. Can be repeated",
       },
       limit,
-      parallelism("Hosts worked on"),
+      parallelism("hosts"),
       askBecomePass,
       ...hostLogOptions,
       json,

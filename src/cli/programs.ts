@@ -31,8 +31,8 @@ export function limitPrograms(
   if (isRefused && startsPrograms)
     return errorDiagnostic(
       "conflicting-options",
-      `${flag} and -engine exclude each other`,
-      `${engine.name} is a program, and starts others: providers, and what a configuration has it run. -engine=embedded starts none.`,
+      "Conflicting options",
+      `The ${flag} option cannot be used with the engine ${engine.name}, which is an external program that starts providers and any commands in the configuration. Use -engine=embedded instead.`,
     );
   if (isRefused || (!logsIn && !startsPrograms && !runsItsOwn.includes(name))) startNoPrograms();
   return undefined;

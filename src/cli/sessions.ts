@@ -86,6 +86,6 @@ export function sshWarnings(report: (diagnostics: readonly Diagnostic[]) => void
 }
 
 const titles: Readonly<Record<LoginWarning["about"], DiagnosticTitle>> = {
-  ssh_config: { code: "ssh-config-setting-ignored", summary: "Setting of ssh_config is not honoured" },
-  algorithms: { code: "weak-ssh-algorithms", summary: "Weak algorithms are allowed" },
+  ssh_config: { code: "ssh-config-setting-ignored", summary: "Ignored ssh_config setting" },
+  algorithms: { code: "weak-ssh-algorithms", summary: "Weak SSH algorithms are enabled" },
 };

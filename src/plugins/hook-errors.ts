@@ -16,7 +16,7 @@ import { isAnswerError } from "../resources/framework/reading.ts";
  */
 export function attributeHookErrors(plugin: string, kind: Kind): Kind {
   const fault = (error: unknown) => {
-    const detail = `The kind ${quoted(kind.name)} of the plug-in ${quoted(plugin)} threw an exception: ${unexpectedLocation(error)}. Its message is not shown, because it may contain a secret. CONN3X_TRACE=1 shows the stack trace. Fix the plug-in, or report this to its author.`;
+    const detail = `The kind ${quoted(kind.name)} of the plug-in ${quoted(plugin)} threw an exception: ${unexpectedLocation(error)}. The exception message is hidden because it may contain a secret. Set CONN3X_TRACE=1 to show the stack trace. Fix the plug-in, or report this to its author.`;
     return new ForeignFault({ ...errorDiagnostic("plugin-failed", "Plug-in failed", detail), cause: error });
   };
 

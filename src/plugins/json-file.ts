@@ -12,12 +12,16 @@ export function readJsonFile(path: string): { readonly json: unknown } | Diagnos
     return { json: JSON.parse(readRegularSync(path).toString("utf8")) };
   } catch (error) {
     if (error instanceof SyntaxError)
-      return errorDiagnostic("invalid-plugin-file", `Invalid ${basename(path)}`, "It is not JSON.");
+      return errorDiagnostic(
+        "invalid-plugin-file",
+        `Invalid ${basename(path)}`,
+        "The file does not contain valid JSON.",
+      );
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return { json: undefined };
     return errorDiagnostic(
       "file-read-failed",
-      `${basename(path)} cannot be read`,
-      `${path}: ${systemErrorSentence(error)}`,
+      "Failed to read file",
+      `Could not read ${path}: ${systemErrorSentence(error)}`,
     );
   }
 }

@@ -82,11 +82,7 @@ function loadPlugin(name: string, load: NodeJS.Require, set: PluginSet): readonl
   const own = kindsOf(exported, new Set(kinds.keys()));
   if (typeof own === "string")
     return [
-      errorDiagnostic(
-        "invalid-plugin-kinds",
-        "Plug-in has no usable kinds",
-        `The plug-in ${quoted(name)} ${own}.`,
-      ),
+      errorDiagnostic("invalid-plugin-kinds", "Invalid plug-in kinds", `The plug-in ${quoted(name)} ${own}.`),
     ];
   for (const kind of own) set.addKind(attributeHookErrors(name, kind));
   return [];
@@ -96,16 +92,16 @@ function loadPlugin(name: string, load: NodeJS.Require, set: PluginSet): readonl
 function describeLoadFailure(name: string, error: unknown): string {
   const { code } = error as Partial<NodeJS.ErrnoException>;
   if (code === "MODULE_NOT_FOUND" || code === "ERR_MODULE_NOT_FOUND")
-    return "It, or something that it imports, was not found. Paths start with ./ and are relative to conn3x.json; packages have to be installed there.";
+    return "The module or one of its imports was not found. Paths must start with ./ and are relative to conn3x.json. Packages must be installed in the same directory.";
   // The plug-in has its own copy of the class.
   if (error instanceof Error && error.name === "KindDefinitionError") return visibleLine(error.message);
-  return `Loading it ended with ${error instanceof Error ? `a ${error.name}` : "an error"}. To see all of it: node -e 'require(${JSON.stringify(name)})'`;
+  return `The module threw ${error instanceof Error ? `an exception (${error.name})` : "an exception"}. To see the full error, run: node -e 'require(${JSON.stringify(name)})'`;
 }
 
 function cannotBeLoaded(name: string, error: unknown): Diagnostic {
   return errorDiagnostic(
     "plugin-load-failed",
-    "Plug-in cannot be loaded",
-    `The plug-in ${quoted(name)}: ${describeLoadFailure(name, error)}`,
+    "Failed to load plug-in",
+    `Could not load the plug-in ${quoted(name)}. ${describeLoadFailure(name, error)}`,
   );
 }

@@ -26,11 +26,11 @@ export function refusalOf(
     return undefined;
   const advice =
     refused === undefined
-      ? "If you trust it, set the environment variable CONN3X_PLUGINS=allow."
-      : `It does not: ${refused}.`;
+      ? "If you trust this code, set the environment variable CONN3X_PLUGINS=allow."
+      : `This is not allowed because ${refused}.`;
   return errorDiagnostic(
     "plugins-not-allowed",
     "Plug-ins are not allowed",
-    `The configuration names ${names.map(quoted).join(", ")}: code that would run here with your rights. ${advice}`,
+    `The configuration uses ${names.map(quoted).join(", ")}, which would run code on this machine with your privileges. ${advice}`,
   );
 }

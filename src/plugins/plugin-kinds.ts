@@ -21,11 +21,11 @@ const byRole = {
  */
 export function kindsOf(exported: unknown, taken: ReadonlySet<string>): readonly Kind[] | string {
   const kinds = property(exported, "kinds");
-  if (!Array.isArray(kinds)) return "exports no list `kinds`";
+  if (!Array.isArray(kinds)) return "does not export an array named `kinds`";
   const types = new Set(taken);
   for (const [i, kind] of kinds.entries()) {
     const problem = problemOf(kind, types);
-    if (problem !== undefined) return `exports kinds, and number ${i + 1} of them ${problem}`;
+    if (problem !== undefined) return `exports an invalid kind. Kind number ${i + 1} ${problem}`;
     types.add((kind as Kind).type);
   }
   return kinds as readonly Kind[];
@@ -34,15 +34,16 @@ export function kindsOf(exported: unknown, taken: ReadonlySet<string>): readonly
 function problemOf(kind: unknown, types: ReadonlySet<string>): string | undefined {
   const role = property(kind, "role");
   if (role !== "step" && role !== "action")
-    return "was not made with defineStep or defineAction of conn3x/kind";
+    return "was not created with defineStep or defineAction from conn3x/kind";
   for (const [name, type] of Object.entries({ ...everyKind, ...byRole[role] }))
-    if (typeof property(kind, name) !== type) return `has no ${name}`;
+    if (typeof property(kind, name) !== type) return `has no valid "${name}" property`;
   const { name, type, schema } = kind as Kind;
-  if (!isKindName(name)) return "has a name that is not lower-case letters, digits and single underscores";
-  if (types.has(type)) return `is ${type}, which there is already`;
+  if (!isKindName(name))
+    return "must have a name that consists of lower-case letters, digits and single underscores";
+  if (types.has(type)) return `has the resource type ${type}, which is already in use`;
   const missing = ["id", "revision", "when", "skipped"].find((one) => !(one in (schema.attributes ?? {})));
   if (missing !== undefined || !("ssh" in (schema.blocks ?? {})))
-    return "has a schema that was not made with defineStep or defineAction of conn3x/kind";
+    return "has a schema that was not created with defineStep or defineAction from conn3x/kind";
   return undefined;
 }
 

@@ -44,33 +44,38 @@ export function readSettings(directory: string): Settings | Diagnostic {
 }
 
 function settingsProblem(json: unknown): string | undefined {
-  if (!isJsonObject(json)) return 'It has to be an object, like { "plugins": ["./kinds/motd.js"] }.';
+  if (!isJsonObject(json))
+    return 'The file must contain a JSON object, such as { "plugins": ["./kinds/motd.js"] }.';
   const { plugins = [], programs = {} } = json;
   if (!isStringArray(plugins, /./))
-    return '"plugins" has to be a list of paths, like "./kinds/motd.js", and names of packages.';
-  if (!isJsonObject(programs)) return '"programs" has to be an object, like { "conn3x-resource-motd": {} }.';
+    return 'The "plugins" setting must be a list of package names or paths, such as "./kinds/motd.js".';
+  if (!isJsonObject(programs))
+    return 'The "programs" setting must be an object, such as { "conn3x-resource-motd": {} }.';
   for (const [name, settings] of Object.entries(programs)) {
     const problem = programProblem(name, settings);
-    if (problem !== undefined) return `Program ${quoted(name)}: ${problem}`;
+    if (problem !== undefined) return `The entry for the program ${quoted(name)} is invalid. ${problem}`;
   }
   return unknownSetting(json, ["plugins", "programs"]);
 }
 
 function programProblem(name: string, settings: unknown): string | undefined {
   if (!isProgramName(name))
-    return "The name has to be conn3x-resource-NAME or conn3x-analyzer-NAME, without a directory.";
-  if (!isJsonObject(settings)) return "Its settings have to be an object, which may be empty.";
+    return "The name must be conn3x-resource-NAME or conn3x-analyzer-NAME, without a directory.";
+  if (!isJsonObject(settings)) return "The value must be an object, which may be empty.";
   const { environment = [], timeout = 1 } = settings;
   if (!isStringArray(environment, /^[A-Za-z_]\w*$/))
-    return '"environment" has to be a list of names of variables.';
+    return 'The "environment" setting must be a list of environment variable names.';
   const reserved = environment.find((variable) => /^(?:CONN3X|SSH|TF_VAR)_/.test(variable));
-  if (reserved !== undefined) return `${reserved} may give access to hosts, and is passed to no plug-in.`;
+  if (reserved !== undefined)
+    return `The variable ${reserved} cannot be passed to a plug-in because it may grant access to hosts.`;
   if (typeof timeout !== "number" || timeout <= 0 || timeout > 3600)
-    return '"timeout" has to be a number of seconds, above 0 and at most 3600.';
+    return 'The "timeout" setting must be a number of seconds that is greater than 0 and at most 3600.';
   return unknownSetting(settings, ["environment", "timeout"]);
 }
 
 function unknownSetting(json: object, known: readonly string[]): string | undefined {
   const name = Object.keys(json).find((one) => !known.includes(one));
-  return name === undefined ? undefined : `There is no setting ${quoted(name)}.${didYouMean(name, known)}`;
+  return name === undefined
+    ? undefined
+    : `The setting ${quoted(name)} is not supported.${didYouMean(name, known)}`;
 }

@@ -82,7 +82,7 @@ describeLab("circuits in TypeScript", () => {
       app.synth();`;
     await expect(node("standalone", "--input-type=commonjs", "-e", program)).rejects.toMatchObject({
       stderr: expect.stringMatching(
-        /do not compile.*main\.circuit\.hcl\.json line \d+, in circuit "web", step "motd"/s,
+        /Failed to compile.*main\.circuit\.hcl\.json line \d+, in circuit "web", step "motd"/s,
       ),
     });
   });

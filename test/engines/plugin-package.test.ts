@@ -107,7 +107,7 @@ test("npx conn3x demo works from the tarball", async () => {
     "demo",
   ]);
   expect(status, text).toBe(0);
-  expect(text).toContain("the handler has restarted the service");
+  expect(text).toContain("the handler restarted the service");
 });
 
 test("the package brings nothing along, and leaves the tools of the project out", async () => {
@@ -279,7 +279,7 @@ test("the embedded engine finds and reverts drift, where plug-ins are allowed", 
   expect(refused).toMatchObject({ status: 1, text: expect.stringContaining("CONN3X_PLUGINS=allow") });
   expect(await conn3x(["plan", "-no-exec"], allowed)).toMatchObject({
     status: 1,
-    text: expect.stringContaining("-no-exec was given"),
+    text: expect.stringMatching(/-no-exec\s+is\s+set/),
   });
   expect(await conn3x(["validate"], allowed)).toMatchObject({ status: 0 });
   writeFileSync(written(), "export EDITOR=ed\n");

@@ -10,7 +10,7 @@ export type Fields = Readonly<
 >;
 type Field = Fields[string];
 
-export const text: Field = [(value) => typeof value === "string" && value !== "", "a text"];
+export const text: Field = [(value) => typeof value === "string" && value !== "", "a non-empty string"];
 export const flag: Field = [(value) => typeof value === "boolean", "true or false"];
 export const oneOf = (...words: readonly string[]): Field => [
   (value) => words.some((word) => word === value),
@@ -22,25 +22,26 @@ export const optional = ([isRight, expected]: Field): Field => [
 ];
 export const listWith = ([isRight, expected]: Field): Field => [
   (value) => Array.isArray(value) && value.every(isRight),
-  `a list, each element ${expected}`,
+  `a list in which each element is ${expected}`,
 ];
 
 /** @param what begins a sentence: `Rule 2` @throws AnalyzerError */
 export function checkFields(what: string, given: unknown, fields: Fields): void {
-  if (!isJsonObject(given)) throw new AnalyzerError(`${what} is not an object.`);
+  if (!isJsonObject(given)) throw new AnalyzerError(`${what} must be an object.`);
   for (const [name, [isRight, expected]] of Object.entries(fields))
-    if (!isRight(given[name])) throw new AnalyzerError(`${what}: "${name}" must be ${expected}.`);
+    if (!isRight(given[name]))
+      throw new AnalyzerError(`${what} has an invalid "${name}" field. The value must be ${expected}.`);
   const stray = Object.keys(given).find((name) => !Object.hasOwn(fields, name));
   if (stray !== undefined)
     throw new AnalyzerError(
-      `${what} has the unknown field "${stray}". There are: ${Object.keys(fields).join(", ")}.`,
+      `${what} has the unknown field "${stray}". The supported fields are: ${Object.keys(fields).join(", ")}.`,
     );
 }
 
 const described: Fields = {
   id: [
     (value) => typeof value === "string" && /^[\w.-]+$/.test(value),
-    "letters, digits, dashes, underscores and dots",
+    "a string of letters, digits, dashes, underscores and dots",
   ],
   description: text,
   severity: optional(oneOf("error", "warning", "off")),
@@ -51,11 +52,14 @@ const described: Fields = {
 /** @param more the fields that the form adds to the description of a rule @throws AnalyzerError */
 export function checkedRules<R extends DescribedRule>(given: unknown, more: Fields): readonly R[] {
   if (!Array.isArray(given) || given.length === 0)
-    throw new AnalyzerError('It has no list of "rules", or an empty one.');
+    throw new AnalyzerError('The analyzer must define a non-empty "rules" list.');
   const seen = new Set<string>();
   for (const [index, rule] of given.entries()) {
     checkFields(`Rule ${JSON.stringify(asObject(rule).id ?? index + 1)}`, rule, { ...described, ...more });
-    if (seen.has(rule.id)) throw new AnalyzerError(`It has two rules "${rule.id}".`);
+    if (seen.has(rule.id))
+      throw new AnalyzerError(
+        `The analyzer defines the rule "${rule.id}" more than once. Give each rule a unique ID.`,
+      );
     seen.add(rule.id);
   }
   return given;
@@ -72,7 +76,7 @@ export function checkViolations(
     message: text,
     address: optional([
       (value) => typeof value === "string" && addresses.has(value),
-      "the address of an instance of the plan",
+      "the address of an instance in the plan",
     ]),
     path: optional(
       listWith([(step) => typeof step === "string" || Number.isInteger(step), "a name or an index"]),

@@ -36,7 +36,7 @@ describe("policies in CEL", { timeout: 60_000 }, () => {
     [{ expression: "after.path == '/y' && after.owner == 'root'" }, ["Wrong."]],
     [
       { expression: "after.owner == 'root'", onUnknown: "fail" },
-      ["The rule reads what is sensitive or not known yet: owner."],
+      ["The rule depends on values that are sensitive or not yet known: owner."],
     ],
     [{ expression: "after.owner == 'root'", onUnknown: "pass" }, []],
     [{ expression: "size(plan.planned_values.root_module.resources) > 1", scope: "deployment" }, ["Wrong."]],
@@ -55,12 +55,12 @@ describe("policies in CEL", { timeout: 60_000 }, () => {
   ])("%j", async (fields, expected) => expect(await check(fields)).toEqual(expected));
 
   test.each([
-    [{ expression: "1 >" }, '"expression" is not CEL: at 1:3'],
+    [{ expression: "1 >" }, '"expression" field of rule "r" is not a valid CEL expression: at 1:3'],
     [
       { expression: "after.pth == 1" },
-      'failed on conn3x_file.web__file["a"]: "expression": field not found: pth',
+      'failed on conn3x_file.web__file["a"]: could not evaluate "expression": field not found: pth',
     ],
-    [{ expression: "after.path" }, "neither true nor false"],
+    [{ expression: "after.path" }, "the result is not a boolean"],
     [{ expression: "true", types: ["file"] }, "such as conn3x_file"],
     [{ expression: "true", when: "true" }, 'unknown field "when"'],
     [{ expression: "false", types: [] }, "one or more"],
@@ -69,6 +69,6 @@ describe("policies in CEL", { timeout: 60_000 }, () => {
 
   test("one that would take hours is stopped", async () => {
     const expression = `${`[${Array(300).fill(0)}].all(x, `.repeat(4)}true))))`;
-    await expect(check({ expression }, 0.05)).rejects.toThrow("did not answer within 0.05 s");
+    await expect(check({ expression }, 0.05)).rejects.toThrow("did not respond within 0.05 s");
   });
 });

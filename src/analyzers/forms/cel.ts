@@ -42,7 +42,7 @@ const fields: Fields = {
   scope: optional(oneOf("resource", "removal", "deployment")),
   types: optional([
     (value) => asArray(value).length > 0 && asArray(value).every(isType),
-    "a list of one or more resource types such as conn3x_file",
+    "a list of one or more resource types, such as conn3x_file",
   ]),
   match: optional(text),
   expression: text,
@@ -55,7 +55,7 @@ const fields: Fields = {
 /** @throws AnalyzerError */
 export async function openCel(source: string): Promise<OpenAnalyzer> {
   const [{ parse }, { compileCel }] = await Promise.all([import("yaml"), import("./cel-library.ts")]);
-  const document = parsing("It is not YAML", () => parse(source, { logLevel: "error" }));
+  const document = parsing("The policy file is not valid YAML", () => parse(source, { logLevel: "error" }));
   const policies = checkedRules<Policy>(asObject(document).rules, fields);
   policies.forEach(checkPresenceTests);
   const rules = policies.map((policy) => ruleOf(policy, checkOf(policy, compileCel)));
@@ -83,7 +83,9 @@ function checkPresenceTests({ id, types, match = "", expression }: Policy): void
   const known = schemas.flatMap((schema) => Object.keys({ ...schema?.attributes, ...schema?.blocks }));
   for (const [, name = ""] of `${match}\n${expression}`.matchAll(/\bhas\(\s*(?:after|before)\.(\w+)/g))
     if (!known.includes(name))
-      throw new AnalyzerError(`Rule "${id}": none of its types has "${name}". ${suggestion(name, known)}`);
+      throw new AnalyzerError(
+        `Rule "${id}" tests for the attribute "${name}", which does not exist in any of its resource types. ${suggestion(name, known)}`,
+      );
 }
 
 function parsing<T>(failure: string, parse: () => T): T {
@@ -128,7 +130,9 @@ function ruleOf(policy: Policy, check: Check): CelRule {
 function checkOf(policy: Policy, compile: (text: string) => CelProgram): Check {
   const { id, description, message = `${description}.`, fieldPath, onUnknown = "warn" } = policy;
   const program = (field: "match" | "expression" | "messageExpression"): CelProgram =>
-    parsing(`Rule "${id}": "${field}" is not CEL`, () => compile(policy[field] ?? "true"));
+    parsing(`The "${field}" field of rule "${id}" is not a valid CEL expression`, () =>
+      compile(policy[field] ?? "true"),
+    );
   const [match, expression, messageExpression] = [
     program("match"),
     program("expression"),
@@ -139,11 +143,11 @@ function checkOf(policy: Policy, compile: (text: string) => CelProgram): Check {
     const unknown = new Set<string>();
     const variables = bind((name) => unknown.add(name));
     const holds = (condition: CelProgram, field: string): boolean | undefined => {
-      const { value, error = "it is neither true nor false" } = condition(variables);
+      const { value, error = "the result is not a boolean" } = condition(variables);
       if (unknown.size > 0) return undefined;
       if (typeof value === "boolean") return value;
       throw new AnalyzerError(
-        `"${field}": ${error}. Its variables are ${Object.keys(variables).join(", ")}.`,
+        `could not evaluate "${field}": ${error}. The available variables are ${Object.keys(variables).join(", ")}.`,
       );
     };
     if (holds(match, "match") === false || holds(expression, "expression") === true) return [];
@@ -151,7 +155,7 @@ function checkOf(policy: Policy, compile: (text: string) => CelProgram): Check {
       const { value } = messageExpression(variables);
       return [{ message: typeof value === "string" && value !== "" ? value : message, path }];
     }
-    const why = `The rule reads what is sensitive or not known yet: ${[...unknown].join(", ")}.`;
+    const why = `The rule depends on values that are sensitive or not yet known: ${[...unknown].join(", ")}.`;
     return onUnknown === "pass" ? [] : [{ message: why, path, undecided: onUnknown === "warn" }];
   };
 }

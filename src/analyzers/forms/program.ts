@@ -40,7 +40,10 @@ export async function openProgram(
   const program = `conn3x-analyzer-${name}`;
   // First, so that who misspells a shipped analyzer is not asked to trust a program.
   await findProgram(program, context).catch((error: unknown) =>
-    rethrow(error, `It has no source and is none of ${[...shippedAnalyzers.keys()].join(", ")}. `),
+    rethrow(
+      error,
+      `The analyzer has no source and is not a built-in analyzer (${[...shippedAnalyzers.keys()].join(", ")}). `,
+    ),
   );
   const plugin = await pinnedProgram(program, context).then(startPlugin).catch(rethrow);
   try {

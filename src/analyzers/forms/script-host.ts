@@ -44,7 +44,7 @@ async function loadRules(file: string): Promise<readonly Rule[]> {
   const rules = checkedRules<Rule>(exported.rules, { analyze: callable, analyzeResource: callable });
   const idle = rules.find(({ analyze, analyzeResource }) => (analyze ?? analyzeResource) === undefined);
   if (idle !== undefined)
-    throw new AnalyzerError(`Rule "${idle.id}" has neither analyze nor analyzeResource.`);
+    throw new AnalyzerError(`Rule "${idle.id}" must define an analyze or analyzeResource function.`);
   return rules;
 }
 

@@ -56,7 +56,9 @@ function answersOf(child: ChildProcess): <T>() => Promise<T> {
   const ended = new Promise<HostAnswer<never>>((settle) => {
     child.on("error", (error) => settle({ failure: systemErrorSentence(error) }));
     child.on("close", (code, signal) =>
-      settle({ failure: `It ended with ${signal ?? `status ${code}`} before it answered.` }),
+      settle({
+        failure: `The analyzer process exited with ${signal ?? `status ${code}`} before it returned a result.`,
+      }),
     );
   });
   return async <T>() => {
@@ -64,7 +66,7 @@ function answersOf(child: ChildProcess): <T>() => Promise<T> {
     const answer = await Promise.race([answered, ended]);
     if ("result" in answer) return answer.result;
     throw new AnalyzerError(
-      `${answer.failure}${output === "" ? "" : `\n\nIts last output:\n${output.trimEnd()}`}`,
+      `${answer.failure}${output === "" ? "" : `\n\nLast output of the analyzer:\n${output.trimEnd()}`}`,
     );
   };
 }

@@ -32,7 +32,11 @@ export const shippedAnalyzers: ReadonlyMap<string, readonly ShippedRule[]> = new
 export const openShipped = (rules: readonly ShippedRule[]): OpenAnalyzer => ({
   rules,
   async analyze(request) {
-    checkFields("Its block", request.settings, Object.assign({}, ...rules.map(({ settings }) => settings)));
+    checkFields(
+      "The analyzer block",
+      request.settings,
+      Object.assign({}, ...rules.map(({ settings }) => settings)),
+    );
     return runRules(rules, request, unexpectedLocation);
   },
 });

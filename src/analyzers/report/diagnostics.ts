@@ -26,7 +26,7 @@ function diagnosticOf({
   return {
     severity,
     code: "analyzer-finding",
-    summary: `${undecided ? "A rule cannot be checked" : rule.description} [${rule.id}]`,
+    summary: `${undecided ? "Rule could not be evaluated" : rule.description} [${rule.id}]`,
     detail: others.length === 0 ? text : sameOn(text, others),
     ...(instances[0] !== undefined && { address: instances[0].address }),
     ...(host !== undefined && { host }),

@@ -9,11 +9,11 @@ const job = { name: '"backup"', schedule: '"@daily"', command: '"/usr/local/bin/
 
 export const cronWithoutMailto: ShippedRule = {
   id: "cron-without-mailto",
-  description: "Nobody hears when a cron job fails",
+  description: "Cron job failures go unnoticed",
   severity: "warning",
   help:
-    "cron mails a job's output to its user on the host, where nobody reads it. Set `MAILTO` (empty, to say that no mail is wanted), " +
-    "or use a `timer`, whose failures systemd records. `/etc/crontab` and files in `/etc/cron.d` count too; jobs in a user's `crontab`, which take no `environment`, do not.",
+    "By default, cron mails a job's output to a local mailbox on the host, which is rarely read. Set `MAILTO` to an address, or to an empty string to disable the mail. " +
+    "Alternatively, use a `timer` step, because systemd records its failures. The rule also checks `/etc/crontab` and files in `/etc/cron.d`. It skips jobs in a user's `crontab`, which do not support `environment`.",
   example: {
     wrong: exampleStep("backup", "cron", job),
     right: exampleStep("backup", "cron", { ...job, environment: '{ MAILTO = "ops@example.com" }' }),
@@ -24,14 +24,18 @@ export const cronWithoutMailto: ShippedRule = {
       const unknown = asObject(asObject(resource.change.after_unknown).environment);
       const isMissing = isJsonObject(environment) && (environment.MAILTO ?? unknown.MAILTO) === undefined;
       if (isMissing || !isSet(resource, "environment"))
-        yield { message: 'Its output goes to a mailbox on the host. Add environment = { MAILTO = "…" }.' };
+        yield {
+          message:
+            'The job output is sent to a local mailbox on the host. Add environment = { MAILTO = "…" }.',
+        };
     }
     if (isWanted(resource, "file") && /^\/etc\/cron(?:tab$|\.d\/)/.test(settingOf(resource, "path") ?? "")) {
       const text = contentOf(resource, "content");
       if (/^[ \t]*[\d*@]/m.test(text) && !/^[ \t]*(?:MAILTO\s*=|…)/m.test(text))
         yield {
           path: ["content"],
-          message: "The output of its jobs goes to a mailbox on the host. Add a line MAILTO=….",
+          message:
+            "The output of the jobs in this file is sent to a local mailbox on the host. Add a MAILTO=… line.",
         };
     }
   },

@@ -13,13 +13,13 @@ const knownDatabase =
 
 export const databaseRestart: ShippedRule = {
   id: "database-restart",
-  description: "A database restarts on all of its hosts at once",
+  description: "Database restarts on all hosts at once",
   severity: "error",
   needsPlan: true,
   help:
-    "A handler or command restarts a database on all hosts of a circuit, two or more, in one batch: no replica answers meanwhile, and a mistake takes all of them down. " +
-    "Give the circuit `rollout { batch = 1 }`, or use `-limit`. A database whose package the same plan installs is not serving yet, and does not count. " +
-    'The rule knows the usual services; name others in the `analyzer` block: `databases = ["ledger"]`.',
+    "This rule reports a handler or command that restarts a database on all hosts of a circuit in one batch, if the circuit has two or more hosts. No replica is available during the restart, and a configuration error takes all of them down. " +
+    "Add `rollout { batch = 1 }` to the circuit, or use `-limit`. The rule skips a database whose package is installed by the same plan, because it is not in service yet. " +
+    'Common database services are recognised automatically. List additional ones in the `analyzer` block: `databases = ["ledger"]`.',
   settings: { databases: optional(listWith(text)) },
   *analyze({ resource_changes, conn3x }, settings) {
     const named = asArray(settings.databases).map((name) => serviceName(String(name)));

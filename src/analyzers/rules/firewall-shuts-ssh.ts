@@ -12,12 +12,12 @@ const denyRest = exampleStep("rest", "firewall_rule", { action: '"deny"' });
 
 export const firewallShutsSsh: ShippedRule = {
   id: "firewall-shuts-ssh",
-  description: "The firewall would refuse SSH",
+  description: "Firewall rules would block SSH",
   severity: "error",
   help:
-    "Taken together, the `firewall_rule` steps of a host refuse the port of its login, or that of its `sshd` step, and allow it from no network. " +
-    "An apply would undo such a change and fail; this finds it before. Where a rule that Conn3x does not manage keeps the port open, " +
-    "or the login's port is forwarded to another, allow the finding.",
+    "This rule reports a host whose combined `firewall_rule` steps block the SSH port for every network. The port is taken from the host's `sshd` step, or otherwise from its login settings. " +
+    "An apply would roll back such a change and fail, so the rule reports the problem in advance. Allow the finding if a firewall rule that Conn3x does not manage keeps the port open, " +
+    "or if the login port is forwarded to a different port.",
   example: {
     wrong: denyRest,
     right: `${exampleStep("ssh", "firewall_rule", { port: '"22"', source: '"10.0.0.0/8"' })}\n${denyRest}`,
@@ -32,7 +32,7 @@ export const firewallShutsSsh: ShippedRule = {
       const ports = sshPorts(resources, snapshot.conn3x.ssh);
       const refusing = ports.map((port) => (Number.isInteger(port) ? refusingRule(rules, port) : undefined));
       if (refusing.includes(undefined)) continue;
-      const message = `No step allows port ${ports.join(" or ")}, and this one refuses it. Allow the port in an earlier step.`;
+      const message = `This step blocks SSH port ${ports.join(" or ")}, and no other step allows it. Allow the port in an earlier step.`;
       yield { address: steps[rules.indexOf(refusing[0]!)]!.address, path: ["action"], message };
     }
   },

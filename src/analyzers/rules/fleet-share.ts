@@ -11,13 +11,13 @@ const defaultPercent = 50;
 
 export const fleetShare: ShippedRule = {
   id: "fleet-share",
-  description: "The plan changes too much of the fleet",
+  description: "Plan changes too many hosts",
   severity: "error",
   needsPlan: true,
   help:
-    `More hosts change than \`max_changed_percent\` of the \`analyzer\` block allows (default ${defaultPercent}), of all hosts of the configuration. ` +
-    "One host may always change. Apply in parts with `-limit`; allow the finding at a step that is harmless everywhere; " +
-    "or take the limit from a variable, and raise it for a first apply or a destroy.",
+    `This rule reports a plan that changes a larger share of all configured hosts than \`max_changed_percent\` in the \`analyzer\` block allows (default ${defaultPercent}). ` +
+    "A change to a single host is always accepted. Use `-limit` to apply the change in stages, or allow the finding on a step that is safe to change everywhere. " +
+    "You can also set the limit from a variable and raise it for the first apply or for a destroy.",
   settings: {
     max_changed_percent: optional([
       (value) => typeof value === "number" && value >= 0 && value <= 100,
@@ -34,7 +34,7 @@ export const fleetShare: ShippedRule = {
     const { size } = new Set(changing.flatMap((resource) => hostOf(resource) ?? []));
     if (size > 1 && size * 100 > Number(limit) * conn3x.hosts)
       yield {
-        message: `${size} of ${conn3x.hosts} hosts change, more than ${limit} %. Apply in parts with -limit, or raise max_changed_percent.`,
+        message: `The plan changes ${size} of ${conn3x.hosts} hosts, which exceeds the limit of ${limit}%. Use -limit to apply it in stages, or raise max_changed_percent.`,
       };
   },
 };

@@ -9,24 +9,28 @@ import { fileKinds, isWanted, settingOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
 
 const generated: readonly (readonly [path: RegExp, tool: string, instead: string])[] = [
-  [/^\/etc\/resolv\.conf$/, "the resolver or the DHCP client, on most hosts", "Configure that instead."],
+  [
+    /^\/etc\/resolv\.conf$/,
+    "the resolver or the DHCP client on most hosts",
+    "Configure that service instead.",
+  ],
   [/^\/etc\/(?:passwd|group|g?shadow)$/, "useradd and passwd", "Use user and group steps."],
-  [/^\/boot\/grub2?\/grub\.cfg$/, "grub-mkconfig", "Change /etc/default/grub."],
-  [/^\/etc\/.*\/50-cloud-init(?:\.\w+)?$/, "cloud-init", "Write a file of your own beside it."],
-  [/\/postgresql\.auto\.conf$/, "ALTER SYSTEM", "Write a file in conf.d."],
+  [/^\/boot\/grub2?\/grub\.cfg$/, "grub-mkconfig", "Change /etc/default/grub instead."],
+  [/^\/etc\/.*\/50-cloud-init(?:\.\w+)?$/, "cloud-init", "Create a separate file in the same directory."],
+  [/\/postgresql\.auto\.conf$/, "ALTER SYSTEM", "Create a file in conf.d instead."],
   [
     /^\/etc\/(?:ssl\/certs\/ca-certificates\.crt$|pki\/ca-trust\/extracted\/)/,
-    "the updater of the trust store",
-    "Add the certificate to its sources.",
+    "the tool that updates the trust store",
+    "Add the certificate to the trust store's source directory instead.",
   ],
   [/^\/etc\/ufw\/user6?\.rules$/, "ufw", "Use firewall_rule steps."],
   [/^\/etc\/alternatives\//, "update-alternatives", "Use an alternatives step."],
-  [/^\/etc\/letsencrypt\/(?:live|archive)\//, "certbot", "Keep your own files elsewhere."],
+  [/^\/etc\/letsencrypt\/(?:live|archive)\//, "certbot", "Store your files in a different directory."],
   [/^\/var\/spool\/cron\//, "crontab", "Use a cron step."],
   [
     /^(?:\/usr)?\/lib\/systemd\/system\//,
     "the package manager",
-    "Use a systemd_unit step, with drop_in for a change.",
+    "Use a systemd_unit step, and set drop_in to override an existing unit.",
   ],
 ];
 
@@ -41,18 +45,18 @@ function toolNamedIn(content: unknown): string | undefined {
 
 export const foreignFile: ShippedRule = {
   id: "foreign-file",
-  description: "Another tool writes this file",
+  description: "File is managed by another tool",
   severity: "warning",
   help:
-    "Two tools that write one file undo each other's work. The rule knows files that systems generate, such as `/etc/resolv.conf` and `grub.cfg`. " +
-    "In a plan it also reads the notice at the head of a file that a `file` step would overwrite (`Ansible managed`, `managed by Puppet`). " +
-    'Name further files and directories in the `analyzer` block: `foreign_paths = { "/etc/datadog-agent" = "Puppet" }`.',
+    "Two tools that write the same file overwrite each other's changes. The rule recognises common generated files, such as `/etc/resolv.conf` and `grub.cfg`. " +
+    "During a plan, it also checks the header of each file that a `file` step would overwrite for a notice such as `Ansible managed` or `managed by Puppet`. " +
+    'List additional files and directories in the `analyzer` block: `foreign_paths = { "/etc/datadog-agent" = "Puppet" }`.',
   settings: {
     foreign_paths: optional([
       (value) =>
         isJsonObject(value) &&
         Object.entries(value).every(([path, tool]) => path.startsWith("/") && typeof tool === "string"),
-      "a map from absolute paths to names of tools",
+      "a map from absolute paths to tool names",
     ]),
   },
   example: {
@@ -63,7 +67,7 @@ export const foreignFile: ShippedRule = {
     const path = isWanted(resource, ...fileKinds, "tree") ? settingOf(resource, "path") : undefined;
     if (path === undefined) return;
     const { before, after } = resource.change;
-    const [, known, instead = "Leave it to one of the two."] =
+    const [, known, instead = "Manage the file with only one tool."] =
       generated.find(([pattern]) => pattern.test(path)) ?? [];
     const named = Object.entries(asObject(settings.foreign_paths)).find(([around]) =>
       `${path}/`.startsWith(around.replace(/\/?$/, "/")),

@@ -9,12 +9,12 @@ const turnedOff = /StrictHostKeyChecking[\s="']+(?:no|off|false)\b/i;
 
 export const hostKeyCheckingOff: ShippedRule = {
   id: "host-key-checking-off",
-  description: "Host keys are not checked",
+  description: "Host key checking is disabled",
   severity: "error",
   help:
-    "Without the check, whoever answers at the address gets the passwords and files that were meant for the host. " +
-    "Use `accept-new`, or name the `host_key`. The rule looks at the logins of the configuration with their jump hosts, " +
-    "and for `StrictHostKeyChecking no` in what steps write and run. It does not read the `ssh_config` of this machine.",
+    "Without host key checking, an attacker who impersonates the host receives the passwords and files that were meant for it. " +
+    "Use `accept-new`, or set `host_key`. The rule checks the login settings in the configuration, including bastions. " +
+    "It also searches the scripts and file contents of steps for `StrictHostKeyChecking no`. It does not read the controller's `ssh_config`.",
   example: {
     wrong: 'ssh {\n  host_key_checking = "off"\n}\n',
     right: 'ssh {\n  host_key_checking = "accept-new"\n}\n',
@@ -25,12 +25,12 @@ export const hostKeyCheckingOff: ShippedRule = {
       const login = loginOf(resource);
       const checking =
         login.host_key_checking === null ? conn3x.ssh.host_key_checking : login.host_key_checking;
-      const advice = 'Set host_key_checking = "accept-new", or name its host_key.';
+      const advice = 'Set host_key_checking = "accept-new", or set host_key to the expected key.';
       if (checking === "off" && !login.host_key)
         yield {
           address,
           path: ["ssh", "host_key_checking"],
-          message: `Any key is accepted for the host. ${advice}`,
+          message: `Conn3x would accept any host key from this host. ${advice}`,
         };
       if (
         asArray(login.bastion)
@@ -40,13 +40,14 @@ export const hostKeyCheckingOff: ShippedRule = {
         yield {
           address,
           path: ["ssh", "bastion"],
-          message: `Any key is accepted for a jump host. ${advice}`,
+          message: `Conn3x would accept any host key from a bastion. ${advice}`,
         };
     }
   },
   *analyzeResource(resource) {
     if (!isWanted(resource)) return;
-    const message = "The host's own ssh would accept any key. Use accept-new, or a known_host step.";
+    const message =
+      "The SSH client on the host would accept any host key. Use accept-new, or add a known_host step.";
     if (
       isWanted(resource, "ssh_config_option") &&
       turnedOff.test(`${settingOf(resource, "name")} ${settingOf(resource, "value")}`)

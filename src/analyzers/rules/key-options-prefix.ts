@@ -18,7 +18,7 @@ export const keyOptionsPrefix: ShippedRule = {
   description: "Options in front of an interpolated SSH key restrict only its first line",
   severity: "warning",
   help:
-    "Each line of `authorized_keys` has its own options. If the interpolated value has a second line, the key on it logs in without restrictions. " +
+    "Each line of `authorized_keys` has its own options. If the interpolated value has a second line, the key on that line can log in without restrictions. " +
     "Anyone who controls the value, such as a user of another host, can add that line. " +
     "Move the options to the `options` setting, which applies to every key. The rule checks the string template of `key` itself, not locals or function calls.",
   example: {

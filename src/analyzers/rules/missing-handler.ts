@@ -23,12 +23,12 @@ const service = exampleStep("nginx", "service", { name: '"nginx"', running: "tru
 
 export const missingHandler: ShippedRule = {
   id: "missing-handler",
-  description: "A service's configuration notifies no handler",
+  description: "Service configuration does not notify a handler",
   severity: "warning",
   help:
-    "The service keeps its old configuration until something else restarts it, and a mistake shows only then. " +
-    "A file counts as configuration when it is named after a service that is managed on the same host: `/etc/NAME/…`, `/etc/NAME.conf`, " +
-    "`/etc/default/NAME`, its unit and drop-ins. It is enough that the step or a module around it notifies any handler, or is in the `triggers` of a step.",
+    "Without a handler, the service keeps running with its old configuration, and an error in the new one goes unnoticed until the next restart. " +
+    "The rule treats a file as configuration if it is named after a service that is managed on the same host: `/etc/NAME/…`, `/etc/NAME.conf`, " +
+    "`/etc/default/NAME`, the unit file and its drop-ins. The rule passes if the step or an enclosing module notifies any handler, or appears in the `triggers` of a step.",
   example: {
     wrong: `${exampleStep("gzip", "file", config)}\n${service}`,
     right: `${exampleStep("gzip", "file", config, "notify = [handler.reload]")}\n${service}\nhandler "reload" {\n  service {\n    name   = "nginx"\n    action = "reload"\n  }\n}\n`,
@@ -43,7 +43,7 @@ export const missingHandler: ShippedRule = {
           planned.has(resource) && written !== null && notifies.length === 0 ? pathOf(resource) : undefined;
         const owner = path === undefined ? undefined : services.find((name) => configures(path, name));
         if (owner === undefined) continue;
-        const message = `A change does not reach the running ${owner}. Add notify = [handler.NAME], with a handler that reloads or restarts it.`;
+        const message = `The running ${owner} service will not pick up changes to this file. Add notify = [handler.NAME] with a handler that reloads or restarts the service.`;
         yield { address: resource.address, message };
       }
     }

@@ -11,12 +11,12 @@ const inOpenDirectory = /^\/(?:tmp|var\/tmp|dev\/shm)\//;
 
 export const openSudoers: ShippedRule = {
   id: "open-sudoers",
-  description: "A sudo rule gives more than a named command",
+  description: "Overly permissive sudo rule",
   severity: "warning",
   help:
-    "Finds rules that allow any command or a shell without a password or to every user, and commands in directories that everybody can write to: " +
-    "in `sudoers` steps, and in text for `/etc/sudoers` and `/etc/sudoers.d`. " +
-    "The user that Conn3x itself logs in as usually needs such a rule: allow it at that step.",
+    "This rule reports sudo rules that allow any command or a shell, either without a password or for every user. It also reports commands in world-writable directories. " +
+    "It checks `sudoers` steps and content that is written to `/etc/sudoers` or `/etc/sudoers.d`. " +
+    "The user that Conn3x logs in as usually needs such a sudo rule, so allow the finding on that step.",
   example: {
     wrong: exampleStep("ci", "sudoers", {
       name: '"ci"',
@@ -48,16 +48,17 @@ export const openSudoers: ShippedRule = {
 
 function* problemsOf(command: string, isForAll: boolean, isWithoutPassword: boolean): Iterable<string> {
   if (inOpenDirectory.test(command))
-    yield "Everybody can put a program where this rule runs one. Move it to a directory of root's.";
-  else if (anything.test(command) && isForAll) yield "Every user may run any command. Name the users.";
+    yield "The command is in a world-writable directory, so any user could replace it. Move it to a directory that only root can write to.";
+  else if (anything.test(command) && isForAll)
+    yield "The sudo rule lets every user run any command. Restrict it to specific users.";
   else if (anything.test(command) && isWithoutPassword)
-    yield "Any command may be run without a password. Name the commands.";
+    yield "The sudo rule allows any command without a password. Restrict it to specific commands.";
 }
 
 /** `USERS HOSTS = (RUNAS) TAG: COMMAND, …`; a tag holds for the commands after it, too. */
 function* problemsOfLine(line: string): Iterable<string> {
   if (/^Defaults\s.*!authenticate\b/.test(line))
-    yield "No rule asks for a password any more. Put NOPASSWD on named commands instead.";
+    yield "The !authenticate option disables the password prompt for all sudo rules. Set NOPASSWD on specific commands instead.";
   if (/^(?:Defaults|\w+_Alias|root\s)/.test(line) || !line.includes("=")) return;
   let isWithoutPassword = false;
   for (const item of line

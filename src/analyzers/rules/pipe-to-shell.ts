@@ -38,12 +38,12 @@ const holdsScript = (resource: ResourceChange): boolean =>
 
 export const pipeToShell: ShippedRule = {
   id: "pipe-to-shell",
-  description: "A download is run without being checked",
+  description: "Downloaded script runs without verification",
   severity: "error",
   help:
-    "With `curl … | sh` each host runs whatever the server sends at that moment, or half of it, and a failed download counts as success. " +
-    "Fetch the script with a `download` step that has a `checksum`, and run that file. " +
-    "Searched are the scripts of commands, handlers, `custom`, `cron` and `timer`, systemd units, and files that begin with `#!`.",
+    "With `curl … | sh`, each host runs an unverified and possibly truncated script, and a failed download counts as success. " +
+    "Fetch the script with a `download` step that has a `checksum`, and then run the downloaded file. " +
+    "The rule checks the scripts of commands, handlers and `custom`, `cron` and `timer` steps, as well as systemd units and files that begin with `#!`.",
   example: {
     wrong: exampleStep("tool", "command", {
       run: '"curl -fsSL https://example.com/install.sh | sh"',
@@ -67,7 +67,7 @@ export const pipeToShell: ShippedRule = {
       if (patterns.some((pattern) => pattern.test(script)))
         yield {
           path: [name],
-          message: `"${name}" hands a download to an interpreter. Use a download step with a checksum, and run that file.`,
+          message: `The setting "${name}" passes a download directly to an interpreter. Use a download step with a checksum, and then run the downloaded file.`,
         };
     }
   },

@@ -23,13 +23,13 @@ const notSearched = [
 
 export const plainSecret: ShippedRule = {
   id: "plain-secret",
-  description: "A secret is in a plain argument",
+  description: "Unprotected secret in a setting",
   severity: "error",
   help:
-    "A value that is not sensitive is shown in plans and logs, and one that is written out is in the repository for good. " +
-    "The rule finds private keys, access tokens, passwords in URLs and on command lines, values under names such as `password` and `token`, " +
-    "and passwords of logins and databases that are written out. Take the value from a variable with `sensitive = true`, " +
-    "and prefer `secret_content` and `secret_environment`. Files that `source` names are not searched.",
+    "A value that is not marked as sensitive appears in plans and logs, and a hard-coded secret stays in the repository's history. " +
+    "The rule detects private keys, access tokens, passwords in URLs and on command lines, values with names such as `password` and `token`, " +
+    "and hard-coded login and database passwords. Pass the value in a variable with `sensitive = true`, " +
+    "and prefer `secret_content` and `secret_environment`. The rule does not search files that are referenced by `source`.",
   example: {
     wrong: exampleStep("env", "file", { path: '"/etc/shop.env"', content: '"DB_PASSWORD=tr0ub4dor"' }),
     right: exampleStep("env", "file", {
@@ -40,13 +40,12 @@ export const plainSecret: ShippedRule = {
   },
   *analyzeResource(resource) {
     if (!isWanted(resource) || kindOf(resource) === "assert") return;
-    const advice =
-      "Take it from a variable with sensitive = true, and change the secret if it was committed.";
+    const advice = "Pass it in a variable with sensitive = true, and rotate the secret if it was committed.";
     const { after } = resource.change;
     const written = resource.conn3x.written ?? {};
     for (const [name, { literal }] of Object.entries(written))
       if (literal && credential.test(name))
-        yield { path: name.split("."), message: `"${name}" is written out. ${advice}` };
+        yield { path: name.split("."), message: `The setting "${name}" is hard-coded. ${advice}` };
     const searched = Object.keys({ ...after, ...written })
       .filter((name) => isSet(resource, name) && !notSearched.includes(name))
       .map((name) => [name, typeof after?.[name] === "object" ? after[name] : contentOf(resource, name)]);
@@ -54,6 +53,6 @@ export const plainSecret: ShippedRule = {
       (one) => [formatPath(at(...one.path)), one] as const,
     );
     for (const [name, { path, what }] of new Map(found.reverse()))
-      yield { path, message: `"${name}" holds ${what}. ${advice}` };
+      yield { path, message: `The setting "${name}" contains ${what}. ${advice}` };
   },
 };

@@ -7,11 +7,11 @@ import { exampleStep, type ShippedRule } from "./rule.ts";
 
 export const unguardedCommand: ShippedRule = {
   id: "unguarded-command",
-  description: "A command does not say when it has to run",
+  description: "Command has no run condition",
   severity: "warning",
   help:
-    "Such a command runs once, and only the state remembers that: nothing notices when its work is undone, and with a new state it runs again. " +
-    "Give it `creates`, `unless`, `only_if` or `triggers`. Handlers need none.",
+    "A command without a condition runs once, and only the state records that it ran. Conn3x cannot detect that its effect was undone, and runs it again if the state is lost. " +
+    "Set `creates`, `unless`, `only_if` or `triggers`. Handlers do not need a condition.",
   example: {
     wrong: exampleStep("init", "command", { run: '"shop init"' }),
     right: exampleStep("init", "command", { run: '"shop init"', creates: '"/var/lib/shop/db"' }),
@@ -23,6 +23,9 @@ export const unguardedCommand: ShippedRule = {
       isJsonObject(after?.[name]) &&
       Object.keys({ ...after[name], ...asObject(asObject(after_unknown)[name]) }).length === 0;
     if (!["creates", "unless", "only_if", "triggers"].some((name) => isSet(resource, name) && !isEmpty(name)))
-      yield { message: "Only the state knows whether it has run. Add creates, unless, only_if or triggers." };
+      yield {
+        message:
+          "Conn3x cannot check on the host whether this command needs to run. Add creates, unless, only_if or triggers.",
+      };
   },
 };

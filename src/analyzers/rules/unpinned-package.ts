@@ -10,11 +10,11 @@ import { exampleStep, type ShippedRule } from "./rule.ts";
 
 export const unpinnedPackage: ShippedRule = {
   id: "unpinned-package",
-  description: "A package has no version",
+  description: "Package version is not pinned",
   severity: "error",
   help:
-    "Without a `version`, hosts that are set up on different days get different ones. The rule is only about the packages that the " +
-    '`analyzer` block asks for: `pinned_packages = ["nginx", "postgresql-*"]`, where a final `*` stands for any ending.',
+    "Without a `version`, hosts that are set up at different times may install different versions of a package. The rule checks only the packages that are listed in the " +
+    '`analyzer` block: `pinned_packages = ["nginx", "postgresql-*"]`. A trailing `*` matches any suffix.',
   settings: { pinned_packages: optional(listWith(text)) },
   example: {
     wrong: exampleStep("nginx", "package", { name: '"nginx"' }),
@@ -34,11 +34,14 @@ export const unpinnedPackage: ShippedRule = {
         pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name.split(":")[0] === pattern,
       ),
     );
-    const advice = setting === "name" ? "Set version." : "Give each a step with name and version.";
+    const advice =
+      setting === "name"
+        ? 'Set "version".'
+        : 'Use a separate step with "name" and "version" for each package.';
     if (unpinned.length > 0)
       yield {
         path: [setting],
-        message: `pinned_packages asks for a version of ${unpinned.join(", ")}. ${advice}`,
+        message: `pinned_packages requires a version for ${unpinned.join(", ")}. ${advice}`,
       };
   },
 };

@@ -10,11 +10,11 @@ const [othersWrite, sticky] = [0o002, 0o1000];
 
 export const worldWritable: ShippedRule = {
   id: "world-writable",
-  description: "Every user of the host can write to a file or directory",
+  description: "World-writable file or directory",
   severity: "error",
   help:
-    "Whoever can write a file that a service or root reads can act as them. Give a group the permission instead. " +
-    "A directory with the sticky bit, like `/tmp` (`1777`), is accepted unless `recurse` hands the mode on to its files.",
+    "A user who can modify a file that root or a service reads may be able to gain their privileges. Grant write access to a group instead. " +
+    "A directory with the sticky bit, such as `/tmp` (`1777`), is accepted unless `recurse` applies the same mode to its files.",
   example: {
     wrong: exampleStep("uploads", "directory", { path: '"/srv/uploads"', mode: '"0777"' }),
     right: exampleStep("uploads", "directory", {
@@ -29,7 +29,11 @@ export const worldWritable: ShippedRule = {
       const mode = settingOf(resource, name);
       // Without the step's text, an unknown mode may be one that the host fills in.
       if (mode === undefined && resource.conn3x.written !== null)
-        yield { path: [name], message: `"${name}" is sensitive or not known yet.`, undecided: true };
+        yield {
+          path: [name],
+          message: `The value of "${name}" is sensitive or not yet known.`,
+          undecided: true,
+        };
       const bits = parseModeChange(mode ?? "")?.(0, false) ?? 0;
       const isDirectory =
         name === "directory_mode" ||
@@ -40,8 +44,8 @@ export const worldWritable: ShippedRule = {
       yield {
         path: [name],
         message: isOctalMode(mode ?? "")
-          ? `Mode ${octal(bits)} lets everybody write. Use ${octal(bits & ~othersWrite)} and a group.`
-          : `Mode ${mode} lets everybody write. Use a group.`,
+          ? `Mode ${octal(bits)} gives every user write access. Use ${octal(bits & ~othersWrite)} and grant access through a group.`
+          : `Mode ${mode} gives every user write access. Grant access through a group instead.`,
       };
     }
   },

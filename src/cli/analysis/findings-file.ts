@@ -40,8 +40,8 @@ export async function writeFindings(
     return [
       errorDiagnostic(
         "findings-write-failed",
-        "Findings cannot be written",
-        `${file}: ${systemErrorSentence(error)}`,
+        "Failed to write findings",
+        `Could not write ${file}: ${systemErrorSentence(error)}`,
       ),
     ];
   }

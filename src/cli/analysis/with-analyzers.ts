@@ -60,24 +60,24 @@ const revealsSecret = (analysis: Analysis): boolean =>
 
 const noPlan = errorDiagnostic(
   "analysis-skipped",
-  "Nothing was analyzed",
-  "The run ended before there was a plan.",
+  "Analysis skipped",
+  "The run ended before a plan was created.",
 );
 
 const noAnalyzer = errorDiagnostic(
   "missing-analyzer",
-  "-findings needs an analyzer",
-  "Give -analyzer=NAME, or add an analyzer block to the configuration.",
+  "Missing analyzer",
+  "The -findings option requires at least one analyzer. Pass -analyzer=NAME, or add an analyzer block to the configuration.",
 );
 
 function refused({ names, allowsOverrides }: AnalyzerSelection): Diagnostic {
   const enforced =
     names.length > 0 && !allowsOverrides
-      ? " For an analyzer that -analyzer names, also pass -allow-analyzer-overrides."
+      ? " If the analyzer was selected with -analyzer, also pass -allow-analyzer-overrides."
       : "";
   return errorDiagnostic(
     "plan-rejected-by-analyzers",
-    "The plan did not pass its analyzers",
-    `Nothing was changed or saved. To accept a finding, add to its step: allow_findings = { "ANALYZER/RULE" = "the reason" }.${enforced}`,
+    "Plan rejected by analyzers",
+    `Nothing was changed or saved. Fix the errors above, or accept a finding by adding allow_findings = { "ANALYZER/RULE" = "the reason" } to its step.${enforced}`,
   );
 }

@@ -13,24 +13,24 @@ export const analyzerOptions = [
     value: "NAME|FILE",
     check: (text) =>
       text.split(",").includes("")
-        ? `must name an analyzer each time, not ${JSON.stringify(text)}`
+        ? `must not contain an empty analyzer name, but is ${JSON.stringify(text)}`
         : undefined,
     description:
-      "Also check with this analyzer: security, reliability, rollout, a program, or a file; may be given again, or several with commas",
+      "Run an additional analyzer: security, reliability, rollout, a plug-in or a file. Repeat the option or use commas for several analyzers",
   },
   {
     kind: "flag",
     name: "allow-analyzer-overrides",
     initial: false,
     description:
-      "Let analyzer blocks and allow_findings in the configuration weaken the analyzers that -analyzer names",
+      "Allow analyzer blocks and allow_findings in the configuration to relax the analyzers selected with -analyzer",
   },
   {
     kind: "value",
     name: "findings",
     value: "FILE",
     description:
-      "Also write what analyzers find to a file: as SARIF if its name ends in .sarif, else as JSON",
+      "Write the analyzer findings to a file. The format is SARIF if the name ends in .sarif, and JSON otherwise",
   },
 ] as const satisfies readonly OptionSpec[];
 

@@ -16,24 +16,24 @@ export function problemOf(
   const command = commandIn(normal, set);
   const quoted = /'(?<quoted>[^']*)'/.exec(error.message)?.groups?.quoted ?? "";
   const option = quoted.replace(/^-{1,2}/, "").replace(/[= <].*$/s, "");
-  const help = `Run conn3x help${command === undefined ? "" : ` ${command.name.split(" ")[0]}`} to see what there is.`;
+  const help = `Run "conn3x help${command === undefined ? "" : ` ${command.name.split(" ")[0]}`}" for usage.`;
   switch (error.code) {
     case "commander.unknownCommand":
       return unknownCommand(quoted, normal, set);
     case "commander.unknownOption":
       return unknownOption(typed(option, argv), option, [...set.globals, ...(command?.options ?? [])], help);
     case "commander.optionMissingArgument":
-      return errorDiagnostic("missing-option-value", `Option -${option} needs a value`, help);
+      return errorDiagnostic("missing-option-value", `Missing value for option -${option}`, help);
     case "commander.missingArgument":
       return errorDiagnostic(
         "missing-command-argument",
-        `${quoted || "Something"} is missing`,
+        `Missing required argument ${quoted}`.trimEnd(),
         `${calledAs(command)} ${help}`,
       );
     case "commander.invalidArgument":
       return errorDiagnostic(
         "invalid-option-value",
-        `Option -${option} cannot have this value`,
+        `Invalid value for option -${option}`,
         error.message.replace(/^.*? is invalid\. /s, ""),
       );
     case "commander.excessArguments":
@@ -45,7 +45,7 @@ export function problemOf(
     default:
       return errorDiagnostic(
         "invalid-command-line",
-        "Wrong command line",
+        "Invalid command line",
         error.message.replace(/^error: /, ""),
       );
   }
@@ -68,8 +68,8 @@ export function noCommand(argv: readonly string[], set: CommandSet): Diagnostic 
   if (swallowed === -1) return undefined;
   return errorDiagnostic(
     "missing-subcommand",
-    "There is no command",
-    `${option} takes a value, so "${value}" was taken for it. Write ${option}=VALUE, then the command.`,
+    "Missing command",
+    `The ${option} option requires a value, so "${value}" was parsed as that value. Use ${option}=VALUE, followed by the command.`,
   );
 }
 
@@ -83,8 +83,8 @@ function unknownOption(
   if (absent !== undefined) {
     return errorDiagnostic(
       "unsupported-option",
-      `This version has no ${shown}`,
-      `OpenTofu has it. ${absent} ${help}`,
+      `Unsupported option ${shown}`,
+      `Conn3x does not support this OpenTofu option. ${absent} ${help}`,
     );
   }
   const instead = ansibleOptions.get(option);
@@ -108,18 +108,18 @@ function unknownCommand(name: string, normal: readonly string[], set: CommandSet
   return errorDiagnostic(
     "unknown-command",
     `Unknown command "${inGroup ? `${group} ` : ""}${name}"`,
-    `${guess(name, words)}Run conn3x help${inGroup ? ` ${group}` : ""} to see what there is.`,
+    `${guess(name, words)}Run "conn3x help${inGroup ? ` ${group}` : ""}" to list the available commands.`,
   );
 }
 
 const excess = (command: Command | undefined): string =>
   (command?.args ?? []).length === 0
-    ? `conn3x ${command?.name ?? ""} takes options only.`
+    ? `conn3x ${command?.name ?? ""} does not accept positional arguments.`
     : calledAs(command);
 
 /** What may be given again ends in dots already. */
 const calledAs = (command: Command | undefined): string =>
-  `It is called as: conn3x ${command === undefined ? "" : `${command.name} ${usageOf(command)}`}.`.replace(
+  `The syntax is: conn3x ${command === undefined ? "" : `${command.name} ${usageOf(command)}`}.`.replace(
     /\.{4}$/,
     "...",
   );
@@ -144,16 +144,17 @@ function guess(name: string, known: readonly { readonly name: string }[], dash =
 
 /** Source: `tofu plan -help`, `tofu apply -help`, `tofu show -help` of 1.12. */
 const absentOptions: Readonly<Record<string, string>> = {
-  "state-out": "The state is written where it was read: -state=PATH.",
-  backup: "The state before the last run stays beside it, with the ending .backup.",
-  "generate-config-out": "Write the resource yourself.",
-  concise: "Use -expand to see more, and nothing to see less.",
-  "show-sensitive": "Sensitive values are shown by conn3x output -raw NAME only.",
+  "state-out":
+    "The state is always written to the file that it was read from, which you can set with -state=PATH.",
+  backup: "The previous state is always kept next to the state file, with the extension .backup.",
+  "generate-config-out": "Write the configuration of the imported resource manually.",
+  concise: "The output is concise by default. Use -expand for more detail.",
+  "show-sensitive": "To print a sensitive output, run conn3x output -raw NAME.",
 };
 
-const preview = "conn3x plan shows what would change, with the differences.";
-const inventory = 'A circuit names its hosts: hosts = provider::conn3x::ansible_inventory("PATH").';
-const variables = "Variables are set with -var NAME=VALUE and -var-file FILE.";
+const preview = "Use conn3x plan for a dry run that shows the changes as diffs.";
+const inventory = 'Set the inventory in the circuit: hosts = provider::conn3x::ansible_inventory("PATH").';
+const variables = "Set variables with -var NAME=VALUE or -var-file FILE.";
 
 /** Source: ansible-playbook(1). */
 const ansibleOptions: ReadonlyMap<string, string> = new Map([
@@ -163,7 +164,7 @@ const ansibleOptions: ReadonlyMap<string, string> = new Map([
   ["inventory", inventory],
   ["e", variables],
   ["extra-vars", variables],
-  ["forks", "-parallelism=N sets how much is done at once."],
-  ["syntax-check", "conn3x validate checks the configuration without a host."],
-  ["start-at-task", "An apply goes on where the last one stopped; -step chooses steps."],
+  ["forks", "Use -parallelism=N to limit the number of concurrent operations."],
+  ["syntax-check", "Use conn3x validate to check the configuration without connecting to hosts."],
+  ["start-at-task", "An apply continues where the previous one stopped. Use -step to select specific steps."],
 ]);

@@ -74,9 +74,14 @@ describe("options that OpenTofu has", () => {
     const parsed = called("plan", "-lock=false");
     expect(parsed).toMatchObject({
       kind: "problem",
-      problem: { summary: "Option -lock cannot have this value" },
+      problem: { summary: "Invalid value for option -lock" },
     });
     expect(parsed.kind === "problem" && parsed.problem.detail).toContain("conn3x drift");
+  });
+
+  it("describes plan as a dry run", () => {
+    const help = called("plan", "-help");
+    expect(help.kind === "help" && help.text).toContain("dry run");
   });
 
   it("shows in its help what can be chosen only", () => {
@@ -101,7 +106,7 @@ describe("a name that is a flag of one command and takes a value in another", ()
 describe("names of instances", () => {
   const urn = "urn:conn3x:default::.::conn3x_file::web__config@web1";
   const address = 'conn3x_file.web__config["web1"]';
-  const wrong = `must be an address, or a name such as ${urn}, not "urn:conn3x:x"`;
+  const wrong = `must be an address or a URN such as ${urn}, not "urn:conn3x:x"`;
 
   it.each([
     [
@@ -112,11 +117,11 @@ describe("names of instances", () => {
       ["-target", address, urn, urn],
       [address, address, address],
     ],
-    [["-target", "urn:conn3x:x"], `Option -target cannot have this value: It ${wrong}.`],
-    [["a.b", "urn:conn3x:x"], `Wrong command line: ADDRESS ${wrong}.`],
+    [["-target", "urn:conn3x:x"], `Invalid value for option -target: The value ${wrong}.`],
+    [["a.b", "urn:conn3x:x"], `Invalid command line: ADDRESS ${wrong}.`],
     [
       ["urn:conn3x:eu::.::conn3x_file::a"],
-      'Wrong command line: ADDRESS must name something in the workspace default; "urn:conn3x:eu::.::conn3x_file::a" is in eu.',
+      'Invalid command line: ADDRESS must refer to the workspace default, but "urn:conn3x:eu::.::conn3x_file::a" is in the workspace eu.',
     ],
   ])("%j", (argv, expected) => {
     expect(named("look", ...argv)).toEqual(expected);
@@ -166,18 +171,16 @@ describe("parseCommandLine", () => {
 
   it("suggests what was meant", () => {
     expect(problem("paln")).toBe(
-      'Unknown command "paln". Did you mean "plan"? Run conn3x help to see what there is.',
+      'Unknown command "paln". Did you mean "plan"? Run "conn3x help" to list the available commands.',
     );
     expect(problem("plan", "-detailed-exitcod")).toBe(
-      'Unknown option -detailed-exitcod. Did you mean "-detailed-exitcode"? Run conn3x help plan to see what there is.',
+      'Unknown option -detailed-exitcod. Did you mean "-detailed-exitcode"? Run "conn3x help plan" for usage.',
     );
     expect(problem("plan", "-refesh=false")).toContain('Did you mean "-refresh"?');
   });
 
   it("refuses what does not exist", () => {
-    expect(problem("plan", "-nothing=x")).toBe(
-      "Unknown option -nothing. Run conn3x help plan to see what there is.",
-    );
+    expect(problem("plan", "-nothing=x")).toBe('Unknown option -nothing. Run "conn3x help plan" for usage.');
     expect(problem("plan", "-v")).toContain("Unknown option -v.");
     expect(problem("plan", "--v=1")).toContain("Unknown option --v.");
     expect(problem("version", "-refresh=false")).toContain("Unknown option -refresh");
@@ -186,19 +189,19 @@ describe("parseCommandLine", () => {
 
   it("knows what OpenTofu has", () => {
     expect(problem("plan", "-state-out=x")).toBe(
-      "This version has no -state-out. OpenTofu has it. The state is written where it was read: -state=PATH. " +
-        "Run conn3x help plan to see what there is.",
+      "Unsupported option -state-out. Conn3x does not support this OpenTofu option. The state is always written to the file that it was read from, which you can set with -state=PATH. " +
+        'Run "conn3x help plan" for usage.',
     );
   });
 
   it("knows what Ansible has", () => {
-    expect(problem("plan", "--check")).toContain("Unknown option --check. conn3x plan shows");
+    expect(problem("plan", "--check")).toContain("Unknown option --check. Use conn3x plan for a dry run");
     expect(problem("plan", "-i", "hosts")).toContain("ansible_inventory");
   });
 
   it("says when an option took the command for its value", () => {
     expect(problem("-chdir", "plan")).toBe(
-      'There is no command. -chdir takes a value, so "plan" was taken for it. Write -chdir=VALUE, then the command.',
+      'Missing command. The -chdir option requires a value, so "plan" was parsed as that value. Use -chdir=VALUE, followed by the command.',
     );
     expect(problem("help", "nope")).toContain('Unknown command "nope"');
     expect(problem("help", "paln")).toContain('Did you mean "plan"?');
@@ -209,9 +212,9 @@ describe("parseCommandLine", () => {
     expect(parse("box", "open", "a", "b", "--", "-c", "--d=e")).toMatchObject({
       args: ["a", "b", "-c", "--d=e"],
     });
-    expect(problem("box", "open")).toContain("It is called as: conn3x box open [options] WHAT [MORE...].");
+    expect(problem("box", "open")).toContain("The syntax is: conn3x box open [options] WHAT [MORE...].");
     expect(problem("box", "opne")).toBe(
-      'Unknown command "box opne". Did you mean "open"? Run conn3x help box to see what there is.',
+      'Unknown command "box opne". Did you mean "open"? Run "conn3x help box" to list the available commands.',
     );
     expect(parse("help", "box")).toMatchObject({ kind: "help", asked: true });
     expect(parse("help", "box", "open")).toMatchObject({
@@ -223,12 +226,12 @@ describe("parseCommandLine", () => {
 
   it("says what is wrong with a value", () => {
     expect(problem("plan", "-format=yaml")).toBe(
-      'Option -format cannot have this value. It must be hcl or json, not "yaml".',
+      'Invalid value for option -format. The value must be hcl or json, not "yaml".',
     );
     expect(problem("plan", "-refresh=maybe")).toBe(
-      'Option -refresh cannot have this value. It is true or false, not "maybe".',
+      'Invalid value for option -refresh. The value must be true or false, not "maybe".',
     );
-    expect(problem("plan", "-var")).toContain("Option -var needs a value");
+    expect(problem("plan", "-var")).toContain("Missing value for option -var");
   });
 
   it.each([["-help"], ["--help"], ["help"], ["help", "plan"], ["plan", "-help"]])(

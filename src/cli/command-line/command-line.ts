@@ -91,12 +91,12 @@ interface Hooks {
 function createParser({ commands, groups, globals }: CommandSet, lists: Given[], hooks: Hooks): Parser {
   const program = new Parser("conn3x")
     .usage("[-chdir=DIR] COMMAND [options]")
-    .description("Plan and apply what is inside your Linux hosts.")
+    .description("Configure Linux hosts over SSH with a plan and apply workflow.")
     .exitOverride()
     .configureOutput({ writeOut: hooks.write, writeErr: hooks.write, outputError: () => {} })
     .configureHelp({ optionTerm: optionTerm(globals), subcommandTerm: (sub) => sub.name() })
     .helpOption("-h, --help", "Show help")
-    .helpCommand("help [COMMAND]", "Show what a command does and takes");
+    .helpCommand("help [COMMAND]", "Show help for a command");
   addOptions(program, globals, lists);
   const parents = new Map<string, Parser>();
   for (const command of commands) {
@@ -111,7 +111,7 @@ function createParser({ commands, groups, globals }: CommandSet, lists: Given[],
         .command(first)
         .description(groups.find(({ name }) => name === first)?.summary ?? "")
         .usage("COMMAND [options]")
-        .helpCommand("help [COMMAND]", "Show what a command does and takes");
+        .helpCommand("help [COMMAND]", "Show help for a command");
     parents.set(first, parent);
     addCommand(parent, second, command, globals, lists, hooks);
   }
@@ -160,7 +160,7 @@ function addOptions(parser: Parser, specs: readonly OptionSpec[], lists: Given[]
 
 function flagValue({ check }: Extract<OptionSpec, { readonly kind: "flag" }>, text: string): boolean {
   const value = { true: true, 1: true, false: false, 0: false }[text];
-  if (value === undefined) throw new InvalidArgumentError(`It is true or false, not "${text}".`);
+  if (value === undefined) throw new InvalidArgumentError(`The value must be true or false, not "${text}".`);
   const wrong = check?.(value);
   if (wrong !== undefined) throw new InvalidArgumentError(wrong);
   return value;
@@ -168,7 +168,7 @@ function flagValue({ check }: Extract<OptionSpec, { readonly kind: "flag" }>, te
 
 function checkedValue(spec: Exclude<OptionSpec, { readonly kind: "flag" }>, text: string): string {
   const wrong = spec.check?.(text);
-  if (wrong !== undefined) throw new InvalidArgumentError(`It ${wrong}.`);
+  if (wrong !== undefined) throw new InvalidArgumentError(`The value ${wrong}.`);
   return spec.read?.(text) ?? text;
 }
 
@@ -192,7 +192,7 @@ function optionsOf(
   const specOf = (name: string, kind: OptionSpec["kind"]): OptionSpec => {
     const spec = specs.get(name);
     if (spec?.kind === kind) return spec;
-    throw new RangeError(`${command.name} declares no ${kind} -${name}`);
+    throw new RangeError(`The command "${command.name}" does not declare the ${kind} option -${name}.`);
   };
   const options: Options<OptionSpec> = {
     flag(name) {

@@ -72,7 +72,7 @@ function fish(set: CommandSet): string {
     const summary =
       set.commands.find(({ name }) => name === word)?.summary ??
       set.groups.find(({ name }) => name === word)?.summary ??
-      "Show what a command does and takes";
+      "Show help for a command";
     lines.push(`complete -c conn3x -n __fish_use_subcommand -a ${word} -d ${quoted(summary)}`);
   }
   for (const command of set.commands) {

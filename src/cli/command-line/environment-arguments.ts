@@ -47,7 +47,7 @@ export function environmentArgumentsProblem(
       return errorDiagnostic(
         "unsupported-environment-option",
         `Unsupported option in ${variable}`,
-        `${variable} contains -${name}, but the embedded engine takes options only from the command line. Move the option there and unset the variable, or use -engine=tofu.`,
+        `${variable} contains -${name}, but the embedded engine reads options only from the command line. Pass the option on the command line and unset the variable, or use -engine=tofu.`,
       );
   }
   return undefined;

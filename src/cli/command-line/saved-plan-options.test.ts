@@ -26,11 +26,11 @@ test.each([
   ["-refresh-only"],
   ["-refresh=false"],
 ])("%s says what is planned", (option) => {
-  expect(refused(option)).toBe(`A saved plan takes no ${option.replace(/=(?!false).*/, "")}`);
+  expect(refused(option)).toBe(`Cannot use ${option.replace(/=(?!false).*/, "")} with a saved plan`);
 });
 
 test("all of them are named at once", () => {
-  expect(refused("-destroy", "-limit=a")).toBe("A saved plan takes no -limit, -destroy");
+  expect(refused("-destroy", "-limit=a")).toBe("Cannot use -limit, -destroy with a saved plan");
 });
 
 test("how it is applied may be said", () => {
@@ -47,5 +47,5 @@ test("how it is applied may be said", () => {
 
 test("what no plan has is given again, and the rest as it is in the plan", () => {
   expect(refused("-var=secret=b", "-var=a=old")).toBe(undefined);
-  expect(refused("-var=secret=b", "-var=a=new")).toBe("A saved plan takes no -var");
+  expect(refused("-var=secret=b", "-var=a=new")).toBe("Cannot use -var with a saved plan");
 });

@@ -53,10 +53,10 @@ export function variablesOfPlanning(
 function refusal(names: readonly string[], path: string): Diagnostic | undefined {
   if (names.length === 0) return undefined;
   const given = names.map((name) => `-${name}`).join(", ");
-  const [says, them] = names.length === 1 ? ["says", "it"] : ["say", "them"];
+  const options = names.length === 1 ? "this option" : "these options";
   return errorDiagnostic(
     "option-conflicts-with-saved-plan",
-    `A saved plan takes no ${given}`,
-    `${path} is applied as it was planned, and ${given} ${says} what is planned. Leave ${them} out, or give ${them} to conn3x plan -out. Nothing was done.`,
+    `Cannot use ${given} with a saved plan`,
+    `The saved plan ${path} is applied exactly as it was created, so ${given} would have no effect. Remove ${options}, or create a new plan with ${options} and conn3x plan -out. No changes were made.`,
   );
 }

@@ -25,13 +25,21 @@ export const flag = <const Name extends string>(
   description,
 });
 
-export const json = flag("json", "Print JSON");
+export const json = flag("json", "Print the output as JSON");
 
 /** Options of every command. `-chdir` may also be before the command, as in OpenTofu. */
 export const globalOptions = [
-  { kind: "value", name: "chdir", value: "DIR", description: "Work in this directory" },
-  flag("no-color", "Print plain text"),
-  flag("untrusted", "For pull requests: implies -no-exec, reads only the checkout, runs no script on hosts"),
+  {
+    kind: "value",
+    name: "chdir",
+    value: "DIR",
+    description: "Switch to this directory before running the command",
+  },
+  flag("no-color", "Disable coloured output"),
+  flag(
+    "untrusted",
+    "Treat the checkout as untrusted, as for a pull request. Implies -no-exec, reads only files in the checkout, and does not run scripts on hosts",
+  ),
 ] as const satisfies readonly OptionSpec[];
 
 export const variableOptions = [
@@ -39,13 +47,13 @@ export const variableOptions = [
     kind: "list",
     name: "var",
     value: "NAME=VALUE",
-    description: "Set an input variable; may be given again",
+    description: "Set an input variable. Can be repeated",
   },
   {
     kind: "list",
     name: "var-file",
     value: "FILE",
-    description: "Set the variables in a file; may be given again",
+    description: "Load variable values from a file. Can be repeated",
   },
 ] as const satisfies readonly OptionSpec[];
 
@@ -53,7 +61,7 @@ export const state: ValueSpec<"state"> = {
   kind: "value",
   name: "state",
   value: "PATH",
-  description: "State file (default: where the configuration has the state, else terraform.tfstate)",
+  description: "Path of the state file (default: the configured backend, or terraform.tfstate)",
 };
 
 /** Options of commands that write the state. */
@@ -67,25 +75,25 @@ export const lockOptions = [
     check: (value) =>
       value
         ? undefined
-        : "The state is always locked: two runs would undo each other's work. -lock-timeout=5m waits for another run, and conn3x drift looks at the hosts without a lock.",
+        : "State locking cannot be disabled, because concurrent runs would overwrite each other's changes. Use -lock-timeout=5m to wait for another run, or conn3x drift to check the hosts without a lock.",
   },
   {
     kind: "value",
     name: "lock-timeout",
     value: "DURATION",
     check: duration,
-    description: "How long to wait for the state's lock (default 0s)",
+    description: "Maximum time to wait for the state lock (default 0s)",
   },
 ] as const satisfies readonly OptionSpec[];
 
-export const input = flag("input", "Never ask for anything", true);
+export const input = flag("input", "Disable interactive prompts", true);
 
 export const parallelism = (what: string): ValueSpec<"parallelism"> => ({
   kind: "value",
   name: "parallelism",
   value: "N",
   check: positiveInteger,
-  description: `${what} at once (default 64)`,
+  description: `Maximum number of ${what} to process concurrently (default 64)`,
 });
 
 /** @param does what it is for */
@@ -93,30 +101,30 @@ export const engine = (does: string): ValueSpec<"engine"> => ({
   kind: "value",
   name: "engine",
   value: "tofu|terraform|PATH",
-  description: `${does} (or CONN3X_ENGINE; default embedded)`,
+  description: `${does} (default: CONN3X_ENGINE, or the embedded engine)`,
 });
 
 /** Option of commands that only read the state. */
-export const stateEngine = engine("Ask this engine for the state, wherever it has it");
+export const stateEngine = engine("Engine that reads the state from its backend");
 
 /** Option of every command that logs in to hosts. */
 export const askBecomePass = flag(
   "ask-become-pass",
-  "Ask once, on the terminal, for the password that sudo, doas or su wants (also -K)",
+  "Prompt once on the terminal for the sudo, doas or su password (short form: -K)",
 );
 
 /** Further options of every command that logs in to hosts. */
 export const hostLogOptions = [
   flag(
     "no-exec",
-    "Start no program on this machine, and write only in the configuration directory: a host with a proxy_command, or a transport other than ssh2, is an error",
+    "Do not start local programs or write outside the configuration directory. Hosts that use proxy_command or a transport other than ssh2 cause an error",
   ),
-  flag("v", "Tell on standard error what each host is asked and answers, secrets masked"),
+  flag("v", "Log the requests and responses of each host to standard error, with secrets masked"),
   {
     kind: "value",
     name: "log",
     value: "DIR",
-    description: "Write what each host is asked and answers into a file of its own, secrets masked",
+    description: "Log the requests and responses to one file per host in this directory, with secrets masked",
   },
 ] as const satisfies readonly OptionSpec[];
 
@@ -130,7 +138,7 @@ const planFormat: ValueSpec<"format"> = {
       ? undefined
       : `must be ${planFormats.slice(0, -1).join(", ")} or ${planFormats.at(-1)}`,
   description:
-    "Show what changes as steps of circuits (default), as the resources that they compile to, as Markdown for a comment, or as a page",
+    "Output format of the plan: circuit steps (default), compiled resources, Markdown for a pull request comment, or an HTML page",
 };
 
 /** `plan` has an option of this name that does more. */
@@ -138,10 +146,10 @@ export const pageFile: ValueSpec<"out"> = {
   kind: "value",
   name: "out",
   value: "FILE",
-  description: "With -format=html: write the page to this file, and show the run as usual",
+  description: "With -format=html, write the HTML page to this file and print the normal output",
 };
 
-const expand = flag("expand", "Show equal changes of each host by themselves");
+const expand = flag("expand", "List each host separately instead of grouping identical changes");
 
 /** How drift is shown. */
 export const shownDriftOptions: readonly (typeof planFormat | typeof pageFile | typeof expand)[] = [
@@ -149,7 +157,8 @@ export const shownDriftOptions: readonly (typeof planFormat | typeof pageFile | 
     ...planFormat,
     value: "circuits|markdown|html",
     check: oneOf("circuits", "markdown", "html"),
-    description: "Show drift as steps of circuits (default), as Markdown for a comment, or as a page",
+    description:
+      "Output format of the drift report: circuit steps (default), Markdown for a pull request comment, or an HTML page",
   },
   pageFile,
   expand,
@@ -158,13 +167,10 @@ export const shownDriftOptions: readonly (typeof planFormat | typeof pageFile | 
 /** Options that `show` has, too. */
 export const shownPlanOptions = [
   planFormat,
-  flag("verbose", "The same as -format=resources: with addresses, revisions and hashes"),
+  flag("verbose", "Show resource addresses, revisions and hashes (same as -format=resources)"),
   pageFile,
   expand,
-  flag(
-    "show-replace-steps",
-    "Show replacements step by step: what is created, changed and deleted, in which order",
-  ),
+  flag("show-replace-steps", "Show the create, update and delete operations of each replacement in order"),
 ] as const satisfies readonly OptionSpec[];
 
 /** Options that `refresh` has, too. */
@@ -175,11 +181,11 @@ export const sessionOptions = [
   state,
   input,
   ...lockOptions,
-  parallelism("Instances acted on"),
-  engine("Plan and apply with this engine, Conn3x's provider attached"),
+  parallelism("instances"),
+  engine("Engine that plans and applies with the Conn3x provider"),
   ...shownPlanOptions,
-  flag("compact-warnings", "Of warnings show only what happened and where"),
-  flag("json", "Print lines of JSON, as OpenTofu's machine-readable UI"),
+  flag("compact-warnings", "Show only the summary and location of each warning"),
+  flag("json", "Print JSON lines in the format of OpenTofu's machine-readable UI"),
 ] as const satisfies readonly OptionSpec[];
 
 /** An option of every command that is about hosts. */
@@ -189,14 +195,16 @@ export const limit: ListSpec<"limit"> = {
   value: "PATTERN",
   check: wrongLimit,
   description:
-    "Only hosts whose names or groups fit (web*, db?, web[1-3]), or but for !PATTERN, or also fit &PATTERN; may be given again, or several with commas",
+    "Select hosts by name or group (web*, db?, web[1-3]). !PATTERN excludes hosts, and &PATTERN intersects the selection. Repeat the option or use commas for several patterns",
 };
 
 /** An empty name, as from a variable of a shell that is not set, must not pass for everything. */
 const noneEmpty =
   (what: string) =>
   (text: string): string | undefined =>
-    patternsIn([text]).includes("") ? `must name ${what} each time, not ${JSON.stringify(text)}` : undefined;
+    patternsIn([text]).includes("")
+      ? `must not contain an empty ${what}, but is ${JSON.stringify(text)}`
+      : undefined;
 
 /** What a command is about, where that is not everything. */
 export const selectionOptions = [
@@ -204,51 +212,53 @@ export const selectionOptions = [
     kind: "list",
     name: "target",
     value: "ADDRESS",
-    description: "Only this resource or instance, with what it depends on; may be given again",
+    description: "Select only this resource or instance and its dependencies. Can be repeated",
     ...namesInstance,
   },
   {
     kind: "list",
     name: "circuit",
     value: "NAME",
-    description: "Only this circuit, with what it depends on; may be given again",
+    description: "Select only this circuit and its dependencies. Can be repeated",
   },
   {
     kind: "list",
     name: "step",
     value: "PATTERN",
-    check: noneEmpty("a step"),
+    check: noneEmpty("step name"),
     description:
-      "Just these steps (config, conf*, web/nginx/site), with what they refer to and the handlers that they notify; may be given again",
+      "Select only the matching steps (config, conf*, web/nginx/site), the steps and resources that they reference, and the handlers that they notify. Can be repeated",
   },
   {
     kind: "list",
     name: "tags",
     value: "TAG,TAG",
-    check: noneEmpty("a tag"),
-    description: "Just the steps with one of these tags, as with -step",
+    check: noneEmpty("tag"),
+    description: "Select only the steps that have one of these tags, in the same way as -step",
   },
   {
     kind: "list",
     name: "skip-tags",
     value: "TAG,TAG",
-    check: noneEmpty("a tag"),
-    description: "Leave out the steps with one of these tags",
+    check: noneEmpty("tag"),
+    description: "Skip the steps that have one of these tags",
   },
   {
     kind: "list",
     name: "exclude",
     value: "ADDRESS|STEP|HOST",
-    description: "Leave out this, and what refers to it; may be given again",
+    description: "Skip this resource, step or host and everything that references it. Can be repeated",
     read: namesInstance.read,
     check: (text) =>
       namesInstance.check(text) ??
-      noneEmpty("something")(text) ??
-      (patternsIn([text]).some((name) => /^[!&]/.test(name)) ? "takes no ! or &: -limit does" : undefined),
+      noneEmpty("name")(text) ??
+      (patternsIn([text]).some((name) => /^[!&]/.test(name))
+        ? "must not start with ! or &. Only -limit supports these prefixes"
+        : undefined),
   },
   flag(
     "with-earlier",
-    "With -step and -tags: also everything that comes before those steps and their handlers",
+    "With -step or -tags, also select everything that runs before the selected steps and their handlers",
   ),
   limit,
 ] as const satisfies readonly OptionSpec[];
@@ -257,22 +267,22 @@ export const selectionOptions = [
 export const runOptions = [
   ...sessionOptions,
   ...selectionOptions,
-  flag("refresh", "Do not read the hosts: plan from what is stored", true),
+  flag("refresh", "Plan from the stored state without reading the hosts", true),
   {
     kind: "list",
     name: "replace",
     value: "ADDRESS",
-    description: "Replace this instance whatever it is like; may be given again",
+    description: "Force the replacement of this instance. Can be repeated",
     ...namesInstance,
   },
 ] as const satisfies readonly OptionSpec[];
 
 export const planModes = [
-  flag("destroy", "Plan to destroy everything"),
-  flag("refresh-only", "Only take into the state what the hosts have"),
+  flag("destroy", "Plan to destroy all managed objects"),
+  flag("refresh-only", "Update the state to match the hosts, without changing them"),
 ] as const satisfies readonly OptionSpec[];
 
-export const approval = flag("auto-approve", "Do not ask before acting");
+export const approval = flag("auto-approve", "Skip the approval prompt");
 
 export type GlobalOption = (typeof globalOptions)[number];
 export type StateOption = typeof state;

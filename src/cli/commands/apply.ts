@@ -34,14 +34,15 @@ export async function runApply(
 export const runDestroy = (context: Context<RunOption | typeof approval>): Promise<ExitCode> =>
   planAndApply(context, "destroy", {
     command: "Destroy",
-    question: "Do you really want to destroy all of this?",
-    explanation: "Conn3x will remove from the hosts what it made there, as shown above. There is no undo.",
+    question: "Do you really want to destroy all of these objects?",
+    explanation:
+      "Conn3x will remove the objects that it created on the hosts, as shown above. There is no undo.",
   });
 
 const keepingQuestion: PlanQuestion = {
   command: "Refresh",
-  question: "Would you like to update the state with what was found?",
-  explanation: "Conn3x will write these changes to the state. Nothing is done on any host.",
+  question: "Would you like to update the state to reflect the detected changes?",
+  explanation: "Conn3x will write these changes to the state without modifying any host.",
 };
 
 /** Runs `conn3x refresh`, which is `apply -refresh-only -auto-approve`, as in OpenTofu. */

@@ -25,7 +25,7 @@ const readPage = async (name: string): Promise<string> =>
 export async function runCircuitsList({ terminal }: Context): Promise<ExitCode> {
   const pages = (await readyMadeNames()).map(async (name) => [name, await readPage(name)] as const);
   terminal.out(circuitList(await Promise.all(pages), terminal.width));
-  terminal.out("\nconn3x circuits show NAME shows how one is used, with its variables.\n");
+  terminal.out('\nRun "conn3x circuits show NAME" to see the usage and variables of a circuit.\n');
   return 0;
 }
 
@@ -58,8 +58,8 @@ async function copy(from: string, to: string) {
   if (existsSync(to))
     return errorDiagnostic(
       "destination-exists",
-      `${to} exists already`,
-      "Nothing was copied. Name another directory, or remove it.",
+      "Destination already exists",
+      `The circuit was not copied because ${to} already exists. Choose a different directory, or remove the existing one.`,
     );
   try {
     makeDirectory(to);
@@ -69,8 +69,8 @@ async function copy(from: string, to: string) {
   } catch (error) {
     return errorDiagnostic(
       "circuit-copy-failed",
-      "The circuit cannot be copied",
-      `${to}: ${systemErrorSentence(error)}`,
+      "Failed to copy circuit",
+      `Could not copy the circuit to ${to}: ${systemErrorSentence(error)}`,
     );
   }
 }

@@ -111,15 +111,17 @@ async function putOutputs(
 const outside = (directory: string, base: string): Diagnostic =>
   errorDiagnostic(
     "invalid-output-directory",
-    `${directory} cannot be compiled into ${base}`,
-    "The module is outside of this configuration's directory, and so would be its outputs. Compile without -out.",
+    "Cannot compile module into the output directory",
+    `The module ${directory} is outside the configuration directory, so its compiled files would be written outside ${base}. Compile without -out.`,
   );
 
 function actionText({ action, name }: FileAction, directory: string, check: boolean): string {
   const path = join(directory, name);
   if (!check) return `${action === "write" ? "Wrote" : "Removed"} ${path}`;
-  return action === "write" ? `${path} is not up to date` : `${path} has no circuit file any more`;
+  return action === "write"
+    ? `${path} is not up to date`
+    : `${path} is obsolete because its circuit file no longer exists`;
 }
 
 const upToDate = (count: number): string =>
-  count === 0 ? "There is no circuit to compile.\n" : "The compiled files are up to date.\n";
+  count === 0 ? "No circuits to compile.\n" : "The compiled files are up to date.\n";

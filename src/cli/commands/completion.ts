@@ -12,8 +12,8 @@ export async function runCompletion({ terminal, args, cli }: Context): Promise<E
     terminal.report([
       errorDiagnostic(
         "unsupported-completion-shell",
-        "Unknown shell",
-        `There is completion for bash, zsh and fish, not for "${shell}".`,
+        "Unsupported shell",
+        `Completion is not available for "${shell}". The supported shells are bash, zsh and fish.`,
       ),
     ]);
     return 1;

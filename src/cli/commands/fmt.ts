@@ -59,7 +59,11 @@ function isPermitted(path: string, { problems }: Work, check: () => void): boole
             "Skipped symbolic link",
             `${path}: ${systemErrorText(error)}. To format the link's target, pass it to conn3x fmt.`,
           )
-        : errorDiagnostic("file-read-failed", "File cannot be read", `${path}: ${systemErrorText(error)}.`),
+        : errorDiagnostic(
+            "file-read-failed",
+            "Failed to read file",
+            `Could not read ${path}: ${systemErrorText(error)}.`,
+          ),
     );
     return false;
   }
@@ -81,7 +85,11 @@ function filesOf(path: string, recursive: boolean, problems: Diagnostic[]): read
       });
   } catch (error) {
     problems.push(
-      errorDiagnostic("no-files-to-format", "Nothing to format", `${path}: ${systemErrorSentence(error)}`),
+      errorDiagnostic(
+        "no-files-to-format",
+        "Failed to find files to format",
+        `Could not read ${path}: ${systemErrorSentence(error)}`,
+      ),
     );
     return [];
   }
@@ -107,8 +115,8 @@ function formatFile(path: string, work: Work): void {
     work.problems.push(
       errorDiagnostic(
         "file-write-failed",
-        "File cannot be written",
-        `${path}: ${systemErrorSentence(error)}`,
+        "Failed to write file",
+        `Could not write ${path}: ${systemErrorSentence(error)}`,
       ),
     );
   }
@@ -139,12 +147,12 @@ function read(path: string | 0, { problems }: Work): string | undefined {
   try {
     return strictUtf8.decode(path === 0 ? readFileSync(path) : readRegularSync(path));
   } catch (error) {
-    const why = error instanceof TypeError ? "it is not text in UTF-8" : systemErrorText(error);
+    const why = error instanceof TypeError ? "the content is not valid UTF-8" : systemErrorText(error);
     problems.push(
       errorDiagnostic(
         "file-read-failed",
-        "File cannot be read",
-        `${path === 0 ? "standard input" : path}: ${why}.`,
+        "Failed to read file",
+        `Could not read ${path === 0 ? "standard input" : path}: ${why}.`,
       ),
     );
     return undefined;

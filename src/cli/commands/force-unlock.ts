@@ -16,7 +16,7 @@ export async function runForceUnlock(context: Context<UnlockOption>): Promise<Ex
   const confirm = (stateName: string) => isWanted(context, stateName);
   const result = await engine.forceUnlock({ ...stateRequest(context), lockId, confirm });
   if (result === undefined) return 1;
-  if (result.unlocked !== undefined) terminal.out(`The state is unlocked: ${result.unlocked}.\n`);
+  if (result.unlocked !== undefined) terminal.out(`Unlocked the state: ${result.unlocked}.\n`);
   return reportStateResult(terminal, result);
 }
 
@@ -24,8 +24,8 @@ async function isWanted({ terminal, options }: Context<UnlockOption>, name: stri
   if (options.flag("force")) return true;
   const question = {
     command: "Force-unlock",
-    question: "Do you want to end the lock?",
-    explanation: `The lock of ${name} will be ended. When a run goes on, both may write the state then.`,
+    question: "Do you really want to force-unlock?",
+    explanation: `Conn3x will remove the lock on ${name}. If a run is still in progress, two runs could then write the state at the same time.`,
     unasked: "-force",
   } as const;
   if (terminal.interactive) return isApproved(terminal, question);

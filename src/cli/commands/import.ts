@@ -41,7 +41,7 @@ export async function runImport(context: Context<ImportOption>): Promise<ExitCod
     report(reported);
     if (hasErrors(reported)) return 1;
     terminal.out(
-      `\n${terminal.colors.bold(terminal.colors.green("Import successful!"))} ${address} is in the state now. conn3x plan says what it would change.\n`,
+      `\n${terminal.colors.bold(terminal.colors.green("Import successful!"))} ${address} is now in the state. Run "conn3x plan" to compare it with the configuration.\n`,
     );
     return 0;
   });

@@ -45,15 +45,16 @@ export async function runInit({ terminal, options, engine }: Context<InitOption>
   const { type, name, copied } = backend;
   if (copied !== undefined)
     terminal.out(`Copied the state (${copied} ${copied === 1 ? "instance" : "instances"}) to ${name}.\n`);
-  if (type !== undefined && type !== "local") terminal.out(`The state is at ${name} (backend ${type}).\n`);
+  if (type !== undefined && type !== "local")
+    terminal.out(`The state is stored at ${name} (backend ${type}).\n`);
   const { bold, green } = terminal.colors;
   const { circuits, resources } = configuration;
   terminal.out(
     `${bold(green("Conn3x is ready."))} Circuits: ${circuits.map(({ name }) => name).join(", ") || "none"}; ` +
       `${resources.length} ${resources.length === 1 ? "resource" : "resources"}.\n\n` +
       (program === undefined
-        ? "There was nothing to download. Next: conn3x plan.\n"
-        : `${program.product} ${program.version} is prepared. Next: conn3x plan -engine=${engine.name}.\n`),
+        ? 'No downloads were needed. Next, run "conn3x plan".\n'
+        : `${program.product} ${program.version} is initialised. Next, run "conn3x plan -engine=${engine.name}".\n`),
   );
   return 0;
 }
@@ -63,8 +64,8 @@ function writeExample(terminal: Context["terminal"]): boolean {
     terminal.report([
       errorDiagnostic(
         "destination-exists",
-        `${example} is there already`,
-        "It was left alone. Choose an empty directory.",
+        "Destination already exists",
+        `The example was not created because ${example} already exists. Run the command in an empty directory.`,
       ),
     ]);
     return false;
@@ -75,12 +76,12 @@ function writeExample(terminal: Context["terminal"]): boolean {
     terminal.report([
       errorDiagnostic(
         "file-write-failed",
-        "File cannot be written",
-        `${example}: ${systemErrorSentence(error)}`,
+        "Failed to write file",
+        `Could not write ${example}: ${systemErrorSentence(error)}`,
       ),
     ]);
     return false;
   }
-  terminal.out(`Wrote ${example}: put your hosts into it.\n\n`);
+  terminal.out(`Created ${example}. Edit it to add your hosts.\n\n`);
   return true;
 }

@@ -13,7 +13,7 @@ export async function runKinds({ terminal, args }: Context): Promise<ExitCode> {
   const [asked] = args;
   if (asked === undefined) {
     terminal.out(kindList(all, terminal.width));
-    terminal.out("\nconn3x kinds KIND shows the settings of one, with an example.\n");
+    terminal.out('\nRun "conn3x kinds KIND" to see the settings of a kind and an example.\n');
     return 0;
   }
   const found = all.filter((kind) => namesOf(kind).includes(asked));
@@ -35,5 +35,5 @@ const unknownKind = (name: string, all: readonly KindReference[]) =>
   errorDiagnostic(
     "unknown-kind",
     "Unknown kind",
-    `There is no kind ${JSON.stringify(name)}.${didYouMean(name, all.flatMap(namesOf))} conn3x kinds lists all of them.`,
+    `The kind ${JSON.stringify(name)} does not exist.${didYouMean(name, all.flatMap(namesOf))} Run "conn3x kinds" to list the available kinds.`,
   );

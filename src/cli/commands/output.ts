@@ -31,8 +31,8 @@ export async function runOutput(context: Context<OutputOption>): Promise<ExitCod
   if (name === undefined) return showAll(context, outputs);
   const output = outputs.get(name);
   if (output !== undefined) return showOne(context, name, output);
-  const detail = `The state has no output "${name}".${didYouMean(name, outputs.keys())} An apply stores those that are configured.`;
-  terminal.report([errorDiagnostic("unknown-output", "There is no such output", detail)]);
+  const detail = `The state has no output "${name}".${didYouMean(name, outputs.keys())} If you added the output recently, run "conn3x apply" to store its value.`;
+  terminal.report([errorDiagnostic("unknown-output", "Output not found", detail)]);
   return 1;
 }
 
@@ -42,7 +42,11 @@ function showAll(
 ): ExitCode {
   if (options.flag("raw")) {
     terminal.report([
-      errorDiagnostic("missing-output-name", "-raw needs a name", "Only one output can be printed as it is."),
+      errorDiagnostic(
+        "missing-output-name",
+        "Missing output name",
+        "The -raw option prints a single output. Use conn3x output -raw NAME.",
+      ),
     ]);
     return 1;
   }
@@ -63,8 +67,8 @@ function showOne({ terminal, options }: Context<OutputOption>, name: string, out
     terminal.report([
       errorDiagnostic(
         "output-read-failed",
-        `Output "${name}" cannot be read`,
-        "Another version of Conn3x wrote it.",
+        `Failed to read output "${name}"`,
+        "The stored value could not be decoded. It may have been written by a different version of Conn3x. Use -json to print it as it is stored.",
       ),
     ]);
     return 1;
@@ -80,7 +84,7 @@ function showOne({ terminal, options }: Context<OutputOption>, name: string, out
       errorDiagnostic(
         "output-not-a-string",
         `Output "${name}" is not a string`,
-        "-raw prints strings, numbers and booleans. Use -json.",
+        "The -raw option supports only strings, numbers and booleans. Use -json for other types.",
       ),
     ]);
     return 1;
@@ -92,5 +96,5 @@ function showOne({ terminal, options }: Context<OutputOption>, name: string, out
 const noOutputs = warningDiagnostic(
   "no-outputs",
   "No outputs found",
-  "The state holds none: either the configuration declares none, or nothing was applied yet.",
+  "The state contains no outputs. Either the configuration does not declare any, or it has not been applied yet.",
 );

@@ -47,7 +47,7 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
       if (hasErrors(problems)) return 1;
       if (!options.flag("json"))
         view.terminal.out(
-          `\nSaved to ${out}. To do exactly this: conn3x apply ${[...engine.selectingOptions, out].join(" ")}\n`,
+          `\nSaved the plan to ${out}. To apply exactly this plan, run: conn3x apply ${[...engine.selectingOptions, out].join(" ")}\n`,
         );
     }
     const file = options.value("plan-json");
@@ -60,8 +60,8 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
         view.report([
           errorDiagnostic(
             "plan-write-failed",
-            "Plan cannot be written",
-            `${file}: ${systemErrorSentence(error)}`,
+            "Failed to write plan file",
+            `Could not write ${file}: ${systemErrorSentence(error)}`,
           ),
         ]);
         return 1;
@@ -81,6 +81,6 @@ export function modeOf(options: Options<PlanModeOption>): Plan["mode"] | undefin
 
 export const bothModes = errorDiagnostic(
   "conflicting-options",
-  "-destroy and -refresh-only exclude each other",
-  "A plan does one or the other. Give one of them.",
+  "Conflicting options",
+  "The -destroy and -refresh-only options are mutually exclusive. Use only one of them.",
 );

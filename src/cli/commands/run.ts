@@ -106,8 +106,8 @@ const noLogin = (host: string): HostError =>
   new HostError(
     "login_settings",
     host,
-    `how ${host} is reached is not known yet`,
-    "A part of its login comes from something that is known only after an apply.",
+    `the login settings of ${host} are not known yet`,
+    'They depend on a value that is known only after an apply. Run "conn3x apply" first.',
   );
 
 async function runOn(

@@ -53,8 +53,8 @@ export async function runShow(context: Context<ShowOption>): Promise<ExitCode> {
 
 const onlyPlans = errorDiagnostic(
   "format-requires-saved-plan",
-  "Markdown and HTML are for saved plans",
-  "Name a plan that conn3x plan -out saved, and leave -json out: conn3x show -format=html -out=plan.html PLANFILE.",
+  "Markdown and HTML output require a saved plan",
+  "Pass a plan file that was created by conn3x plan -out, and do not use -json. For example: conn3x show -format=html -out=plan.html PLANFILE.",
 );
 
 /** Makes the plan again from what its file holds: no host is asked. */

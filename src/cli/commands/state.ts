@@ -74,7 +74,11 @@ export async function runStatePush(
     text = path === "-" ? readFileSync(0, "utf8") : readRegularSync(path, { pipes: true }).toString("utf8");
   } catch (error) {
     terminal.report([
-      errorDiagnostic("state-read-failed", "State cannot be read", `${path}: ${systemErrorSentence(error)}`),
+      errorDiagnostic(
+        "state-read-failed",
+        "Failed to read state",
+        `Could not read ${path}: ${systemErrorSentence(error)}`,
+      ),
     ]);
     return 1;
   }
@@ -93,7 +97,9 @@ export async function runStateRm(context: Context<EditOption>): Promise<ExitCode
   for (const { address } of edits) terminal.out(`${dryRun ? "Would remove" : "Removed"} ${address}\n`);
   const count = `${edits.length} ${edits.length === 1 ? "instance" : "instances"}`;
   terminal.out(
-    dryRun ? `Would forget ${count}.\n` : `Forgot ${count}. What they stand for stays on the hosts.\n`,
+    dryRun
+      ? `Would remove ${count} from the state.\n`
+      : `Removed ${count} from the state. No host was changed.\n`,
   );
   return exitCode;
 }

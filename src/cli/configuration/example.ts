@@ -1,7 +1,7 @@
 /**
  * @module The example configuration of `conn3x init -example`. It is valid and formatted.
  */
-export const exampleText = `# Hosts, their login, and what should be on them.
+export const exampleText = `# A circuit defines a set of hosts, how to log in to them, and the steps to apply.
 circuit "web" {
   hosts = {
     web1 = "192.0.2.10"
@@ -10,7 +10,7 @@ circuit "web" {
 
   ssh {
     user   = "deploy"
-    become = true # with sudo, without a password
+    become = true # requires passwordless sudo
   }
 
   # Steps run in this order, on all hosts in parallel.
@@ -29,7 +29,7 @@ circuit "web" {
     notify = [handler.reload]
   }
 
-  # Runs on the hosts where a step that notifies it changed something.
+  # This handler runs only on hosts where a step that notifies it made a change.
   handler "reload" {
     service {
       name   = "nginx"

@@ -45,8 +45,8 @@ function fromNative(file: SourceFile): ReadVariables {
   const misplaced = blocks.map((block) =>
     errorDiagnostic(
       "block-in-variables-file",
-      "Block in a variables file",
-      `A variables file holds arguments only, such as ${block.type} = "value". Blocks belong into the configuration.`,
+      "Unexpected block in variables file",
+      `A variables file can contain only assignments, such as ${block.type} = "value". Move the block to a configuration file.`,
       { range: block.header },
     ),
   );
@@ -68,9 +68,9 @@ function fromJson(file: SourceFile): ReadVariables {
   if ("problem" in parsed) return nothingRead(parsed.problem);
   const { node } = parsed;
   if (node.kind !== "object") {
-    const detail = "A variables file in JSON holds an object of names and values.";
+    const detail = "A JSON variables file must contain an object that maps variable names to values.";
     return nothingRead(
-      errorDiagnostic("invalid-variables-file", "Variables file is not a JSON object", detail, {
+      errorDiagnostic("invalid-variables-file", "Invalid variables file", detail, {
         range: node,
       }),
     );

@@ -68,8 +68,8 @@ describe("collectVariables", () => {
   });
 
   it.each<[string, string, string]>([
-    ["terraform.tfvars", 'variable "x" {}\n', "Block in a variables file"],
-    ["terraform.tfvars.json", "[1]", "Variables file is not a JSON object"],
+    ["terraform.tfvars", 'variable "x" {}\n', "Unexpected block in variables file"],
+    ["terraform.tfvars.json", "[1]", "Invalid variables file"],
     ["terraform.tfvars.json", "{", "Invalid JSON"],
     ["terraform.tfvars.json", '{"x": 1, "x": 2}', "Duplicate attribute"],
   ])("complains about %s with %j", (name, text, summary) => {
@@ -129,7 +129,7 @@ describe("collectVariables", () => {
       const given = collect([["var", argument]]);
       expect(given.inputs).toEqual([]);
       expect(given.diagnostics.map(({ summary }) => summary)).toEqual([
-        "Space around the name of a -var option",
+        "Invalid variable name in -var option",
       ]);
     }
     expect(texts(collect([["var", "x= 1=2"]]))).toEqual(["x:  1=2"]);
@@ -142,7 +142,7 @@ describe("collectVariables", () => {
     ]);
     expect(diagnostics.map(({ summary }) => summary)).toEqual([
       `Failed to read ${join(directory, "missing")}`,
-      "A -var option without a name",
+      "Missing variable name in -var option",
     ]);
     expect(JSON.stringify(diagnostics)).not.toContain("s3cret");
   });

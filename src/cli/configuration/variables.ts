@@ -55,16 +55,19 @@ function fromOption(argument: string): ReadVariables {
     return { inputs: [{ name, text, source: "-var" }], diagnostics: [], incomplete: false };
   }
   // The argument may be a secret whose name was forgotten: it is not repeated.
-  const detail = "-var takes NAME=VALUE: the variable's name, an equals sign, and its value.";
-  return nothingRead(errorDiagnostic("missing-var-option-name", "A -var option without a name", detail));
+  const detail =
+    "The -var option requires a variable name and a value, separated by an equals sign: -var NAME=VALUE.";
+  return nothingRead(
+    errorDiagnostic("missing-var-option-name", "Missing variable name in -var option", detail),
+  );
 }
 
 /** Who writes `-var 'name = value'` means no space at the start of the value, but would get one. */
 const spaceAround = (name: string): Diagnostic =>
   errorDiagnostic(
     "invalid-var-option-name",
-    "Space around the name of a -var option",
-    `The value would begin after the equals sign, with its spaces. Write -var '${name}=…'.`,
+    "Invalid variable name in -var option",
+    `The variable name has leading or trailing spaces. Spaces after the equals sign would become part of the value. Use -var '${name}=…'.`,
   );
 
 /** `terraform.tfvars` before `*.auto.tfvars`, those by name; each in its native and its JSON form. */

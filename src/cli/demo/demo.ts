@@ -64,7 +64,7 @@ export async function playDemo(stage: Stage): Promise<0 | 1> {
     await host.close();
     await rm(directory, { recursive: true, force: true });
     process.off("exit", sweep);
-    stage.out(`\nThe host is stopped, and ${directories.join(" and ")} are removed.\n`);
+    stage.out(`\nStopped the demo host and removed ${directories.join(" and ")}.\n`);
   }
 }
 
@@ -81,38 +81,53 @@ async function play(scene: Scene): Promise<void> {
   const started = await showHost(scene);
   await showCircuit(scene);
 
-  heading(scene, 3, "What would be done?", "Nothing is changed by a plan: it reads the host and compares.");
+  heading(
+    scene,
+    3,
+    "Preview the changes",
+    "A plan is a dry run. It compares the host with the configuration and changes nothing.",
+  );
   await conn3x(scene, ["plan"], 0);
 
-  heading(scene, 4, "Do it", "The handler runs last, since a step that notifies it has changed something.");
+  heading(
+    scene,
+    4,
+    "Apply the changes",
+    "The config step changes a file and notifies the handler, which runs last.",
+  );
   await conn3x(scene, ["apply", "-auto-approve"], 0);
   const applied = await showStart(scene, started);
 
-  heading(scene, 5, "And again?", "What is as it should be is left alone.");
+  heading(scene, 5, "Plan again", "The host is now up to date, so the plan contains no changes.");
   await conn3x(scene, ["plan", "-detailed-exitcode"], 0);
 
   await editByHand(scene);
   await conn3x(scene, ["plan", "-detailed-exitcode"], 2);
 
-  heading(scene, 7, "Put it back", "The file is as configured again, so the service must read it again.");
+  heading(
+    scene,
+    7,
+    "Revert the drift",
+    "Conn3x restores the file and restarts the service so that it loads the restored version.",
+  );
   await conn3x(scene, ["apply", "-auto-approve"], 0);
   await showStart(scene, applied);
 
-  heading(scene, 8, "Take it all away", "Only what Conn3x made goes.");
+  heading(scene, 8, "Clean up", "Conn3x removes only the objects that it created.");
   await conn3x(scene, ["destroy", "-auto-approve"], 0);
   await onHost(scene, `ls ${configPath(scene.host)}`);
   conclude(scene);
 }
 
 async function introduce({ stage, host, directory }: Scene): Promise<void> {
-  stage.out(`${stage.colors.bold("Conn3x configures Linux hosts over SSH: it plans, you look, it applies.")}
+  stage.out(`${stage.colors.bold("Conn3x configures Linux hosts over SSH. You review a plan, and then Conn3x applies it.")}
 
-This demo does so on a throw-away host that it has just started inside this process: an SSH server on
-${host.address}:${host.port}. Nothing but it is touched, and nothing is left when the demo ends.
+This demo uses a temporary host, which is an SSH server on ${host.address}:${host.port} that runs inside this process.
+No other host is changed, and all files are removed when the demo ends.
 
-- The host's files lie under ${host.root}, so every path below starts with that.
-- No service really runs there: its systemctl is a stand-in that keeps the state of units in files.
-- The commands are the real ones. You could type them, in ${directory}.
+- The host's files are stored under ${host.root}, so every path below starts with that directory.
+- The host does not run real services. Its systemctl is a simulation that stores the state of units in files.
+- The conn3x commands are real. They run in ${directory}.
 `);
 }
 
@@ -121,7 +136,7 @@ async function showHost(scene: Scene): Promise<string> {
     scene,
     1,
     "The host",
-    'A service named "web" runs on it. systemd gives every start an id of its own.',
+    'The host runs a service named "web". systemd assigns a new invocation ID each time the service starts.',
   );
   await scene.shell.run("systemctl start web");
   return showStart(scene, undefined);
@@ -139,7 +154,7 @@ async function showCircuit(scene: Scene): Promise<void> {
     scene,
     2,
     "The circuit",
-    "A list of hosts, steps in their order, and a handler that runs when a step that notifies it changed.",
+    "A circuit lists hosts, ordered steps, and handlers. A handler runs when a step that notifies it makes a change.",
   );
   for (const name of [files.circuit, files.template]) {
     prompt(stage, `cat ${name}`);
@@ -151,8 +166,8 @@ async function editByHand(scene: Scene): Promise<void> {
   heading(
     scene,
     6,
-    "Somebody edits the file on the host",
-    "The next plan finds it, says so, and exits with 2: there is something to do.",
+    "Edit the file manually on the host",
+    "The next plan detects the drift and exits with code 2, which means that changes are pending.",
   );
   await onHost(scene, `echo 'debug = on' >> ${configPath(scene.host)}`);
 }
@@ -160,9 +175,9 @@ async function editByHand(scene: Scene): Promise<void> {
 function conclude({ stage }: Scene): void {
   const { bold } = stage.colors;
   stage.out(`
-${bold("That is the main job.")} A configuration of your own is a directory with a file such as web.circuit.hcl: put your
-hosts in it, then conn3x plan and conn3x apply. The same file, compiled (conn3x compile), runs under OpenTofu and
-Terraform. conn3x help lists the commands.
+${bold("That is the core workflow.")} To get started, create a directory with a file such as web.circuit.hcl and add your
+hosts. Then run "conn3x plan" and "conn3x apply". To use the same circuit with OpenTofu or Terraform, run
+"conn3x compile". Run "conn3x help" to list all commands.
 `);
 }
 
@@ -171,8 +186,9 @@ async function showStart(scene: Scene, before: string | undefined): Promise<stri
   const id = await onHost(scene, "systemctl show -p InvocationID --value web");
   if (before !== undefined) {
     const { bold, green } = scene.stage.colors;
-    if (id === before) throw new DemoError("The service was not restarted: its id is the one from before.");
-    scene.stage.out(`${bold(green("Another id than before:"))} the handler has restarted the service.\n`);
+    if (id === before)
+      throw new DemoError("The service was not restarted, because its invocation ID is unchanged.");
+    scene.stage.out(`${bold(green("The invocation ID changed,"))} so the handler restarted the service.\n`);
   }
   return id;
 }
@@ -192,7 +208,7 @@ async function conn3x({ stage, stopped }: Scene, args: readonly string[], expect
   const status = await stage.conn3x(args);
   if (stopped.aborted) throw new DemoError("Stopped.");
   if (status !== expected)
-    throw new DemoError(`conn3x ${args[0]} ended with exit code ${status}, not ${expected}.`);
+    throw new DemoError(`conn3x ${args[0]} exited with code ${status}, but the demo expected ${expected}.`);
   if (args.includes("-detailed-exitcode")) stage.out(`\nExit code ${status}.\n`);
 }
 

@@ -13,10 +13,10 @@ const done = { kind: "apply_complete", subject, action: "delete", at: 0, elapsed
 
 it.each<readonly [Event, string]>([
   [begun, "Destroying..."],
-  [{ ...begun, kept: true }, "Forgetting..."],
-  [{ ...begun, kept: "perhaps" }, "Ending..."],
+  [{ ...begun, kept: true }, "Removing from the state..."],
+  [{ ...begun, kept: "perhaps" }, "Removing..."],
   [done, "Destruction complete after 2s"],
-  [{ ...done, kept: true }, "Kept on the host, and forgotten, after 2s"],
+  [{ ...done, kept: true }, "Removed from the state and kept on the host after 2s"],
 ])("%j", (event, words) => {
   expect(lines.event(event)).toBe(`${subject.address}: ${words}`);
 });

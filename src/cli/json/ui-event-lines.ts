@@ -36,7 +36,8 @@ export function eventLines(
           return hook(event, `: Refresh complete${idText(event)}`, idData(event));
         case "apply_start": {
           const { action, kept } = event;
-          const begun = kept === undefined ? begins[action] : kept === true ? "Forgetting" : "Ending";
+          const begun =
+            kept === undefined ? begins[action] : kept === true ? "Removing from the state" : "Removing";
           const words = `${oldText(event)}: ${begun}...${idText(event)}`;
           return hook(event, words, {
             action,
@@ -48,7 +49,7 @@ export function eventLines(
         case "apply_complete": {
           const { action, kept } = event;
           const elapsed_seconds = secondsOf(event);
-          const ended = kept ? "Kept on the host, and forgotten," : `${ends[action]} complete`;
+          const ended = kept ? "Removed from the state and kept on the host" : `${ends[action]} complete`;
           const words = `: ${ended} after ${elapsed_seconds}s${idText(event)}`;
           return hook(event, words, {
             action,

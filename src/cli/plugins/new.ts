@@ -39,8 +39,8 @@ export async function runPluginNew({
         ? error.diagnostic
         : errorDiagnostic(
             "plugin-write-failed",
-            "Plug-in cannot be written",
-            `${directory}: ${systemErrorSentence(error)}`,
+            "Failed to create plug-in",
+            `Could not create ${directory}: ${systemErrorSentence(error)}`,
           ),
     ]);
     return 1;

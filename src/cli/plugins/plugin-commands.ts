@@ -7,17 +7,23 @@ import { duration, oneOf } from "../command-line/option.ts";
 export const pluginCommands: readonly Command[] = [
   command({
     name: "plugin new",
-    summary: "Write a working step kind with its tests, to start from",
+    summary: "Create a step kind with tests from a template",
     description:
-      "A kind in TypeScript is an npm package in the new directory conn3x-kind-NAME. A kind in Python or Go is a program in conn3x-resource-NAME.",
-    args: [{ name: "NAME", description: "Name of the kind: its block in a step", required: true }],
+      "For TypeScript, this command creates an npm package in the directory conn3x-kind-NAME. For Python or Go, it creates a program in the directory conn3x-resource-NAME.",
+    args: [
+      {
+        name: "NAME",
+        description: "Name of the kind, which is also the name of its block in a step",
+        required: true,
+      },
+    ],
     options: [
       {
         kind: "value",
         name: "language",
         value: "NAME",
         check: oneOf("typescript", "python", "go"),
-        description: "typescript (default), python or go",
+        description: "Language of the template: typescript (default), python or go",
       },
     ],
     isWithoutConfiguration: true,
@@ -25,23 +31,25 @@ export const pluginCommands: readonly Command[] = [
   }),
   command({
     name: "plugin test",
-    summary: "Hold a step kind's program to the contract, and to faults",
+    summary: "Run the conformance tests against a plug-in program",
     description:
-      "Its operations are carried out on this machine with your rights, unless the file of cases names a host.",
-    args: [{ name: "PROGRAM", description: "Its path: ./conn3x-resource-NAME", required: true }],
+      "The tests check the step lifecycle and the handling of faults. The plug-in's operations run on the local machine with your privileges, unless the test case file specifies a host.",
+    args: [
+      { name: "PROGRAM", description: "Path of the plug-in, such as ./conn3x-resource-NAME", required: true },
+    ],
     options: [
       {
         kind: "value",
         name: "cases",
         value: "FILE",
-        description: "The objects to test with (default conformance.json beside the program)",
+        description: "File with the test cases (default: conformance.json next to the program)",
       },
       {
         kind: "value",
         name: "silence",
         value: "DURATION",
         check: duration,
-        description: "How long it is left without a call (default 60s)",
+        description: "Time that the plug-in is left idle before it must respond again (default 60s)",
       },
     ],
     isWithoutConfiguration: true,

@@ -15,7 +15,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 /** `init`, the command with `-upgrade`, pins them first. @returns what went wrong */
 export async function preparePlugins({ terminal, options }: Context): Promise<readonly Diagnostic[]> {
   const flag = noExecFlag(options);
-  const refused = flag && `${flag} was given`;
+  const refused = flag && `${flag} is set`;
   const upgrade = options.declaring<FlagSpec<"upgrade">>("upgrade")?.flag("upgrade");
   const problem = upgrade === undefined ? undefined : await pin(terminal, upgrade, refused).catch(defect);
   if (problem !== undefined) return [problem];
@@ -44,8 +44,9 @@ async function pin(
 }
 
 function variableText(variable: string, declared: readonly string[], allowed: readonly string[]): string {
-  if (!declared.includes(variable)) return `It does not get ${variable}, which it does not declare.`;
+  if (!declared.includes(variable))
+    return `${variable} is not passed to the plug-in, because the plug-in does not declare it.`;
   return allowed.includes(variable)
-    ? `It gets the environment variable ${variable}.`
-    : `It declares ${variable}, and does not get it: that is not in its "environment" in ${settingsFile}.`;
+    ? `The plug-in receives the environment variable ${variable}.`
+    : `The plug-in declares ${variable} but does not receive it. To pass it, add it to the plug-in's "environment" in ${settingsFile}.`;
 }

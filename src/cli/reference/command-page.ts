@@ -16,16 +16,16 @@ export function commandPage(command: Command, globals: readonly OptionSpec[]): s
     description,
     fenced("text", `conn3x ${name} ${usageOf(command)}`),
     table(
-      ["argument", "what it is"],
-      args.map((arg) => [code(arg.name), `${arg.description}.${arg.required ? "" : " May be left out."}`]),
+      ["Argument", "Description"],
+      args.map((arg) => [code(arg.name), `${arg.description}.${arg.required ? "" : " Optional."}`]),
     ),
-    optionTable("option", options),
-    optionTable("option of every command", globals),
+    optionTable("Option", options),
+    optionTable("Global option", globals),
   );
 }
 
 const optionTable = (title: string, options: readonly OptionSpec[]): string =>
   table(
-    [title, "what it does"],
+    [title, "Description"],
     shownOptions(options).map((option) => [code(optionTermOf(option)), `${option.description}.`]),
   );

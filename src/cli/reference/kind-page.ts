@@ -32,8 +32,12 @@ export function kindPage(kind: KindReference): string {
   const { schema, example } = kind;
   const root = isFacts(kind) ? "" : "../";
   const shared = [
-    ...("ssh" in schema.blocks ? [`[\`ssh\`](${root}ssh.md): how the host is reached`] : []),
-    ...("drift" in schema.blocks ? [`[\`drift\`](${root}drift.md): who owns what of the object`] : []),
+    ...("ssh" in schema.blocks
+      ? [`The [\`ssh\`](${root}ssh.md) block configures the connection to the host.`]
+      : []),
+    ...("drift" in schema.blocks
+      ? [`The [\`drift\`](${root}drift.md) block controls how changes made outside Conn3x are handled.`]
+      : []),
   ];
   return page(
     `# ${kindTitle(kind)}`,
@@ -41,8 +45,8 @@ export function kindPage(kind: KindReference): string {
     example === undefined ? "" : fenced("hcl", example),
     "## Settings",
     settingsTable(schema),
-    shared.length === 0 ? "" : `Blocks: ${shared.join("; ")}.`,
-    "## What can be referred to",
+    shared.join(" "),
+    "## Read-only attributes",
     attributesTable(schema),
     origin(kind),
   );
@@ -50,7 +54,7 @@ export function kindPage(kind: KindReference): string {
 
 function origin(kind: KindReference): string {
   if (isFacts(kind))
-    return `A circuit in which something refers to ${code("host.facts")} gets one resource ${code(kind.type)} for its hosts: there is no step of that name. The settings are those of the resource.`;
-  const what = kind.role === "action" ? "Each notified handler" : "A step";
-  return `${what} compiles to a resource ${code(kind.type)}${kind.compiledAs ? ` ${kind.compiledAs}` : "; the settings are the same there"}.`;
+    return `Facts do not need a step. If a circuit references ${code("host.facts")}, Conn3x adds a ${code(kind.type)} resource for its hosts. The settings above belong to that resource.`;
+  const what = kind.role === "action" ? "Each notified handler" : "This step";
+  return `${what} compiles to a ${code(kind.type)} resource ${kind.compiledAs ?? "with the same settings"}.`;
 }

@@ -20,8 +20,8 @@ describe("kinds in a terminal", () => {
 
   it("says what is required, sensitive, and read from the host", () => {
     const text = kindText(kinds.get("conn3x_file")!, 80);
-    expect(text).toContain("  path (string, required, another value replaces the object)\n");
+    expect(text).toContain("  path (string, required, forces replacement)\n");
     expect(text).toMatch(/ {2}secret_content \(string, .*sensitive/);
-    expect(text).toMatch(/ {2}mode \(string, drift is seen\)/);
+    expect(text).toMatch(/ {2}mode \(string, checked for drift\)/);
   });
 });

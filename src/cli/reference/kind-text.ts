@@ -53,11 +53,11 @@ export function kindText(kind: KindReference, width: number): string {
     ...(found.length === 0
       ? []
       : [
-          `What can be referred to\n\n${found.map(([name, a]) => entry(name, typeName(a), a.description, width)).join("")}`,
+          `Read-only attributes\n\n${found.map(([name, a]) => entry(name, typeName(a), a.description, width)).join("")}`,
         ]),
     kind.compiledAs
-      ? `It compiles to a resource ${type} ${kind.compiledAs}.\n`
-      : `A resource of the type ${type} has the same settings.\n`,
+      ? `This kind compiles to a ${type} resource ${kind.compiledAs}.\n`
+      : `The ${type} resource has the same settings.\n`,
   ].join("\n");
 }
 
@@ -65,9 +65,9 @@ function setting(schema: ResourceSchema, name: string, attribute: AttributeSchem
   const notes = [
     typeName(attribute),
     ...(attribute.required ? ["required"] : []),
-    ...(attribute.identity ? ["another value replaces the object"] : []),
+    ...(attribute.identity ? ["forces replacement"] : []),
     ...(attribute.sensitive ? ["sensitive"] : []),
-    ...(attribute.observed && whyNotOwnable(schema, name) === undefined ? ["drift is seen"] : []),
+    ...(attribute.observed && whyNotOwnable(schema, name) === undefined ? ["checked for drift"] : []),
   ];
   return entry(name, notes.join(", "), attribute.description, width);
 }

@@ -20,8 +20,8 @@ export function rulePages(): readonly [string, string][] {
       "rules.md",
       page(
         "# Rules",
-        "Of the [analyzers](../analyzers.md) that come with Conn3x.",
-        table(["rule", "severity", "finding"], rows),
+        "The built-in [analyzers](../analyzers.md) check the following rules.",
+        table(["Rule", "Severity", "Finding"], rows),
       ),
     ],
     ...all.map(({ id, rule }): [string, string] => [`rules/${rule.id}.md`, rulePage(id, rule)]),
@@ -31,12 +31,17 @@ export function rulePages(): readonly [string, string][] {
 const rulePage = (id: string, { description, severity, needsPlan, help, example }: ShippedRule): string =>
   page(
     `# ${code(id)}`,
-    `${description}. Severity: ${severity}. Checked in plans${needsPlan ? " only" : " and by `conn3x lint`"}.`,
+    `${description}. The default severity is \`${severity}\`. The rule is checked ${needsPlan ? "only during a plan" : "during a plan and by `conn3x lint`"}.`,
     help,
     ...(example === undefined
       ? []
-      : ["## Wrong", fenced("hcl", example.wrong), "## Right", fenced("hcl", example.right)]),
-    "## Allowing it",
-    "In a step, handler, module or circuit ([more](../../analyzers.md#allowing-a-finding)):",
-    fenced("hcl", `allow_findings = { "${id}" = "Why it is right here." }`),
+      : [
+          "## Incorrect example",
+          fenced("hcl", example.wrong),
+          "## Correct example",
+          fenced("hcl", example.right),
+        ]),
+    "## Allowing a finding",
+    "To [allow a finding](../../analyzers.md#allowing-a-finding), add `allow_findings` to the step, handler, module or circuit:",
+    fenced("hcl", `allow_findings = { "${id}" = "The reason for this exception." }`),
   );

@@ -10,7 +10,7 @@ import { code, table } from "./markdown.ts";
 export function settingsTable(schema: BlockSchema): string {
   const settings = Object.entries(schema.attributes).filter(([, attribute]) => isConfigurable(attribute));
   return table(
-    ["setting", "type", "what it does"],
+    ["Setting", "Type", "Description"],
     settings.map(([name, attribute]) => [
       code(name),
       `${typeText(attribute)}${attribute.required ? ", required" : ""}`,
@@ -23,7 +23,7 @@ export function settingsTable(schema: BlockSchema): string {
 export const blockSections = (schema: BlockSchema): readonly string[] =>
   Object.entries(schema.blocks).flatMap(([name, block]) => [
     `## The ${code(name)} block`,
-    `${block.description}${block.repeated ? " It may be repeated." : ""}`,
+    `${block.description}${block.repeated ? " This block can be repeated." : ""}`,
     settingsTable(block),
   ]);
 
@@ -31,7 +31,7 @@ export const blockSections = (schema: BlockSchema): readonly string[] =>
 export function attributesTable(schema: BlockSchema): string {
   const found = Object.entries(schema.attributes).filter(([, attribute]) => !isConfigurable(attribute));
   return table(
-    ["attribute", "type", "what it is"],
+    ["Attribute", "Type", "Description"],
     found.map(([name, attribute]) => [code(name), typeText(attribute), attribute.description]),
   );
 }
@@ -41,10 +41,10 @@ const typeText = ({ type }: AttributeSchema): string =>
 
 function notes(schema: BlockSchema, name: string, attribute: AttributeSchema): readonly string[] {
   return [
-    ...(attribute.identity ? ["Another value replaces the object."] : []),
-    ...(attribute.sensitive ? ["Sensitive."] : []),
+    ...(attribute.identity ? ["Changing it forces replacement."] : []),
+    ...(attribute.sensitive ? ["The value is sensitive."] : []),
     ...(attribute.observed && whyNotOwnable(schema, name) === undefined
-      ? ["Read from the host: drift is seen."]
+      ? ["Conn3x checks it for drift."]
       : []),
   ];
 }

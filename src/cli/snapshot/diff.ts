@@ -19,8 +19,8 @@ export function prepareDiff(
   if (isDocument(format))
     return errorDiagnostic(
       "conflicting-options",
-      `-diff and -format=${format} exclude each other`,
-      "A comparison is shown as text, or with -json.",
+      "Conflicting options",
+      `The -diff option cannot be used with -format=${format}. Use the default text output or -json for the comparison.`,
     );
   const snapshot = readSnapshot(file);
   if ("severity" in snapshot) return snapshot;

@@ -57,8 +57,8 @@ function summary({ file, differences, unchanged, isPartial }: Comparison): strin
   const counts =
     differences.length === 0
       ? "no differences"
-      : `${count("added")}, ${count("changed")}, ${count("removed")}, ${unchanged} the same`;
-  return `Compared with ${file}${isPartial ? ", in what was selected" : ""}: ${counts}.`;
+      : `${count("added")}, ${count("changed")}, ${count("removed")}, ${unchanged} unchanged`;
+  return `Compared with ${file}${isPartial ? " (selected instances only)" : ""}: ${counts}.`;
 }
 
 function nameOf(address: string): { readonly name: string; readonly host?: string | undefined } {

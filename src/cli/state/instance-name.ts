@@ -11,11 +11,11 @@ function checkName(text: string): string | undefined {
   if (!/^urn:/i.test(text)) return undefined;
   const name = parseUrn(text);
   if (name === undefined)
-    return `must be an address, or a name such as urn:conn3x:default::.::conn3x_file::web__config@web1, not "${text}"`;
+    return `must be an address or a URN such as urn:conn3x:default::.::conn3x_file::web__config@web1, not "${text}"`;
   const workspaces = new Set([defaultWorkspace, selectedWorkspace(process.env)]);
   return workspaces.has(name.namespace)
     ? undefined
-    : `must name something in the workspace ${[...workspaces].join(" or ")}; "${text}" is in ${name.namespace}`;
+    : `must refer to the workspace ${[...workspaces].join(" or ")}, but "${text}" is in the workspace ${name.namespace}`;
 }
 
 /** The address; text that is not a name is returned as it is. */

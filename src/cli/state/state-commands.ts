@@ -5,64 +5,74 @@ import { type Command, command } from "../command.ts";
 import { engine, flag, lockOptions, state, stateEngine } from "../command-line/shared-options.ts";
 import { namesInstance } from "./instance-name.ts";
 
-const dryRun = flag("dry-run", "Only say what would be done");
+const dryRun = flag("dry-run", "Show the changes without modifying the state");
 
-const changing = engine("Have this engine do it, wherever it has the state");
+const changing = engine("Engine that modifies the state in its backend");
 
 const address = {
   name: "ADDRESS",
   description:
-    'An instance (conn3x_file.web__config["web1"]), or a resource or module, which stands for all of its instances',
+    'Address of an instance, such as conn3x_file.web__config["web1"]. A resource or module address selects all of its instances',
   ...namesInstance,
 };
 
 export const stateCommands: readonly Command[] = [
   command({
     name: "state list",
-    summary: "List what the state holds",
+    summary: "List the instances in the state",
     args: [{ ...address, many: true }],
     options: [state, stateEngine],
     load: async () => (await import("../commands/state.ts")).runStateList,
   }),
   command({
     name: "state show",
-    summary: "Show instances of the state",
+    summary: "Show the attributes of instances in the state",
     args: [{ ...address, required: true, many: true }],
     options: [state, stateEngine],
     load: async () => (await import("../commands/state.ts")).runStateShow,
   }),
   command({
     name: "state rm",
-    summary: "Forget instances",
+    summary: "Remove instances from the state",
     description:
-      "What they stand for stays on the hosts. Where they are still configured, the next plan creates them again.",
+      "The objects stay on the hosts. If an instance is still in the configuration, the next plan proposes to create it again.",
     args: [{ ...address, required: true, many: true }],
     options: [state, changing, ...lockOptions, dryRun],
     load: async () => (await import("../commands/state.ts")).runStateRm,
   }),
   command({
     name: "state mv",
-    summary: "Give instances another address",
-    description: "For steps that were renamed without a moved block.",
+    summary: "Move instances to a different address",
+    description: "Use this command after you rename a step without a moved block.",
     args: [
       { ...address, name: "SOURCE", required: true },
-      { ...address, name: "DESTINATION", description: "The new address, of the same type", required: true },
+      {
+        ...address,
+        name: "DESTINATION",
+        description: "New address, which must have the same resource type",
+        required: true,
+      },
     ],
     options: [state, changing, ...lockOptions, dryRun],
     load: async () => (await import("../commands/state.ts")).runStateMv,
   }),
   command({
     name: "state pull",
-    summary: "Print the state as it is stored",
+    summary: "Print the raw state to standard output",
     options: [state, stateEngine],
     load: async () => (await import("../commands/state.ts")).runStatePull,
   }),
   command({
     name: "state push",
-    summary: "Put a state file in place of the stored state",
-    description: "Refuses a state of another lineage, or an older one, unless -force is given.",
-    args: [{ name: "PATH", description: "File to take it from; - is standard input", required: true }],
-    options: [state, changing, ...lockOptions, flag("force", "Also another state's, or an older one")],
+    summary: "Replace the stored state with a state file",
+    description: "A state with a different lineage or an older serial is rejected unless you pass -force.",
+    args: [{ name: "PATH", description: "State file to push, or - for standard input", required: true }],
+    options: [
+      state,
+      changing,
+      ...lockOptions,
+      flag("force", "Push the state even if it has a different lineage or an older serial"),
+    ],
     load: async () => (await import("../commands/state.ts")).runStatePush,
   }),
 ];

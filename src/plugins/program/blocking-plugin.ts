@@ -62,12 +62,16 @@ export async function startBlockingPlugin(launch: Launch): Promise<BlockingPlugi
   let abandoned: PluginError | undefined;
   // Not `terminate`: only the thread can collect its child processes, which would stay as zombies.
   const close = async (): Promise<void> => {
-    abandoned ??= pluginError(launch.name, "has been ended", "Its run is closed.");
+    abandoned ??= pluginError(
+      launch.name,
+      "was stopped",
+      "The plug-in was called after its run had finished.",
+    );
     worker.ref();
     port.close();
     await exited;
   };
-  const lost = pluginError(launch.name, "cannot be started", "The thread that runs it has failed.");
+  const lost = pluginError(launch.name, "failed to start", "The worker thread that runs the plug-in failed.");
   const [started] = await Promise.race([
     once(port, "message"),
     exited.then(() => [{ fault: lost.diagnostic }]),
@@ -82,8 +86,8 @@ export async function startBlockingPlugin(launch: Launch): Promise<BlockingPlugi
     void close();
     abandoned = pluginError(
       launch.name,
-      "does not answer",
-      "The wait for it was interrupted, and it was ended.",
+      "did not respond",
+      "Conn3x was interrupted while waiting for a response, and stopped the plug-in.",
     );
     throw abandoned;
   };

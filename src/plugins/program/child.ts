@@ -50,7 +50,7 @@ export async function startChild(launch: Launch, protocol: Environment): Promise
   };
   const ended = exited.then(async ([status, signal]) => {
     await end();
-    return signal === null ? `exited with status ${status}` : `was ended by ${signal}`;
+    return signal === null ? `exited with status ${status}` : `was killed by ${signal}`;
   });
   return { pid, directory, ended, end, ...readOutput(program.stdout, program.stderr) };
 }
@@ -59,8 +59,8 @@ async function spawned({ name, path, environment }: Launch, protocol: Environmen
   const socket = await createSocketDirectory().catch((error: unknown) => {
     throw pluginError(
       name,
-      "cannot be started",
-      `No temporary directory can be made: ${systemErrorSentence(error)}`,
+      "failed to start",
+      `Could not create a temporary directory: ${systemErrorSentence(error)}`,
     );
   });
   try {
@@ -78,14 +78,14 @@ async function spawned({ name, path, environment }: Launch, protocol: Environmen
   } catch (error) {
     socket.remove();
     const why = startProblems[(error as NodeJS.ErrnoException).code ?? ""] ?? systemErrorSentence(error);
-    throw pluginError(name, "cannot be started", `${path}: ${why}`);
+    throw pluginError(name, "failed to start", `Could not run ${path}: ${why}`);
   }
 }
 
 /** Source: execve(2). */
 const startProblems: Readonly<Record<string, string>> = {
-  ENOENT: "it is missing, or the interpreter or dynamic loader that it needs is.",
-  EACCES: "it is not executable, or its file system is mounted noexec.",
+  ENOENT: "the file, its interpreter or its dynamic loader does not exist.",
+  EACCES: "the file is not executable, or its file system is mounted with noexec.",
 };
 
 function readOutput(stdout: Readable, stderr: Readable): Pick<Child, "firstLine" | "strayOutput" | "output"> {

@@ -19,7 +19,10 @@ export async function connectTo(
   if ("path" in address) {
     const session = connectOver(connect(address));
     if (await isServed(session)) return session;
-    throw protocolError(name, "No gRPC server answers on the socket that its first line names.");
+    throw protocolError(
+      name,
+      "No gRPC server responded on the socket that the plug-in announced in its handshake.",
+    );
   }
   const { certificatePem: cert, privateKeyPem: key } = certificate;
   // `rejectUnauthorized` is the default, unless NODE_TLS_REJECT_UNAUTHORIZED says otherwise.
@@ -33,13 +36,13 @@ export async function connectTo(
   if (await servesStrangers(server))
     throw protocolError(
       name,
-      "Its port serves clients without a certificate, and so every user of this machine.",
+      "The plug-in accepts connections without a client certificate, so any local user could call it. It must require mutual TLS.",
     );
   const session = connectOver(connectTls({ ...server, cert, key }));
   if (await isServed(session)) return session;
   throw protocolError(
     name,
-    "No gRPC server with the TLS certificate of CONN3X_PLUGIN_CERTIFICATE answers on its port.",
+    "No gRPC server with the TLS certificate from CONN3X_PLUGIN_CERTIFICATE responded on the port that the plug-in announced.",
   );
 }
 

@@ -30,7 +30,7 @@ export async function findProgram(name: string, context: PluginContext): Promise
     throw pluginError(
       name,
       "is not installed",
-      `Put the program on the PATH or into one of these directories:\n  ${own.join("\n  ")}`,
+      `Install the program on the PATH or in one of these directories:\n  ${own.join("\n  ")}`,
     );
   const path = realpathSync(found);
   const owners = [0, process.getuid?.(), statSync(context.directory).uid];
@@ -38,12 +38,12 @@ export async function findProgram(name: string, context: PluginContext): Promise
   if (exposed !== undefined)
     throw pluginError(
       name,
-      "can be replaced by other users",
-      `${exposed}. Correct that, or install the plug-in elsewhere.`,
+      "has unsafe permissions",
+      `${exposed}, so another user could replace the plug-in. Fix the ownership or permissions, or install the plug-in elsewhere.`,
     );
   const hash = createHash("sha256");
   await pipeline(createReadStream(path), hash).catch((error: unknown) => {
-    throw pluginError(name, "cannot be read", `${path}: ${systemErrorSentence(error)}`);
+    throw pluginError(name, "is not readable", `Could not read ${path}: ${systemErrorSentence(error)}`);
   });
   return { path, checksum: `sha256:${hash.digest("hex")}` };
 }
@@ -67,9 +67,9 @@ function isFile(path: string): boolean {
 /** Whoever can write the file or a directory above it could swap the program between its checksum and its start. */
 function exposedPart(path: string, owners: readonly (number | undefined)[]): string | undefined {
   const status = statSync(path);
-  if (!owners.includes(status.uid)) return `${path} belongs to user ${status.uid}`;
+  if (!owners.includes(status.uid)) return `${path} is owned by user ${status.uid}`;
   const isSticky = status.isDirectory() && (status.mode & 0o1000) !== 0;
-  if ((status.mode & 0o002) !== 0 && !isSticky) return `${path} is writable by everybody`;
+  if ((status.mode & 0o002) !== 0 && !isSticky) return `${path} is world-writable`;
   if ((status.mode & 0o020) !== 0 && !isSticky && !isPrivateGroup(status))
     return `${path} is writable by group ${status.gid}`;
   return path === dirname(path) ? undefined : exposedPart(dirname(path), owners);

@@ -32,27 +32,27 @@ export function parseHandshake(
   if (protocol !== undefined && protocol !== protocolVersion)
     throw pluginError(
       name,
-      "speaks another protocol version",
-      `It speaks version ${protocol}, and this Conn3x version ${protocolVersion}. Update the older of the two.`,
+      "uses an unsupported protocol version",
+      `The plug-in uses protocol version ${protocol}, but this release of Conn3x uses version ${protocolVersion}. Update the older of the two.`,
     );
   const [, version, network, where = "", declared] =
     /^conn3x\|\d+\|([\w.+-]{1,64})\|(unix|tcp)\|([^|\r]+)(?:\|(\w+(?:,\w+)*)?)?\r?$/.exec(line) ?? [];
   if (version === undefined)
     throw protocolError(
       name,
-      `Its first line has to be like "conn3x|${protocolVersion}|1.0.0|unix|plugin.sock", and is ${quoted(line.slice(0, 200))}. Logs belong on standard error.`,
+      `The first line of output must be a handshake such as "conn3x|${protocolVersion}|1.0.0|unix|plugin.sock", but it is ${quoted(line.slice(0, 200))}. Plug-ins must write logs to standard error.`,
     );
   if (pinned !== undefined && version !== pinned)
     throw pluginError(
       name,
-      "is not the pinned version",
-      `It reports ${version}, and ${pinned} is pinned. If you trust it, run conn3x init -upgrade.`,
+      "does not match the pinned version",
+      `The plug-in reports version ${version}, but version ${pinned} is pinned. If you trust the plug-in, run conn3x init -upgrade.`,
     );
   const address = network === "unix" ? privateSocket(where, directory) : loopbackPort(where);
   if (address === undefined)
     throw protocolError(
       name,
-      `It listens on ${quoted(where)}. That has to be a socket in the directory that it is started in, or a port of 127.0.0.1 or [::1].`,
+      `The plug-in listens on ${quoted(where)}, but it must use a socket in its working directory or a port on 127.0.0.1 or [::1].`,
     );
   return { version, address, variables: declared?.split(",").sort() ?? [] };
 }

@@ -41,12 +41,12 @@ export function readPins(directory: string): Pins {
     errorDiagnostic(
       "invalid-plugin-lock-file",
       `Invalid ${lockFile}`,
-      `It is damaged, or a newer Conn3x wrote it. ${repair}`,
+      `The file is corrupt or was written by a newer version of Conn3x. ${repair}`,
     ),
   );
 }
 
-const repair = "Restore it, or remove it and run conn3x init.";
+const repair = "Restore the file, or delete it and run conn3x init.";
 
 const isPins = (json: unknown): json is Pins => isJsonObject(json) && Object.values(json).every(isPin);
 
@@ -67,8 +67,8 @@ export async function writePins(directory: string, programs: Pins): Promise<void
       throw new PluginError(
         errorDiagnostic(
           "plugin-lock-file-write-failed",
-          `${lockFile} cannot be written`,
-          `${path}: ${systemErrorSentence(error)}`,
+          `Failed to write ${lockFile}`,
+          `Could not write ${path}: ${systemErrorSentence(error)}`,
         ),
       );
     },

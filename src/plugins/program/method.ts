@@ -21,6 +21,6 @@ export function decodeAnswer<Request extends DescMessage, Response extends DescM
     return method.response.decode(bytes);
   } catch (error) {
     const why = error instanceof PlainError ? `: ${error.message}` : "";
-    throw protocolError(plugin, `Its answer to ${method.name} cannot be decoded${why}.`);
+    throw protocolError(plugin, `The plug-in's ${method.name} response could not be decoded${why}.`);
   }
 }

@@ -57,7 +57,7 @@ test("the nearest directory wins, and relative entries of the PATH do not count"
 test.each([".conn3x", `.conn3x/plugins/${name}`])("%s must not be writable by everybody", async (path) => {
   install("abc");
   chmodSync(at(path), 0o777);
-  await expect(findProgram(name, context)).rejects.toThrow(`${at(path)} is writable by everybody`);
+  await expect(findProgram(name, context)).rejects.toThrow(`${at(path)} is world-writable`);
 });
 
 test.skipIf(process.getuid?.() !== 0)("nor by a group of others, which only root can arrange", async () => {
@@ -125,7 +125,9 @@ test("the same file needs no pin for each platform", async () => {
   install("abc");
   expect(await pinnedProgram(name, context)).toMatchObject({ version: "1.0.0" });
   install("abd");
-  await expect(pinnedProgram(name, context)).rejects.toThrow(`nothing for ${platform}, only for aix_ppc64`);
+  await expect(pinnedProgram(name, context)).rejects.toThrow(
+    `no checksum for ${platform}, only for aix_ppc64`,
+  );
 });
 
 test.each([
@@ -141,20 +143,22 @@ test("programs need permission", async () => {
   await expect(pinPrograms([name], { directory, environment: {} }, true)).rejects.toThrow(
     "CONN3X_PLUGINS=allow",
   );
-  await expect(pinnedProgram(name, { ...context, refused: "-no-exec was given" })).rejects.toThrow(
-    "-no-exec",
-  );
+  await expect(pinnedProgram(name, { ...context, refused: "-no-exec is set" })).rejects.toThrow("-no-exec");
 });
 
 test.each([
-  ["conn3x.lock.json", "<<<<<<< HEAD", "not JSON. Restore it"],
-  ["conn3x.lock.json", '{"format":2,"programs":{}}', "a newer Conn3x"],
-  ["conn3x.lock.json", '{"format":1,"programs":{"a":null}}', "damaged"],
-  ["conn3x.json", '{"programs":[]}', "has to be an object"],
+  ["conn3x.lock.json", "<<<<<<< HEAD", "does not contain valid JSON. Restore the file"],
+  ["conn3x.lock.json", '{"format":2,"programs":{}}', "a newer version of Conn3x"],
+  ["conn3x.lock.json", '{"format":1,"programs":{"a":null}}', "corrupt"],
+  ["conn3x.json", '{"programs":[]}', "must be an object"],
   ["conn3x.json", '{"programs":{"../sh":{}}}', "without a directory"],
   ["conn3x.json", `{"programs":{"${name}":{"timeot":1}}}`, 'Did you mean "timeout"'],
   ["conn3x.json", `{"programs":{"${name}":{"timeout":0}}}`, "number of seconds"],
-  ["conn3x.json", `{"programs":{"${name}":{"environment":["SSH_AUTH_SOCK"]}}}`, "passed to no plug-in"],
+  [
+    "conn3x.json",
+    `{"programs":{"${name}":{"environment":["SSH_AUTH_SOCK"]}}}`,
+    "cannot be passed to a plug-in",
+  ],
 ])("%s with %s", async (file, text, error) => {
   install("abc");
   writeFileSync(at(file), text);

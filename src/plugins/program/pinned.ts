@@ -21,7 +21,7 @@ export async function pinnedProgram(name: string, context: PluginContext): Promi
     throw pluginError(
       name,
       "is not pinned",
-      `${lockFile} has no entry for it. conn3x init adds one for each of the "programs" of ${settingsFile}.`,
+      `${lockFile} has no entry for this plug-in. List it under "programs" in ${settingsFile}, and run conn3x init.`,
     );
   if (!accepts(pin, program.checksum)) throw mismatch(program, pin);
   return { ...withDeclared(program, pin.environment ?? []), version: pin.version };
@@ -70,10 +70,10 @@ async function permittedProgram(name: string, context: PluginContext): Promise<L
 
 function mismatch({ name, path, checksum }: Launch & FoundProgram, { version, checksums }: Pin): PluginError {
   const pinned =
-    checksums[platform] ?? `nothing for ${platform}, only for ${Object.keys(checksums).join(", ")}`;
+    checksums[platform] ?? `no checksum for ${platform}, only for ${Object.keys(checksums).join(", ")}`;
   return pluginError(
     name,
     `does not match ${lockFile}`,
-    `${path} is not the program that was pinned as version ${version}, and was not started.\n  found:  ${checksum}\n  pinned: ${pinned}\nIf you trust it, run conn3x init -upgrade.`,
+    `${path} was not started because its checksum differs from the pinned version ${version}.\n  found:  ${checksum}\n  pinned: ${pinned}\nIf you trust the program, run conn3x init -upgrade.`,
   );
 }

@@ -20,4 +20,4 @@ export const pluginError = (name: string, what: string, detail: string, status?:
 
 /** @param detail which rule, and how */
 export const protocolError = (name: string, detail: string): PluginError =>
-  pluginError(name, "breaks the protocol", detail);
+  pluginError(name, "violated the protocol", detail);

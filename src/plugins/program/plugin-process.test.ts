@@ -28,17 +28,17 @@ async function start(text: string, changes: Partial<Launch> = {}) {
 
 describe("the start", () => {
   test.each([
-    ["echo Welcome; echo more", /conn3x-resource-x breaks the protocol: Its first line .* is "Welcome"/],
-    ["yes | tr -d '\\n'", /Its first line .* is "y{200}"/],
-    ["echo 'conn3x|2|whatever'", /speaks version 2, and this Conn3x version 1/],
-    ["echo 'conn3x|1|2.0|unix|s'", /reports 2.0, and 1.0 is pinned/],
+    ["echo Welcome; echo more", /conn3x-resource-x violated the protocol: The first line .* is "Welcome"/],
+    ["yes | tr -d '\\n'", /The first line .* is "y{200}"/],
+    ["echo 'conn3x|2|whatever'", /uses protocol version 2, but this release of Conn3x uses version 1/],
+    ["echo 'conn3x|1|2.0|unix|s'", /reports version 2.0, but version 1.0 is pinned/],
     ["echo 'conn3x|1|1.0|unix|../s'", /listens on "..\/s"/],
     ["echo 'conn3x|1|1.0|tcp|192.0.2.1:80'", /listens on "192.0.2.1:80"/],
     ["echo 'conn3x|1|1.0|tcp|127.0.0.1:99999'", /listens on/],
-    ["printf 'conn3x|1|1.0|unix|s\\r\\n'", /No gRPC server answers/],
+    ["printf 'conn3x|1|1.0|unix|s\\r\\n'", /No gRPC server responded/],
     [
       "echo 'no module grpc' >&2; exit 3",
-      /has crashed: .* status 3 during its start. Is it built for .* It wrote:\n {2}no module grpc/,
+      /crashed: .* status 3 during startup. Check that it is built for .* Plug-in output:\n {2}no module grpc/,
     ],
   ])("%s", async (script, error) => {
     await expect(start(`#!/bin/sh\n${script}\nsleep 60`, { version: "1.0" })).rejects.toThrow(error);
@@ -46,12 +46,12 @@ describe("the start", () => {
 
   test("silence", async () => {
     await expect(start("#!/bin/sh\nsleep 60", { timeout: 0.05 })).rejects.toThrow(
-      "silent for 0.05 s during its start",
+      "0.05 s without a response during startup",
     );
   });
 
   test("a missing interpreter", async () => {
-    await expect(start("#!/no/python")).rejects.toThrow(/cannot be started: .* the interpreter/);
+    await expect(start("#!/no/python")).rejects.toThrow(/failed to start: .* its interpreter/);
   });
 });
 
@@ -62,11 +62,11 @@ describe("a call", () => {
   });
 
   test.each([
-    ['process.kill(process.pid, "SIGKILL")', /has crashed: .* ended by SIGKILL during Echo/],
+    ['process.kill(process.pid, "SIGKILL")', /crashed: .* killed by SIGKILL during Echo/],
     ['console.log("debug")', /wrote to standard output during Echo/],
-    ["answer([255, 255])", /answer to Echo cannot be decoded/],
-    ["answerRaw(Buffer.from([0, 6, 64, 0, 0, 1]))", /has 100 MiB; at most 64/],
-    ["answerRaw(Buffer.alloc(10))", /not one uncompressed gRPC message/],
+    ["answer([255, 255])", /Echo response could not be decoded/],
+    ["answerRaw(Buffer.from([0, 6, 64, 0, 0, 1]))", /is 100 MiB, but the limit is 64/],
+    ["answerRaw(Buffer.alloc(10))", /not a single uncompressed gRPC message/],
     ['stream.respond({ "grpc-status": 12 }, { endStream: true })', /gRPC status UNIMPLEMENTED/],
   ])("%s", async (onCall, error) => {
     const plugin = await start(fakeProgram(onCall));
@@ -80,7 +80,7 @@ describe("a call", () => {
     const answer = plugin.call(echo, { text: "a" });
     vi.advanceTimersByTime(60_000).useRealTimers();
     await expect(answer).rejects.toThrow(
-      "conn3x-resource-x does not answer: It was silent for 30 s during Echo",
+      "conn3x-resource-x did not respond: The plug-in was stopped after 30 s without a response during Echo",
     );
   });
 
@@ -103,7 +103,7 @@ describe("a port", () => {
   });
 
   test.each([
-    ["that serves everybody", "{ cert, key }", "serves clients without a certificate"],
+    ["that serves everybody", "{ cert, key }", "accepts connections without a client certificate"],
     [
       "of an impostor",
       JSON.stringify({ cert: other.certificatePem, key: other.privateKeyPem }),

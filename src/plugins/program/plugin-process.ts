@@ -52,7 +52,7 @@ export async function startPluginWith(launch: Launch, certificate: PemCertificat
     CONN3X_PLUGIN_KEY: certificate.privateKeyPem,
   });
   const supervisor = new Supervisor(launch, child);
-  const started = supervisor.watch("its start", async () => {
+  const started = supervisor.watch("startup", async () => {
     const { address, ...manifest } = parseHandshake(await child.firstLine, launch, child.directory);
     supervisor.markStarted();
     return { manifest, session: await connectTo(name, address, certificate) };
@@ -101,18 +101,21 @@ function callError(
     case "status":
       return pluginError(
         name,
-        "has failed",
-        `It answered ${method} with the gRPC status ${result.status}.${supervisor.quote(result.details)}`,
+        "failed",
+        `The ${method} call returned the gRPC status ${result.status}.${supervisor.quote(result.details)}`,
         result.status,
       );
     case "too_large":
       return protocolError(
         name,
-        `Its answer to ${method} has ${Math.ceil(result.bytes / mebibyte)} MiB; at most ${largestAnswer / mebibyte} are allowed.`,
+        `The plug-in's ${method} response is ${Math.ceil(result.bytes / mebibyte)} MiB, but the limit is ${largestAnswer / mebibyte} MiB.`,
       );
     case "malformed":
-      return protocolError(name, `Its answer to ${method} is not one uncompressed gRPC message.`);
+      return protocolError(
+        name,
+        `The plug-in's ${method} response is not a single uncompressed gRPC message.`,
+      );
     case "broken":
-      return protocolError(name, `It broke off ${method} without a gRPC status.`);
+      return protocolError(name, `The plug-in aborted the ${method} call without a gRPC status.`);
   }
 }

@@ -23,9 +23,9 @@ export class Supervisor {
       // execvp(3) hands a program for another processor to sh, whose syntax error explains nothing.
       const advice = this.#hasStarted
         ? ""
-        : ` Is it built for ${process.platform} on ${process.arch}, and is all that it needs installed?`;
+        : ` Check that it is built for ${process.platform} on ${process.arch} and that its dependencies are installed.`;
       const detail = `${launch.path} ${how} ${this.#when()}.${advice}${this.quote(child.output())}`;
-      this.#fail(pluginError(launch.name, "has crashed", detail));
+      this.#fail(pluginError(launch.name, "crashed", detail));
     });
   }
 
@@ -33,13 +33,13 @@ export class Supervisor {
   markStarted(): void {
     this.#hasStarted = true;
     void this.#child.strayOutput.then(() => {
-      const detail = `It wrote to standard output ${this.#when()}. Logs belong on standard error.`;
+      const detail = `The plug-in wrote to standard output ${this.#when()}. Plug-ins must write logs to standard error.`;
       this.#fail(protocolError(this.#launch.name, detail + this.quote(this.#child.output())));
     });
   }
 
   /**
-   * @param during a method's name, or `its start`
+   * @param during a method's name, or `startup`
    * @throws PluginError when the plug-in has had a fault, or has one before the work is done
    */
   watch<T>(during: string, work: () => Promise<T>): Promise<T> {
@@ -47,8 +47,8 @@ export class Supervisor {
     const { name, timeout } = this.#launch;
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
-        const detail = `It was silent for ${timeout} s during ${during}, and was ended. If it needs longer, raise its "timeout" in conn3x.json.`;
-        this.#fail(pluginError(name, "does not answer", detail + this.quote(this.#child.output())));
+        const detail = `The plug-in was stopped after ${timeout} s without a response during ${during}. If it needs more time, raise its "timeout" in conn3x.json.`;
+        this.#fail(pluginError(name, "did not respond", detail + this.quote(this.#child.output())));
       }, timeout * 1000);
       const settling =
         <V>(settle: (value: V) => void) =>
@@ -67,8 +67,8 @@ export class Supervisor {
   quote(text: string): string {
     if (text.trim() === "") return "";
     if (this.knowsValues && !this.#launch.showsOutput)
-      return " What it wrote may hold secrets: CONN3X_PLUGIN_OUTPUT=show in the environment shows it.";
-    return ` It wrote:\n${visible(text.trimEnd()).replace(/^/gm, "  ")}`;
+      return " The plug-in's output is hidden because it may contain secrets. Set CONN3X_PLUGIN_OUTPUT=show to display it.";
+    return ` Plug-in output:\n${visible(text.trimEnd()).replace(/^/gm, "  ")}`;
   }
 
   #when(): string {

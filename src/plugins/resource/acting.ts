@@ -26,8 +26,8 @@ export function actingParts(
   const unreadable = (object: PlainObject, why: string, cause: FailureCause | undefined): Refusal => ({
     do: "refuse",
     code: "host-read-failed",
-    summary: "Cannot be read on the host",
-    detail: `${id.of(object)} ${why}. It was left as it is.`,
+    summary: "Failed to read from the host",
+    detail: `${id.of(object)} ${why}. The object was not changed.`,
     ...(cause && { failureCause: cause }),
   });
   return {
@@ -42,7 +42,7 @@ export function actingParts(
         // As an operation it fails no plan, which also asks about objects that a replacement or an earlier step removes.
         const { code, summary, detail } = error.diagnostic;
         return [
-          { do: "refuse", code, summary, detail: `${detail}\n\nThis step has changed nothing on the host.` },
+          { do: "refuse", code, summary, detail: `${detail}\n\nThis step made no changes to the host.` },
         ];
       }
     },
@@ -64,16 +64,16 @@ function operationOf({ operation }: WireOperation): Operation {
     const stdin = run.stdin.length > 0 && { stdin: Buffer.from(run.stdin) };
     return { do: "command", ...scriptOf(run), ...stdin, accept: [0], shown: (output) => output };
   }
-  if (operation.case !== "wait") throw new BadAnswer("has an operation that is neither put, run nor wait");
+  if (operation.case !== "wait") throw new BadAnswer("contains an operation other than put, run or wait");
   const { purpose, timeout = 60, ...question } = scriptOf(operation.value);
   return { do: "wait", question: { ask: "command", ...question, timeout }, interval: 1, timeout, purpose };
 }
 
 function putOf({ path, content, mode, parents, owner, group, validate }: WirePut): PutOperation {
   if (!/^\/.*[^/]$/s.test(path))
-    throw new BadAnswer("puts a file at a path that is not absolute, or ends with a slash");
+    throw new BadAnswer("contains a put operation whose path is relative or ends with a slash");
   if (!/^(?:[0-7]{3,4})?$/.test(mode))
-    throw new BadAnswer("has a mode that is not three or four octal digits");
+    throw new BadAnswer("contains a mode that is not three or four octal digits");
   return {
     do: "put",
     path: shellText(path),
@@ -90,10 +90,11 @@ function putOf({ path, content, mode, parents, owner, group, validate }: WirePut
 const secondsOfWeek = 7 * 24 * 3600;
 
 function scriptOf({ script, purpose, timeout }: WireScript) {
-  if (script === "" || purpose === "") throw new BadAnswer("has an operation without a script or a purpose");
-  if (timeout > secondsOfWeek) throw new BadAnswer("has a timeout of more than a week");
+  if (script === "" || purpose === "")
+    throw new BadAnswer("contains an operation without a script or a purpose");
+  if (timeout > secondsOfWeek) throw new BadAnswer("contains a timeout that is longer than one week");
   // The plug-in may have encoded a secret into the script, where no log would recognise it.
-  const written = `(a plug-in's script: ${visibleLine(purpose)})`;
+  const written = `(plug-in script: ${visibleLine(purpose)})`;
   return {
     script: shellText(script),
     purpose: visibleLine(purpose),

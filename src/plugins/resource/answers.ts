@@ -19,22 +19,25 @@ type Flag = "computed" | "observed" | "identity";
 /** @param flag that it must have */
 export function ownAttribute(own: OwnAttributes, name: string, flag?: Flag): AttributeSchema {
   const attribute = own.get(name);
-  if (attribute === undefined) throw new BadAnswer(`names ${quoted(name)}, which is not in its schema`);
+  if (attribute === undefined)
+    throw new BadAnswer(`refers to the attribute ${quoted(name)}, which is not in the schema`);
   if (flag !== undefined && !attribute[flag])
-    throw new BadAnswer(`names ${quoted(name)}, which its schema does not mark as ${flag}`);
+    throw new BadAnswer(`refers to the attribute ${quoted(name)}, which the schema does not mark as ${flag}`);
   return attribute;
 }
 
 export function typedValue(name: string, json: Json | undefined, type: Type): Plain {
   const read = json === undefined ? undefined : fromJson(json, type);
   if (read !== undefined && "value" in read) return toPlain(read.value);
-  throw new BadAnswer(`has a value for ${quoted(name)} that is no ${friendlyName(type)} in JSON`);
+  throw new BadAnswer(
+    `contains a value for ${quoted(name)} that is not a JSON-encoded ${friendlyName(type)}`,
+  );
 }
 
 /** @param text a JSON object of attributes with the flag; empty for none */
 export function settingsIn(text: string, own: OwnAttributes, flag: Flag): PlainObject {
   const json = tryParseJson(text || "{}");
-  if (!isJsonObject(json)) throw new BadAnswer("has attributes that are not a JSON object");
+  if (!isJsonObject(json)) throw new BadAnswer("contains attributes that are not encoded as a JSON object");
   return Object.fromEntries(
     Object.entries(json).map(([name, value]) => [
       name,
@@ -45,6 +48,7 @@ export function settingsIn(text: string, own: OwnAttributes, flag: Flag): PlainO
 
 /** Text that goes into a shell script. */
 export function shellText(text: string): string {
-  if (text.includes("\0")) throw new BadAnswer("has a NUL character in a text for the shell");
+  if (text.includes("\0"))
+    throw new BadAnswer("contains a NUL character in a string that is passed to the shell");
   return text;
 }

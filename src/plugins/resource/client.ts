@@ -9,7 +9,7 @@ import { decodeAnswer, type Send } from "../program/method.ts";
 import { PluginError, protocolError } from "../program/plugin-error.ts";
 import { ErrorSchema, type Error as WireError } from "./resource.generated.ts";
 
-/** Thrown while an answer is read. The message continues "Its answer to METHOD", and quotes no value. */
+/** Thrown while an answer is read. The message continues "The plug-in's METHOD response", and quotes no value. */
 export class BadAnswer extends Error {}
 
 /** The `error` of a response: the plug-in works, and refuses. */
@@ -34,13 +34,13 @@ export const callerOf =
       return read(answer);
     } catch (error) {
       if (!(error instanceof BadAnswer)) throw error;
-      throw protocolError(plugin, `Its answer to ${method.name} ${error.message}.`);
+      throw protocolError(plugin, `The plug-in's ${method.name} response ${error.message}.`);
     }
   };
 
 function reported(plugin: string, { summary, detail, hostUnsafe }: WireError): PluginError {
   const warning = hostUnsafe
-    ? " The plug-in reports that the host is not in a safe state: look at it before you go on."
+    ? " The plug-in reports that the host is in an unsafe state. Inspect the host before you continue."
     : "";
   return new ReportedError(
     errorDiagnostic(

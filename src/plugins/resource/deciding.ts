@@ -52,7 +52,7 @@ function diagnosticOf(
   { summary, detail, attribute, warning }: WireDiagnostic,
 ): Diagnostic {
   if (attribute !== "") ownAttribute(own, attribute);
-  if (summary === "") throw new BadAnswer("has a diagnostic without a summary");
+  if (summary === "") throw new BadAnswer("contains a diagnostic without a summary");
   return {
     severity: warning ? "warning" : "error",
     code: "plugin-diagnostic",
@@ -82,19 +82,21 @@ function amendPlan(own: OwnAttributes, diff: ResourceDiff, answer: PlanResponse)
     // It has the host's value, whatever the plug-in would like.
     if (diff.isIgnored(name)) continue;
     if (optional && diff.config(name) !== null)
-      throw new BadAnswer(`sets ${quoted(name)}, which the configuration sets`);
+      throw new BadAnswer(`sets ${quoted(name)}, which is already set in the configuration`);
     if (name in computed) diff.setNew(name, computed[name]!);
     else diff.setNewComputed(name);
   }
   for (const name of answer.replace) {
     ownAttribute(own, name);
     if (!diff.hasChange(name))
-      throw new BadAnswer(`asks for a replacement because of ${quoted(name)}, which does not change`);
+      throw new BadAnswer(
+        `requests a replacement because of ${quoted(name)}, but that attribute is unchanged`,
+      );
     diff.forceReplace(name);
   }
   for (const one of answer.diagnostics) {
     const { code, summary, detail, attribute } = diagnosticOf(own, one);
-    if (attribute === undefined) throw new BadAnswer("has a diagnostic without an attribute");
+    if (attribute === undefined) throw new BadAnswer("contains a diagnostic without an attribute");
     diff[one.warning ? "warn" : "veto"](attribute, code, summary, detail);
   }
 }
@@ -108,10 +110,11 @@ function changed(call: Call, schema: BlockSchema, question: ChangeQuestion): Cha
   };
   return call(service.changed, request, ({ action }) => {
     const answer = actions[action];
-    if (answer === undefined) throw new BadAnswer(`is ${action}, and not NONE, UPDATE or REPLACE`);
+    if (answer === undefined)
+      throw new BadAnswer(`contains the action ${action}, but the action must be NONE, UPDATE or REPLACE`);
     if (answer === "none" && question.proposed !== "none")
       throw new BadAnswer(
-        "claims that nothing changes, but the configuration or the host differs from what was applied",
+        "reports no change, although the configuration or the host differs from the last applied values",
       );
     return answer;
   });

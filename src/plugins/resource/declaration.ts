@@ -58,25 +58,27 @@ export function declarationOf(answer: GetSchemaResponse): Declaration {
 }
 
 function checkNames(answer: GetSchemaResponse, own: OwnAttributes, identities: readonly string[]): void {
-  if (own.size < answer.attributes.length) throw new BadAnswer("has two attributes of the same name");
+  if (own.size < answer.attributes.length) throw new BadAnswer("declares two attributes with the same name");
   for (const { writeOnly } of own.values())
     if (writeOnly !== undefined && own.has(writeOnly))
-      throw new BadAnswer(`has an attribute ${quoted(writeOnly)}, which Conn3x adds itself`);
-  if (identities.length === 0) throw new BadAnswer("has no identity attribute");
+      throw new BadAnswer(`declares the attribute ${quoted(writeOnly)}, which Conn3x adds automatically`);
+  if (identities.length === 0) throw new BadAnswer("does not declare an identity attribute");
   for (const pattern of [answer.id, answer.lock, ...answer.paths])
     for (const name of settingsOfPath({ pattern })) ownAttribute(own, name, "identity");
   const unnamed = identities.find((name) => !answer.id.includes(`{${name}}`));
   if (unnamed !== undefined)
-    throw new BadAnswer(`has an id without {${unnamed}}, so two objects could have the same`);
+    throw new BadAnswer(
+      `declares an id that does not include {${unnamed}}, so two objects could have the same ID`,
+    );
   for (const name of answer.attributes.flatMap(({ follows }) => follows)) ownAttribute(own, name);
   const unknown = answer.optionalMethods.find((name) => !optionalMethods.includes(name as OptionalMethod));
-  if (unknown !== undefined) throw new BadAnswer(`names ${quoted(unknown)}, which is no optional method`);
+  if (unknown !== undefined) throw new BadAnswer(`lists ${quoted(unknown)}, which is not an optional method`);
 }
 
 function attributeOf(attribute: WireAttribute): AttributeSchema {
   const { name, type: typeName, description, defaultJson, follows, writeOnly } = attribute;
   const { required, optional, computed, sensitive, identity, observed } = attribute;
-  const invalid = (why: string) => new BadAnswer(`has an attribute ${quoted(name)} that ${why}`);
+  const invalid = (why: string) => new BadAnswer(`declares the attribute ${quoted(name)}, which ${why}`);
   const type = typeFromJson(tryParseJson(typeName) ?? typeName);
   if (type === undefined || hasDynamic(type)) throw invalid(`has the unknown type ${quoted(typeName)}`);
   const problem = attributeProblem(attribute, type);
@@ -99,15 +101,20 @@ function attributeOf(attribute: WireAttribute): AttributeSchema {
 function attributeProblem(attribute: WireAttribute, { kind }: Type): string | undefined {
   const { name, required, optional, computed, identity, sensitive, defaultJson } = attribute;
   const hasDefault = defaultJson !== "";
-  if (!isKindName(name)) return "is not named with lower-case letters, digits and single underscores";
+  if (!isKindName(name))
+    return "must have a name that consists of lower-case letters, digits and single underscores";
   if (reservedSettingNames.has(name) || name === "on_remove" || name in Object.prototype)
     return "has a reserved name";
-  if (required === (optional || computed)) return "has to be either required, or optional, computed or both";
-  if (hasDefault && (required || computed)) return "has a default, but is required or computed";
+  if (required === (optional || computed))
+    return "must be exactly one of: required, optional, computed, or optional and computed";
+  if (hasDefault && (required || computed)) return "cannot have a default because it is required or computed";
   if (attribute.writeOnly && (kind !== "string" || computed || identity || attribute.queried || hasDefault))
-    return "is write-only, so it has to be a string without a default, and not computed, an identity or queried";
+    return "is write-only and therefore must be a string that has no default and is not marked as computed, identity or queried";
   if (!identity) return undefined;
-  if (sensitive) return "is sensitive and an identity, which messages show";
-  if (kind !== "string" && kind !== "number") return "is an identity, but no string or number";
-  return required || hasDefault ? undefined : "is an identity, but neither required nor has a default";
+  if (sensitive) return "cannot be sensitive because identity attributes appear in messages";
+  if (kind !== "string" && kind !== "number")
+    return "must be a string or a number because it is an identity attribute";
+  return required || hasDefault
+    ? undefined
+    : "must be required or have a default because it is an identity attribute";
 }

@@ -22,7 +22,7 @@ export function kindNameOf(program: string, prefix = resourcePrefix): string {
     throw pluginError(
       program,
       "has an invalid name",
-      `It has to be ${prefix}NAME, with lower-case letters, digits and single underscores in NAME.`,
+      `The name must have the form ${prefix}NAME, where NAME consists of lower-case letters, digits and single underscores.`,
     );
   if (
     stepBlocks.includes(name) ||
@@ -30,8 +30,8 @@ export function kindNameOf(program: string, prefix = resourcePrefix): string {
   )
     throw pluginError(
       program,
-      "has a name that is taken",
-      `There is a kind or block ${quoted(name)} already. Choose another name.`,
+      "has a conflicting name",
+      `A kind or block named ${quoted(name)} already exists. Choose a different name.`,
     );
   return name;
 }

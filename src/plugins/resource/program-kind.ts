@@ -27,7 +27,7 @@ export function programKind(program: string, send: Send): Kind {
     id,
     asFound: [...own].filter(([, { writeOnly }]) => writeOnly === undefined).map(([setting]) => setting),
     explainMismatch: () =>
-      `The plug-in ${program} has not asked for the operations that it takes, or somebody else is changing it.`,
+      `Either the plug-in ${program} did not return all of the required operations, or another process is changing the object.`,
     ...(exclusive && { exclusive }),
     ...reading,
     ...decidingParts(call, declaration),

@@ -58,13 +58,13 @@ const factsOf = (call: Call, { schema, queried }: Declaration): FactQuery<string
     ),
   parse(output, subjects) {
     if (output.subarray(-complete.length).toString() !== complete)
-      throw new AnswerError("could not be looked at: the plug-in's query failed", {
+      throw new AnswerError("could not be read because the plug-in's query failed", {
         failureCause: "query-failed",
       });
     const request = { subjects: [...subjects], stdout: output.subarray(0, -complete.length) };
     return call(service.parse, request, ({ found }) => {
       if (found.length !== subjects.length)
-        throw new BadAnswer(`has ${found.length} results instead of ${subjects.length}`);
+        throw new BadAnswer(`contains ${found.length} results instead of ${subjects.length}`);
       return found.map(foundOf);
     });
   },
@@ -74,7 +74,7 @@ function foundOf({ state }: WireFound): Found<string> {
   if (state.case === "unreadable") return { state: "unreadable", why: visibleLine(state.value) };
   if (state.case === "factsJson") return { state: "present", facts: state.value };
   if (state.case === "absent" && state.value) return { state: "absent" };
-  throw new BadAnswer("has a result that is neither facts, absent nor unreadable");
+  throw new BadAnswer("contains a result that does not set facts, absent or unreadable");
 }
 
 function withObserved(own: OwnAttributes, object: PlainObject, seen: PlainObject): PlainObject {
@@ -82,7 +82,7 @@ function withObserved(own: OwnAttributes, object: PlainObject, seen: PlainObject
   for (const [name, { observed, optional, computed, default: standard }] of own) {
     if (!observed) continue;
     const value = seen[name];
-    if (value === undefined) throw new BadAnswer(`lacks the observed attribute ${quoted(name)}`);
+    if (value === undefined) throw new BadAnswer(`is missing the observed attribute ${quoted(name)}`);
     // An unset setting is not managed, or stands for its default.
     const isUnset = optional && !computed && (object[name] ?? null) === null;
     if (!isUnset || (standard !== undefined && !isDeepStrictEqual(value, standard))) result[name] = value;

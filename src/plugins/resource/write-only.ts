@@ -17,7 +17,7 @@ export const intactAttributes = (attributes: readonly WireAttribute[]): BlockSch
     attributes
       .filter(({ writeOnly }) => writeOnly)
       .map(({ name, observed }) => {
-        const description = `Whether \`${name}\` ${observed ? "is on the host as it " : ""}was written. Null without it.`;
+        const description = `Whether ${observed ? `the host still has the value of \`${name}\` that Conn3x wrote` : `\`${name}\` was written to the host`}. It is null if \`${name}\` is not set.`;
         return [intactName(name), bool({ computed: true, observed, follows: [name], description })];
       }),
   );

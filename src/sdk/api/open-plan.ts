@@ -133,7 +133,8 @@ function inputOf([name, value]: [string, unknown]): VariableInput {
   if (typeof value === "string") return { name, text: value, form: "raw", source };
   const parsed = parseJson(new SourceFile(source, JSON.stringify(value ?? null)));
   // What JSON.stringify writes is JSON.
-  if ("problem" in parsed) throw new RangeError(`the value of ${name} cannot be JSON`);
+  if ("problem" in parsed)
+    throw new RangeError(`The value of the variable "${name}" cannot be encoded as JSON.`);
   return { name, text: nativeText(parsed.node), form: "expression", source };
 }
 
@@ -143,7 +144,10 @@ const source = "variables";
 const withoutPlan = (diagnostics: readonly Diagnostic[]): OpenPlan => ({
   plan: undefined,
   diagnostics,
-  apply: () => Promise.reject(new RangeError("there is no plan to apply")),
+  apply: () =>
+    Promise.reject(
+      new RangeError("Cannot apply because planning failed. Check the diagnostics of the plan."),
+    ),
   close: async () => [],
 });
 

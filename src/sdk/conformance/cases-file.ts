@@ -59,26 +59,27 @@ export function readCases(path: string): CasesFile {
     errorDiagnostic(
       "invalid-conformance-cases",
       "Invalid test cases",
-      `${path}: ${problem} conn3x plugin new NAME -language=python writes an example.`,
+      `${path}: ${problem} To generate an example, run conn3x plugin new NAME -language=python.`,
     ),
   );
 }
 
 function fileProblem(json: unknown): string | undefined {
-  if (json === undefined) return "There is no such file.";
+  if (json === undefined) return "The file does not exist.";
   const problem = shapeProblem(json, fileShape, ["cases"]);
   if (problem !== undefined) return problem;
   const { cases } = json as CasesFile;
-  if (cases.length === 0) return "It has no case.";
+  if (cases.length === 0) return 'The "cases" list must not be empty.';
   return cases.map((one) => shapeProblem(one, caseShape, ["settings", "proof", "vanish"])).find(Boolean);
 }
 
 function shapeProblem(json: unknown, shape: Shape, required: readonly string[]): string | undefined {
-  if (!isJsonObject(json)) return `An object with ${required.map(quoted).join(", ")} is expected.`;
+  if (!isJsonObject(json)) return `Expected an object that contains ${required.map(quoted).join(", ")}.`;
   for (const name of [...Object.keys(json), ...required]) {
     if (!Object.hasOwn(shape, name))
-      return `There is no key ${quoted(name)}.${didYouMean(name, Object.keys(shape))}`;
-    if (!forms[shape[name]!](json[name])) return `${quoted(name)} has to be a JSON ${shape[name]}.`;
+      return `The key ${quoted(name)} is not supported.${didYouMean(name, Object.keys(shape))}`;
+    if (!forms[shape[name]!](json[name]))
+      return `The value of ${quoted(name)} must be a JSON ${shape[name]}.`;
   }
   return undefined;
 }

@@ -38,12 +38,12 @@ export function messageTests(subject: PluginUnderTest): void {
     }
   };
 
-  test("a new process gives the same answers, asked in reverse order", async () => {
+  test("returns the same responses after a restart, with the requests in reverse order", async () => {
     await subject.restart();
     subject.calls.toReversed().forEach(expectAgain);
   });
 
-  test("a request may have 5 MiB, and fields of a later version", () => {
+  test("accepts a 5 MiB request with unknown fields", () => {
     const later = new BinaryWriter()
       .tag(1000, WireType.LengthDelimited)
       .bytes(Buffer.alloc(5 * 2 ** 20))
@@ -52,7 +52,7 @@ export function messageTests(subject: PluginUnderTest): void {
       expectAgain({ ...call, request: Buffer.concat([call.request, later]) });
   });
 
-  test("garbage and unknown methods are refused, and it goes on", () => {
+  test("rejects malformed requests and unknown methods, and keeps running", () => {
     expect(statusOf(`${service.plan.path}Later`, empty)).toBe("UNIMPLEMENTED");
     for (const call of oneOfEachMethod(subject.calls)) {
       expect(statusOf(call.path, garbage), methodName(call.path)).not.toBe("OK");
@@ -60,7 +60,7 @@ export function messageTests(subject: PluginUnderTest): void {
     }
   });
 
-  test("garbage from a host makes an object unreadable", () => {
+  test("reports an object as unreadable if the host's output is malformed", () => {
     const { path, request, response } = service.parse;
     const { subjects } = request.decode(subject.calls.find((call) => call.path === path)?.request ?? empty);
     const { found } = response.decode(
@@ -71,7 +71,7 @@ export function messageTests(subject: PluginUnderTest): void {
 }
 
 export function killTests(subject: PluginUnderTest, fixture: Fixture): void {
-  test("killed in each call: the error names it, and the next run finishes the work", async () => {
+  test("completes the work in the next run after being killed during any call", async () => {
     const before = subject.calls.length;
     await wholeLife(fixture, (run) => run());
     for (const { path } of oneOfEachMethod(subject.calls.slice(before))) {
@@ -84,7 +84,7 @@ export function killTests(subject: PluginUnderTest, fixture: Fixture): void {
           return run();
         }),
       );
-      expect(failure, methodName(path)).toContain(`Plug-in ${subject.launch.name} has crashed`);
+      expect(failure, methodName(path)).toContain(`Plug-in ${subject.launch.name} crashed`);
     }
   });
 }
@@ -103,7 +103,7 @@ async function wholeLife(
       stored = isNull(applied.state) ? undefined : applied;
       expect(applied.diagnostics).toEqual([]);
     });
-    expect(await isProven(), "the case's proof").toBe(i === 0);
+    expect(await isProven(), "result of the test case's proof script").toBe(i === 0);
   }
 }
 
@@ -112,7 +112,7 @@ export async function silenceTest(launch: Launch, seconds: number): Promise<void
   const idle = await startBlockingPlugin(launch);
   const schema = idle.send(service.getSchema.path, empty);
   const end = Date.now() + seconds * 1000;
-  test(`it still answers after ${seconds} s of silence`, async () => {
+  test(`still responds after ${seconds} s of inactivity`, async () => {
     await sleep(Math.max(0, end - Date.now()));
     expect(idle.send(service.getSchema.path, empty)).toEqual(schema);
   });

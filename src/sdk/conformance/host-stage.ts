@@ -18,7 +18,7 @@ export function hostStage(ssh: PlainObject): () => Stage {
   let base: string;
   const makeDirectory = async (parent: string): Promise<string> => {
     const { status, stdout } = await session.run({ script: `mktemp -d ${quote(parent)}/conn3x-test-XXXXXX` });
-    expect(status, "the status of mktemp on the host").toBe(0);
+    expect(status, "exit status of mktemp on the host").toBe(0);
     return stdout.toString().trim();
   };
   const shell = async (script: string) => (await session.run({ script })).status;

@@ -51,7 +51,7 @@ describe.each =
 /** Runs what has been defined, one test after another. */
 export async function* runTests(suite = current): AsyncGenerator<TestResult> {
   const named = (name: string) => (suite.name === "" ? name : `${suite.name}: ${name}`);
-  const prepared = await attempt(named("preparation"), suite.before);
+  const prepared = await attempt(named("setup"), suite.before);
   if (prepared.outcome === "failed") yield prepared;
   else
     for (const member of suite.members) {
@@ -60,7 +60,7 @@ export async function* runTests(suite = current): AsyncGenerator<TestResult> {
       else yield await attempt(named(member.name), [member.body]);
     }
   for (const hook of suite.after) {
-    const cleaned = await attempt(named("cleaning up"), [hook]);
+    const cleaned = await attempt(named("cleanup"), [hook]);
     if (cleaned.outcome === "failed" && prepared.outcome === "passed") yield cleaned;
   }
 }

@@ -76,7 +76,7 @@ describe.each([
     test("a placeholder in the CDK's own file is refused", () => {
       const { app, stack } = open();
       new TerraformOutput(stack, "o", { value: `at ${expr`path.root`}` });
-      expect(() => app.synth()).toThrow("Write Token.asString(expression)");
+      expect(() => app.synth()).toThrow("Wrap the expression in Token.asString(expression)");
     });
   },
 );

@@ -61,7 +61,10 @@ function cdkOf(construct: Construct): Cdk {
       if (name !== undefined) return createRequire(__filename)(name);
     }
   }
-  throw new SynthesisError(construct, "A Conn3xProvider belongs in a TerraformStack of cdktn or cdktf.");
+  throw new SynthesisError(
+    construct,
+    "A Conn3xProvider must be created inside a cdktn or cdktf TerraformStack.",
+  );
 }
 
 function extendSynthesis(cdk: Cdk, stack: TerraformStack): void {
@@ -79,7 +82,7 @@ function extendSynthesis(cdk: Cdk, stack: TerraformStack): void {
       if (hasPlaceholder(JSON.stringify(stack.toTerraform())))
         throw new SynthesisError(
           stack,
-          "A construct of the CDK has a string with an expression of Conn3x in it. Write Token.asString(expression) there.",
+          "A string in a CDK construct contains a Conn3x expression. Wrap the expression in Token.asString(expression).",
         );
       process.stderr.write(writeAndCompile(stack));
     },

@@ -63,7 +63,7 @@ export abstract class Element extends Construct {
     if (!scope.node.scopes.includes(targetOf(this).root))
       throw new SynthesisError(
         scope,
-        `${this.node.path} is in another stack or app. Pass its values through an output.`,
+        `Cannot reference ${this.node.path} because it is in another stack or app. Pass its values through an output.`,
       );
   }
 }

@@ -21,7 +21,7 @@ export function reference<T>(render: Render, isIndexed = false): Reference<T> {
     [Symbol.toPrimitive](hint: string) {
       if (hint !== "number") return asText();
       throw new TypeError(
-        "An expression has no value yet. Let the engine calculate: expr`${host.facts.cpus} * 2`.",
+        "Cannot convert an expression to a number because its value is not known during synthesis. Do the calculation in HCL instead, for example: expr`${host.facts.cpus} * 2`.",
       );
     },
     // A token, for the functions and resources of a CDK.

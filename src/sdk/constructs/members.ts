@@ -85,7 +85,7 @@ abstract class Member<Options extends CommonOptions> extends Element {
     if (circuit === undefined)
       throw new SynthesisError(
         scope,
-        `The ${type} "${id}" must be in a Circuit, or in a construct within one.`,
+        `The ${type} "${id}" must be created inside a Circuit, either directly or in a nested construct.`,
       );
     super(scope, id, type, name, circuit);
     this.options = options;
@@ -154,7 +154,7 @@ export class Step<Settings = Record<string, unknown>, Attributes = unknown> exte
     if (scope.node.scopes.includes(this.owner)) return this.addressFrom(scope);
     throw new SynthesisError(
       scope,
-      `Outside of its circuit, ${this.node.path} has no current host. Name one: step.instances.web1.revision.`,
+      `Cannot reference ${this.node.path} from outside its circuit without a host. Select an instance, for example: step.instances.web1.revision.`,
     );
   }
 
@@ -229,7 +229,7 @@ function sequenceBody(member: Element, options: SequenceOptions): object {
   if (foreign !== undefined)
     throw new SynthesisError(
       member,
-      "notify takes Handler objects of the same circuit. Give each circuit its own.",
+      "The notify option accepts only Handler objects from the same circuit. Create a separate handler in each circuit.",
     );
   return Array.isArray(options.for_each)
     ? { ...options, for_each: expr`toset(${options.for_each})` }

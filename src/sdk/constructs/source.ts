@@ -64,7 +64,7 @@ export function requireOperandsBetween(pieces: readonly string[], scope: IConstr
   if (missing > 0)
     throw new SynthesisError(
       scope,
-      'A value in expr is inside quotes, a heredoc or a comment. Pass it by itself: expr`format("web-%s", ${host.name})`.',
+      'A value in expr cannot be interpolated inside quotes, a heredoc or a comment. Pass it as a separate operand, for example: expr`format("web-%s", ${host.name})`.',
     );
 }
 
@@ -76,7 +76,7 @@ function dataSource(value: unknown, scope: IConstruct, inner: typeof sourceOf): 
     const what = Object(value) === value ? `An instance of ${Object(value).constructor.name}` : String(value);
     throw new SynthesisError(
       scope,
-      `${what} is not a value. Use strings, numbers, booleans, null, arrays, plain objects and expressions.`,
+      `${what} cannot be converted to an HCL value. Use strings, numbers, booleans, null, arrays, plain objects and expressions.`,
     );
   }
   const keySource = (key: string) => {
@@ -104,7 +104,7 @@ function stringSource(text: string, scope: IConstruct): string {
     if (hasPlaceholder(part))
       throw new SynthesisError(
         scope,
-        "A string function has changed an expression, whose value is not known yet. Let the engine do it: expr`upper(${host.name})`.",
+        "A JavaScript string function modified an expression whose value is not known during synthesis. Use an HCL function instead, for example: expr`upper(${host.name})`.",
       );
     return part === "" ? [] : [{ kind: "literal", value: part, ...nowhere }];
   });

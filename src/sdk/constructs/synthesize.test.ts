@@ -68,14 +68,14 @@ describe("values", () => {
   });
 
   test.each<[message: string, value: () => unknown]>([
-    ["[it] NaN is not a value", () => Number.NaN],
-    ["[it] undefined is not a value", () => expr`f(${undefined})`],
-    ["[it] An instance of Buffer is not a value", () => Buffer.from("a")],
+    ["[it] NaN cannot be converted to an HCL value", () => Number.NaN],
+    ["[it] undefined cannot be converted to an HCL value", () => expr`f(${undefined})`],
+    ["[it] An instance of Buffer cannot be converted to an HCL value", () => Buffer.from("a")],
     ["[it] An expression is not valid HCL", () => expr`1 +`],
-    ["[it] A string function has changed an expression", () => `${host.name}`.toUpperCase()],
-    ["[it] A value in expr is inside quotes", () => expr`upper("web-${host.name}")`],
-    ["A value in expr is inside quotes", () => expr`["${", timestamp(), "}"]`],
-    ["Let the engine calculate", () => Number(host.port)],
+    ["[it] A JavaScript string function modified an expression", () => `${host.name}`.toUpperCase()],
+    ["[it] A value in expr cannot be interpolated inside quotes", () => expr`upper("web-${host.name}")`],
+    ["A value in expr cannot be interpolated inside quotes", () => expr`["${", timestamp(), "}"]`],
+    ["Do the calculation in HCL", () => Number(host.port)],
   ])("%s", (message, value) => expect(() => written(value())).toThrow(message));
 });
 
@@ -135,23 +135,26 @@ test("members are in the order of their creation, named by their paths, and chan
 });
 
 test.each<[message: string, define: (web: Circuit, app: App) => unknown]>([
-  ['The step "a" must be in a Circuit', (_, app) => new Step(app, "a", run)],
-  ["Nothing would synthesize this", () => new Circuit(new Construct(undefined as never, ""), "a")],
+  ['The step "a" must be created inside a Circuit', (_, app) => new Step(app, "a", run)],
   [
-    "[web/a] notify takes Handler objects of the same circuit",
+    "not in a scope that Conn3x can synthesize",
+    () => new Circuit(new Construct(undefined as never, ""), "a"),
+  ],
+  [
+    "[web/a] The notify option accepts only Handler objects from the same circuit",
     (web, app) =>
       web.step("a", run, { notify: [new Circuit(app, "db").handler("h", commandAction({ run: "true" }))] }),
   ],
   [
-    "[o] Outside of its circuit, web/a has no current host",
+    "[o] Cannot reference web/a from outside its circuit without a host",
     (web, app) => new Output(app, "o", { value: web.step("a", run).revision }),
   ],
   [
-    "[o] v is in another stack or app",
+    "[o] Cannot reference v because it is in another stack or app",
     (_, app) => new Output(app, "o", { value: new Variable(new App(), "v").value }),
   ],
   [
-    '[v] "default" is read before anything is evaluated',
+    '[v] The value of "default" must be a literal',
     (_, app) => new Variable(app, "v", { default: host.name }),
   ],
   ["[web] too few hosts", (web) => web.node.addValidation({ validate: () => ["too few hosts"] })],

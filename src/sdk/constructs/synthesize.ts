@@ -75,6 +75,6 @@ function constantJson(name: string, value: unknown, scope: IConstruct): Json<num
   if (!hasPlaceholder(text)) return JSON.parse(text);
   throw new SynthesisError(
     scope,
-    `"${name}" is read before anything is evaluated: it cannot have expressions.`,
+    `The value of "${name}" must be a literal because it is read before expressions are evaluated.`,
   );
 }

@@ -29,7 +29,11 @@ export class SynthesisError extends Error {
 const targets = new WeakMap<IConstruct, Target>();
 
 export function addTarget(target: Target): void {
-  if (targets.has(target.root)) throw new SynthesisError(target.root, "There is a Conn3xProvider already.");
+  if (targets.has(target.root))
+    throw new SynthesisError(
+      target.root,
+      "This stack already has a Conn3xProvider. Create only one per stack.",
+    );
   targets.set(target.root, target);
 }
 
@@ -38,7 +42,7 @@ export function targetOf(construct: IConstruct): Target {
   if (root !== undefined) return targets.get(root)!;
   throw new SynthesisError(
     construct,
-    'Nothing would synthesize this. In a CDK stack, create `new Conn3xProvider(stack, "conn3x")` first; without a CDK, use the App of conn3x/constructs.',
+    'This construct is not in a scope that Conn3x can synthesize. In a CDK stack, create `new Conn3xProvider(stack, "conn3x")` first. Without a CDK, use the App class from conn3x/constructs.',
   );
 }
 

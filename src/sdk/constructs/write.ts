@@ -27,7 +27,7 @@ export function writeAndCompile(root: IConstruct): string {
   if (status !== 0)
     throw new SynthesisError(
       root,
-      `The circuits in ${directory} do not compile.\n${withNames(stderr, directory)}`,
+      `Failed to compile the circuits in ${directory}.\n${withNames(stderr, directory)}`,
     );
   return stderr;
 }

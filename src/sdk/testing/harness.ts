@@ -100,7 +100,7 @@ export function createDriver(provider: Called, type: string): Driver {
     const changing = await plan(stored, config);
     const replaces = changing.decision.action === "replace";
     const making = replaces ? await plan({ state: none, private: changing.private }, config) : changing;
-    if (replaces) expect(making.decision.action, "E11: a replacement makes an object").toBe("create");
+    if (replaces) expect(making.decision.action, "E11: a replacement must create an object").toBe("create");
     return { changing, making };
   };
 
@@ -138,7 +138,7 @@ export function createDriver(provider: Called, type: string): Driver {
     expect(diagnostics).toEqual([]);
     expect(
       value !== undefined && valuesEqual(value, state),
-      "an object of today's schema stays as it is",
+      "upgrading an object with the current schema version must not change it",
     ).toBe(true);
   };
 

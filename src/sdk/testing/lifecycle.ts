@@ -51,7 +51,7 @@ function wholeLifeTests(fixture: Fixture): void {
   const { row, stage, provider, root, settings, edited, isProven, provable, driver, created, expectReason } =
     fixture;
 
-  test("create, nothing to do, drift, repair, nothing to do, edit, removal", async () => {
+  test("creates the object, reverts drift, updates it and deletes it idempotently", async () => {
     const made = await created();
     expect(made.diagnostics).toEqual([]);
     expect(await isProven()).toBe(provable);
@@ -103,7 +103,7 @@ function outsideChangeTests(fixture: Fixture): void {
   const { row, stage, root, settings, isProven, provable, driver, created, expectReason } = fixture;
 
   const { drift, vanish } = row;
-  test.skipIf(drift === undefined)("drift that goes away leaves no trace", async () => {
+  test.skipIf(drift === undefined)("leaves no record of drift after it is reverted", async () => {
     const made = await created();
     await stage().shell(drift!.script(root()));
     const drifted = await driver().read(made);
@@ -118,7 +118,7 @@ function outsideChangeTests(fixture: Fixture): void {
     expect(back.private).toEqual(made.private);
   });
 
-  test.skipIf(vanish === undefined)("what vanished from the host is gone, and made again", async () => {
+  test.skipIf(vanish === undefined)("recreates an object that was deleted from the host", async () => {
     const made = await created();
     expect(await stage().shell(vanish!(root()))).toBe(0);
     expect(isNull((await driver().read(made)).state)).toBe(true);
@@ -127,7 +127,7 @@ function outsideChangeTests(fixture: Fixture): void {
   });
 
   test.skipIf(row.staysWhenRemoved)(
-    "removal keeps what was there before, unless told otherwise",
+    "keeps an adopted object on removal unless on_remove is delete",
     async () => {
       const made = await created();
       const adopted = await created();

@@ -28,7 +28,7 @@ export function unknownValueTests(fixture: Fixture): void {
     return [...set.map((name) => without([name])), without(set), { ...config, ssh }];
   };
 
-  test("A1, A2: what is not known yet holds back nothing that is known, and turns out as planned", async () => {
+  test("A1, A2: plans consistently when some values are unknown", async () => {
     for (const before of unknownOnes(settings())) {
       expect(await driver().planTwice(undefined, before, settings())).toBe("create");
       if (row.known === undefined) continue;
@@ -44,7 +44,7 @@ export function unknownValueTests(fixture: Fixture): void {
     await driver().planTwice(made, renamed, settings());
   });
 
-  test("A3: what was not known is applied", async () => {
+  test("A3: applies values that were unknown during the plan", async () => {
     const known = row.known === undefined ? {} : { [row.known]: settings()[row.known]! };
     const unknown = Object.fromEntries(
       Object.keys(row.settings(root())).map((name) => [name, new Unknown()]),
@@ -59,7 +59,7 @@ export function unknownValueTests(fixture: Fixture): void {
 export function configurationTests(fixture: Fixture): void {
   const { row, stage, provider, root, settings, driver, created } = fixture;
 
-  test("E1, E4, E7, E8: whatever is configured, and no longer is", async () => {
+  test("E1, E4, E7, E8: returns a valid plan when settings are added or removed", async () => {
     const { attributes, blocks } = provider().schema.resources.get(row.type)!;
     const names = Object.keys(attributes).filter((name) => isConfigurable(attributes[name]!));
     const unknown = Object.fromEntries(names.map((name) => [name, new Unknown()]));
@@ -94,49 +94,52 @@ export function configurationTests(fixture: Fixture): void {
 export function replacementTests(fixture: Fixture): void {
   const { row, stage, provider, root, settings, isProven, provable, driver, created } = fixture;
 
-  test.skipIf(row.another === undefined)("E10, E11: another object takes its place", async () => {
-    // What an earlier test left would count as somebody else's.
-    await stage().shell(row.vanish?.(root()) ?? "true");
-    const made = await created();
-    const another = { ...row.another!(root()), ssh: stage().ssh };
-    const reports = provider().givesReasons;
-    const before = (await driver().plan(made, another)).requiresReplace.map(formatPath);
-    const by = row.anotherBy ?? row.known!;
-    expect(before).toEqual([by]);
-    for (const [name, value] of Object.entries(row.otherIdentities ?? {})) {
-      const { requiresReplace } = await driver().plan(made, { ...settings(), [name]: value });
-      expect(requiresReplace.map(formatPath)).toEqual([name]);
-    }
-    const later = { ...another, [by]: new Unknown() };
-    for (const known of [another, { ...another, [by]: settings()[by]! }])
-      expect(await driver().planTwice(made, later, known)).toBe("create");
-    const replaced = await driver().apply(made, another);
-    expect(replaced.diagnostics).toEqual([]);
-    expect(replaced.decision.action).toBe("replace");
-    expect(field(replaced.state, "revision")).not.toBe(field(made.state, "revision"));
-    expect((await driver().plan(await driver().read(replaced), another)).decision.action).toBe("none");
-    if (!row.staysWhenRemoved) expect(await isProven()).toBe(false);
-    await driver().apply(replaced, undefined);
-    if (row.staysWhenRemoved) return;
+  test.skipIf(row.another === undefined)(
+    "E10, E11: replaces the object when its identity changes",
+    async () => {
+      // What an earlier test left would count as somebody else's.
+      await stage().shell(row.vanish?.(root()) ?? "true");
+      const made = await created();
+      const another = { ...row.another!(root()), ssh: stage().ssh };
+      const reports = provider().givesReasons;
+      const before = (await driver().plan(made, another)).requiresReplace.map(formatPath);
+      const by = row.anotherBy ?? row.known!;
+      expect(before).toEqual([by]);
+      for (const [name, value] of Object.entries(row.otherIdentities ?? {})) {
+        const { requiresReplace } = await driver().plan(made, { ...settings(), [name]: value });
+        expect(requiresReplace.map(formatPath)).toEqual([name]);
+      }
+      const later = { ...another, [by]: new Unknown() };
+      for (const known of [another, { ...another, [by]: settings()[by]! }])
+        expect(await driver().planTwice(made, later, known)).toBe("create");
+      const replaced = await driver().apply(made, another);
+      expect(replaced.diagnostics).toEqual([]);
+      expect(replaced.decision.action).toBe("replace");
+      expect(field(replaced.state, "revision")).not.toBe(field(made.state, "revision"));
+      expect((await driver().plan(await driver().read(replaced), another)).decision.action).toBe("none");
+      if (!row.staysWhenRemoved) expect(await isProven()).toBe(false);
+      await driver().apply(replaced, undefined);
+      if (row.staysWhenRemoved) return;
 
-    // What was there before is not ours to delete, however it ends.
-    await created();
-    const adopted = await created();
-    const instead = await driver().apply(adopted, another);
-    expect(instead.decision).toMatchObject({
-      action: "replace",
-      ...(reports && { keeps: "there_before" }),
-    });
-    expect(await isProven()).toBe(provable);
-    await driver().apply(instead, undefined);
-    await driver().apply(made, undefined);
-  });
+      // What was there before is not ours to delete, however it ends.
+      await created();
+      const adopted = await created();
+      const instead = await driver().apply(adopted, another);
+      expect(instead.decision).toMatchObject({
+        action: "replace",
+        ...(reports && { keeps: "there_before" }),
+      });
+      expect(await isProven()).toBe(provable);
+      await driver().apply(instead, undefined);
+      await driver().apply(made, undefined);
+    },
+  );
 }
 
 export function failureTests(fixture: Fixture): void {
   const { row, stage, provider, root, settings, edited, driver, created } = fixture;
 
-  test("R6: what fails keeps what is stored", async () => {
+  test("R6: keeps the prior state when an apply fails", async () => {
     const made = await driver().apply(undefined, settings());
     const down = { ...stage().ssh, port: 1, connect_timeout: 2 };
     const schema = provider().schema.resources.get(row.type)!;
@@ -155,7 +158,7 @@ export function failureTests(fixture: Fixture): void {
     expect(changed.state).toEqual(state);
   });
 
-  test("planning and reading change nothing on the host", async () => {
+  test("does not change the host during a plan or refresh", async () => {
     const list = `ls -laiRc '${root()}'`;
     const untouched = async (work: () => Promise<unknown>) => {
       expect(await stage().shell(`${list} >'${root()}.before'`)).toBe(0);
@@ -167,7 +170,7 @@ export function failureTests(fixture: Fixture): void {
     await untouched(async () => driver().plan(await driver().read(made), edited()));
   });
 
-  test("a host that does not answer keeps what is stored, with a warning", async () => {
+  test("keeps the prior state and warns when the host is unreachable", async () => {
     const made = await created();
     const elsewhere = { ...stage().ssh, port: 1, connect_timeout: 2 };
     const schema = provider().schema.resources.get(row.type)!;

@@ -20,17 +20,19 @@ const fields = (value: Value) => value.data as ReadonlyMap<string, Value>;
 
 export function checkPlan(schema: ResourceSchema, config: Value, prior: Value, response: Planned): void {
   const { planned, requiresReplace, decision } = response;
-  expect(isNull(planned), "E6, E9: null exactly when the configuration is").toBe(isNull(config));
+  expect(isNull(planned), "E6, E9: the plan must be null if and only if the configuration is null").toBe(
+    isNull(config),
+  );
   for (const path of requiresReplace) {
     const [before, after] = [getPath(prior, path), getPath(planned, path)];
     const differs = before !== undefined && after !== undefined && !valuesEqual(before, after);
-    expect(differs, `E10: ${formatPath(path)} is there and differs`).toBe(true);
+    expect(differs, `E10: ${formatPath(path)} must exist and change to force replacement`).toBe(true);
   }
-  expect(decision.action, "E11: the action is the one that the values tell").toBe(
+  expect(decision.action, "E11: the action must match the prior and planned values").toBe(
     actionOf(prior, planned, requiresReplace),
   );
   if (isNull(planned)) return;
-  checkType(schema, planned, "E8: of the schema's type");
+  checkType(schema, planned, "E8: the plan must conform to the schema");
   checkBlock(schema, config, prior, planned);
 }
 
@@ -51,24 +53,26 @@ function checkBlock(schema: BlockSchema, config: Value, prior: Value, planned: V
     const configured = fields(config).get(name)!;
     const before = isNull(prior) ? undefined : fields(prior).get(name);
     const after = fields(planned).get(name);
-    expect(after, `E8: ${name} is there`).toBeDefined();
+    expect(after, `E8: ${name} must be present`).toBeDefined();
     if (attribute.type.kind !== "dynamic")
-      expect(typeEquals(after!.type, attribute.type), `E8: ${name} is of its type`).toBe(true);
+      expect(typeEquals(after!.type, attribute.type), `E8: ${name} must have its declared type`).toBe(true);
     if (attribute.writeOnly !== undefined) {
-      expect(isNull(after!), `E5: ${name} is write-only and in no plan`).toBe(true);
+      expect(isNull(after!), `E5: ${name} is write-only and must be null in the plan`).toBe(true);
     } else if (!isNull(configured)) {
       const asBefore = before !== undefined && !isNull(before) && valuesEqual(after!, before);
       const asIs = asBefore || valuesEqual(after!, configured);
-      expect(asIs, `E1: ${name} is as configured or as before`).toBe(true);
-    } else if (!attribute.computed) expect(isNull(after!), `E4: ${name} stays unset`).toBe(true);
+      expect(asIs, `E1: ${name} must equal its configured or prior value`).toBe(true);
+    } else if (!attribute.computed) expect(isNull(after!), `E4: ${name} must stay unset`).toBe(true);
   }
   for (const [name, inner] of Object.entries(schema.blocks)) {
     const [configured, block] = [fields(config).get(name)!, fields(planned).get(name)];
-    expect(block, `E8: block ${name} is there`).toBeDefined();
-    expect(isNull(block!), `E7: block ${name} as configured`).toBe(isNull(configured));
+    expect(block, `E8: block ${name} must be present`).toBeDefined();
+    expect(isNull(block!), `E7: block ${name} must match the configuration`).toBe(isNull(configured));
     if (isNull(configured)) continue;
     if (inner.repeated) {
-      expect(valuesEqual(block!, configured), `E7: blocks ${name} as configured`).toBe(true);
+      expect(valuesEqual(block!, configured), `E7: the ${name} blocks must match the configuration`).toBe(
+        true,
+      );
       continue;
     }
     const before = isNull(prior) ? prior : fields(prior).get(name)!;
@@ -80,26 +84,38 @@ function checkBlock(schema: BlockSchema, config: Value, prior: Value, planned: V
 export function checkSecondPlan(first: Planned, second: Planned): void {
   const was = first.decision.action;
   const stays = was === "update" ? ["update", "none"] : [was];
-  expect(stays, "A1: the same action, or an update that turned out to be none").toContain(
+  expect(stays, "A1: the final plan must keep the action, or turn an update into a no-op").toContain(
     second.decision.action,
   );
-  expect(isNull(second.planned), "A1: an object or none").toBe(isNull(first.planned));
-  checkKept(first.planned, second.planned, "A2: stays as planned", "A2: elements as planned");
+  expect(
+    isNull(second.planned),
+    "A1: the final plan must be null if and only if the first plan is null",
+  ).toBe(isNull(first.planned));
+  checkKept(
+    first.planned,
+    second.planned,
+    "A2: known values must match the first plan",
+    "A2: elements must match the first plan",
+  );
 }
 
 export function checkResult(schema: ResourceSchema, planned: Value, state: Value): void {
-  expect(isNull(state), "R3: null after a delete, an object otherwise").toBe(isNull(planned));
+  expect(isNull(state), "R3: the state must be null after a delete and an object otherwise").toBe(
+    isNull(planned),
+  );
   checkStored(schema, state);
-  checkKept(planned, state, "R1: as planned", "R4: elements as planned");
+  checkKept(planned, state, "R1: known values must match the plan", "R4: elements must match the plan");
 }
 
 /** Whatever is to be stored, of a read as well. */
 export function checkStored(schema: ResourceSchema, state: Value): void {
   if (isNull(state)) return;
-  expect(isWhollyKnown(state), "R2: nothing unknown").toBe(true);
-  checkType(schema, state, "R: of the schema's type");
+  expect(isWhollyKnown(state), "R2: the state must not contain unknown values").toBe(true);
+  checkType(schema, state, "R: the state must conform to the schema");
   for (const { name } of writeOnlySettings(schema))
-    expect(isNull(fields(state).get(name)!), `R5: ${name} is write-only and in no state`).toBe(true);
+    expect(isNull(fields(state).get(name)!), `R5: ${name} is write-only and must be null in the state`).toBe(
+      true,
+    );
 }
 
 /** What was known is the same afterwards, at any depth; what was unknown may be anything (A3). */

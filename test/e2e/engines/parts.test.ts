@@ -183,7 +183,7 @@ resource "terraform_data" "seen" {
 `);
       const prepared = await withEngine("init");
       expect(prepared.status, prepared.output).toBe(0);
-      expect(prepared.output).toContain("is prepared. Next: conn3x plan -engine=");
+      expect(prepared.output).toContain('is initialised. Next, run "conn3x plan -engine=');
       const valid = await withEngine("validate");
       expect(valid.output).toContain("The configuration is valid");
       expect((await withEngine("apply", "-auto-approve")).status).toBe(0);

@@ -225,9 +225,9 @@ describeLab("kinds from the templates", () => {
       await run("make", ["-C", "conn3x-resource-liar"]);
       const output = await conn3x("plugin test conn3x-resource-liar/conn3x-resource-liar -silence=1s", 1);
       for (const failure of [
-        /FAIL .*change nothing on the host/,
-        /FAIL .*the same answers/,
-        /FAIL .*garbage from a host/,
+        /FAIL .*does not change the host/,
+        /FAIL .*the same responses/,
+        /FAIL .*the host's output is malformed/,
       ])
         expect(output).toMatch(failure);
     },

@@ -114,11 +114,11 @@ test("code that fails is an error that names it", slow, async () => {
     "syntax.ts": ["const = 1", "syntax.ts: Unexpected token (1:7)"],
     "exits.mjs": [
       rule('analyze() { console.log("bye"); process.exit(0) }'),
-      "status 0 before it answered.\n\nIts last output:\nbye",
+      "status 0 before it returned a result.\n\nLast output of the analyzer:\nbye",
     ],
-    "hangs.mjs": [rule("analyze() { for (;;); }"), "did not answer within 0.2 s"],
-    "lies.mjs": [rule('analyze: () => [{ message: "m", address: "a.b" }]'), '"address" must be'],
-    "empty.cjs": ["module.exports = {}", 'no list of "rules"'],
+    "hangs.mjs": [rule("analyze() { for (;;); }"), "did not respond within 0.2 s"],
+    "lies.mjs": [rule('analyze: () => [{ message: "m", address: "a.b" }]'), 'invalid "address" field'],
+    "empty.cjs": ["module.exports = {}", 'non-empty "rules" list'],
   } as const;
   write("lib/f.ts", "enum E { a }\nexport function f(): never {\n  throw new Error(`no ${E.a}`);\n}");
   for (const [name, [text]] of Object.entries(faults)) write(name, text);
@@ -173,7 +173,7 @@ test(
     expect(text).toContain("10 (sensitive value)");
     expect(text).toContain("is written by Ansible");
     expect(text.split("Compared with then.json: ")[1]).toMatch(
-      /^1 added, 2 changed, 0 removed, 2 the same\. \+ web \/ other on web1 ~ web \/ page on web1 .*- hello \+ bye .*~ web \/ token on web1 ~ content = \(sensitive value\) $/,
+      /^1 added, 2 changed, 0 removed, 2 unchanged\. \+ web \/ other on web1 ~ web \/ page on web1 .*- hello \+ bye .*~ web \/ token on web1 ~ content = \(sensitive value\) $/,
     );
     expect(JSON.parse(read("seen"))[0].prior_state.values.root_module.resources).toHaveLength(4);
     expect((text + read("seen") + read("f.json")).match(/.{0,80}s3cr[e3]t/g)).toBeNull();
@@ -234,7 +234,7 @@ test("a program is pinned, asked about the deployment and each instance, and end
   expect(await conn3x("init", env)).toMatchObject({ status: 0, stderr: "" });
   expect(await conn3x("lint -analyzer=acme", env)).toMatchObject({
     status: 1,
-    text: expect.stringMatching(/Analyzer "acme" failed.*status 3/),
+    text: expect.stringMatching(/Failed to run analyzer "acme".*status 3/),
   });
 
   site.write(`${site.circuit}analyzer "acme" { mode = "0640" }\n`);

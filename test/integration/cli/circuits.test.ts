@@ -65,7 +65,7 @@ test("copy overwrites nothing", async () => {
   writeFileSync(join(cwd, "a/b/main.circuit.hcl"), "mine");
   expect(await conn3x("circuits", "copy", "redis", "a/b")).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining("a/b exists already"),
+    stderr: expect.stringContaining("a/b already exists"),
   });
   expect(readFileSync(join(cwd, "a/b/main.circuit.hcl"), "utf8")).toBe("mine");
 });

@@ -66,7 +66,9 @@ test("writes them in the same places of another directory, if they have one ther
   calls("../shared");
   const outside = await compile("-out", "../build");
   expect(outside.status).toBe(1);
-  expect(outside.stderr).toContain("../shared cannot be compiled into ../build");
+  expect(outside.stderr.replace(/\s+/g, " ")).toContain(
+    "../shared is outside the configuration directory, so its compiled files would be written outside ../build",
+  );
 });
 
 test("leaves those of a directory that is not called any more while it has circuits, and removes them with these", async () => {
@@ -79,7 +81,9 @@ test("leaves those of a directory that is not called any more while it has circu
   rmSync(join(directory, "root/modules/a/a.circuit.hcl"));
   const checked = await compile("-check");
   expect(checked).toMatchObject({ status: 1, stderr: "" });
-  expect(checked.stdout).toContain("modules/a/a.circuit.tf has no circuit file any more");
+  expect(checked.stdout).toContain(
+    "modules/a/a.circuit.tf is obsolete because its circuit file no longer exists",
+  );
   const removed = await compile();
   expect(removed).toMatchObject({ status: 0, stderr: "" });
   expect(removed.stdout).toBe("Removed modules/a/a.circuit.tf\nRemoved modules/a/conn3x_override.tf\n");
@@ -131,7 +135,7 @@ test("files of OpenTofu alone have what they need to find the provider, unless t
   );
   expect(await compile()).toMatchObject({ status: 0, stdout: "Removed conn3x_override.tf.json\n" });
   writeFileSync(main, "locals {}\n");
-  expect(await compile()).toMatchObject({ stdout: "There is no circuit to compile.\n" });
+  expect(await compile()).toMatchObject({ stdout: "No circuits to compile.\n" });
 });
 
 test("says which setting of a host is misspelt, wherever the host comes from", async () => {

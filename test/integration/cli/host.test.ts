@@ -296,7 +296,7 @@ describe("demo", () => {
     const temporary = mkdtempSync(join(tmpdir(), "conn3x-cli-demo-"));
     const { status, stdout, stderr } = await program.run(["demo"], { env: { TMPDIR: temporary } });
     expect([status, stderr], stdout).toEqual([0, ""]);
-    expect(stdout).toContain("the handler has restarted the service");
+    expect(stdout).toContain("the handler restarted the service");
     expect(stdout).toContain("changed on the host, is put back");
     expect(readdirSync(temporary)).toEqual([]);
     rmSync(temporary, { recursive: true });
@@ -306,7 +306,7 @@ describe("demo", () => {
     const temporary = mkdtempSync(join(tmpdir(), "conn3x-cli-demo-"));
     const close = (stdout: string) => stdout.includes("1. The host");
     const { status, stdout } = await program.run(["demo"], { env: { TMPDIR: temporary }, close });
-    expect([status, stdout.includes("5. And again?")]).toEqual([1, false]);
+    expect([status, stdout.includes("5. Plan again")]).toEqual([1, false]);
     expect(readdirSync(temporary)).toEqual([]);
     rmSync(temporary, { recursive: true });
   });

@@ -85,7 +85,7 @@ describe("lines", () => {
 
   test("of an apply", async () => {
     const refused = await program.run(["apply", "-json"], { cwd: site.directory });
-    expect([refused.status, refused.stderr.includes("-json needs -auto-approve")]).toEqual([1, true]);
+    expect([refused.status, refused.stderr.includes("Missing -auto-approve option")]).toEqual([1, true]);
     const { status, of } = await lines("apply", "-json", "-auto-approve");
     expect(status).toBe(0);
     expect(of("apply_start")[1]).toMatchObject({
@@ -201,7 +201,9 @@ describe("a saved plan", () => {
 
   test("is shown, and applied as it was made", async () => {
     const made = await conn3x("plan", "-out=saved", "-var", "text=saved");
-    expect(made.stdout).toContain("\nSaved to saved. To do exactly this: conn3x apply saved\n");
+    expect(made.stdout).toContain(
+      "\nSaved the plan to saved. To apply exactly this plan, run: conn3x apply saved\n",
+    );
     const shown = await conn3x("show", "saved");
     expect([shown.status, shown.stderr]).toEqual([0, ""]);
     expect(shown.stdout).toContain("      + saved\n");
@@ -221,7 +223,7 @@ describe("a saved plan", () => {
     }
     const narrowed = await conn3x("apply", "-limit=web1", "saved");
     expect(narrowed.status).toBe(1);
-    expect(narrowed.stderr).toContain("Error: A saved plan takes no -limit");
+    expect(narrowed.stderr).toContain("Error: Cannot use -limit with a saved plan");
     expect((await conn3x("apply", "saved")).stdout).toContain(
       "Apply complete! 1 of 1 host changed. 1 updated; 1 handler ran.",
     );

@@ -174,7 +174,7 @@ describe("with -no-exec", () => {
   test("no engine is started either", async () => {
     const { status, stderr } = await run("plan", "-no-exec", "-engine=tofu");
     expect([status, recorded(), traps()]).toEqual([1, [], []]);
-    expect(stderr).toContain("-no-exec and -engine exclude each other");
+    expect(stderr).toContain("-no-exec option cannot be used with the engine");
   });
 });
 

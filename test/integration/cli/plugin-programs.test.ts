@@ -57,7 +57,7 @@ test("a flood of logs blocks nothing, and the plug-in ends with the command", as
 test("a crash is an error of the plug-in", async () => {
   const { status, stderr } = await runWith("process.exit(3)");
   expect(status).toBe(1);
-  expect(stderr.replace(/[\s│]+/g, " ")).toMatch(/conn3x-resource-word has crashed.*status 3 during Check/);
+  expect(stderr.replace(/[\s│]+/g, " ")).toMatch(/conn3x-resource-word crashed.*status 3 during Check/);
 });
 
 test("a plug-in ends when the command is killed", async () => {

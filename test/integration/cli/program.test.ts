@@ -64,10 +64,10 @@ describe("a wrong command line", () => {
   test.each<[string[], string]>([
     [["aply"], 'Unknown command "aply"\n\nDid you mean "apply"?'],
     [["plan", "-refesh=false"], 'Unknown option -refesh\n\nDid you mean "-refresh"?'],
-    [["plan", "-backup=x"], "This version has no -backup\n"],
+    [["plan", "-backup=x"], "Unsupported option -backup\n"],
     [["taint"], 'Unknown command "taint"'],
     [["plan", "-parallelism=0"], "must be a whole number of at least 1"],
-    [["-chdir=/nowhere/at/all", "validate"], "No such directory"],
+    [["-chdir=/nowhere/at/all", "validate"], "Failed to change directory"],
   ])("%j", async (args, text) => {
     const { status, stdout, stderr } = await conn3x(...args);
     expect([status, stdout]).toEqual([1, ""]);
@@ -164,7 +164,7 @@ describe("compiled files that are left over", () => {
     expect(stderr).toContain(": conn3x_override.tf,\nweb.circuit.tf. Restore");
     expect(await conn3x("compile")).toMatchObject({ status: 0, stderr: "" });
     expect(readdirSync(directory)).toEqual([]);
-    expect(await conn3x("compile")).toMatchObject({ stdout: "There is no circuit to compile.\n" });
+    expect(await conn3x("compile")).toMatchObject({ stdout: "No circuits to compile.\n" });
   });
 
   test("are reported once when they were changed by hand", async () => {

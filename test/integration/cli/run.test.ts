@@ -76,7 +76,9 @@ describe("run", () => {
     expect(some.stderr.replace(/\s+/g, " ")).toContain("* stands for any characters");
     expect(await conn3x("run", "-limit=web[12]", "--", "true")).toMatchObject({ status: 0 });
     expect((await conn3x("run", "-limit=!web1", "--", "true")).stderr).toContain("leaves no host");
-    expect((await conn3x("run", "-limit=", "--", "true")).stderr).toContain("Option -limit cannot have this");
+    expect((await conn3x("run", "-limit=", "--", "true")).stderr).toContain(
+      "Invalid value for option -limit",
+    );
     expect((await conn3x("run", "-circuit=wbe", "--", "true")).stderr).toContain('Did you mean "web"?');
   });
 });
@@ -169,7 +171,7 @@ circuit "web" {
     writeFileSync(join(directory, "web.circuit.hcl"), text);
     const { status, stdout, stderr } = await program.run(["run", "--", "echo here"], { cwd: directory });
     expect([status, stdout], stderr).toEqual([1, "new1: not run\nweb1: done\n  here\n"]);
-    expect(stderr.replace(/\s+/g, " ")).toContain("how new1 is reached is not known yet");
+    expect(stderr.replace(/\s+/g, " ")).toContain("login settings of new1 are not known yet");
     const rest = await program.run(["run", "-limit=web1", "--", "true"], { cwd: directory });
     expect(rest).toEqual({ status: 0, stdout: "web1: done\n", stderr: "" });
   });
@@ -194,7 +196,7 @@ describe("on a directory", () => {
     rmSync(path);
     expect({ status, stderr }).toEqual({
       status: 1,
-      stderr: expect.stringContaining("it is not text in UTF-8"),
+      stderr: expect.stringContaining("the content is not valid UTF-8"),
     });
   });
 

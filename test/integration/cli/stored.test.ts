@@ -53,7 +53,7 @@ describe("output", () => {
 
   test("says what is not there", async () => {
     expect(await refusal("output", "paht")).toContain('no output "paht". Did you mean "path"?');
-    expect(await refusal("output", "-raw")).toContain("-raw needs a name");
+    expect(await refusal("output", "-raw")).toContain("Missing output name");
     const { status, stdout } = await conn3x("output", "-state=none");
     expect([status, stdout.includes("Warning: No outputs found")]).toEqual([0, true]);
     expect(await answer("output", "-json", "-state=none")).toBe("{}\n");
@@ -78,7 +78,7 @@ describe("state", () => {
     expect(shown).toContain('mode     = "0640"');
     expect(await answer("state", "show", urn)).toBe(shown);
     expect(await refusal("state", "show", "urn:conn3x:default::conn3x_file::x")).toContain(
-      "ADDRESS must be an address, or a name such as urn:conn3x:default::.::conn3x_file::web__config@web1",
+      "ADDRESS must be an address or a URN such as urn:conn3x:default::.::conn3x_file::web__config@web1",
     );
     expect(await refusal("state", "show", "conn3x_file.web__pag")).toContain(
       "Did you mean conn3x_file.web__page?",
@@ -111,10 +111,12 @@ describe("state", () => {
   test("rm forgets and leaves the host alone; push brings it back", async () => {
     const pulled = await answer("state", "pull");
     expect(JSON.parse(pulled)).toEqual(state());
-    expect(await answer("state", "rm", "-dry-run", page)).toContain("Would forget 1 instance.");
+    expect(await answer("state", "rm", "-dry-run", page)).toContain(
+      "Would remove 1 instance from the state.",
+    );
     expect(await answer("state", "rm", "-dry-run", urn)).toContain(`Would remove ${page}\n`);
     expect(await answer("state", "rm", "conn3x_file.web__page")).toContain(
-      `Removed ${page}\nForgot 1 instance.`,
+      `Removed ${page}\nRemoved 1 instance from the state.`,
     );
     expect(await answer("state", "list")).not.toContain(page);
     expect(existsSync(site.path("srv/site/page"))).toBe(true);
@@ -296,7 +298,9 @@ describe("what a replacement left", () => {
       `Moved ${page} to ${moved}\n`,
     );
     expect(stored()).toEqual(expect.arrayContaining(["web__page web2", "web__page web2 old"]));
-    expect(await answer("state", "rm", "-state=left.tfstate", moved)).toContain("Forgot 1 instance.");
+    expect(await answer("state", "rm", "-state=left.tfstate", moved)).toContain(
+      "Removed 1 instance from the state.",
+    );
     expect(stored().filter((name: string) => name.startsWith("web__page"))).toEqual([]);
   });
 });

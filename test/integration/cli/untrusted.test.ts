@@ -116,8 +116,8 @@ describe("on the controller", () => {
     ["run -- true", "Command not allowed with -untrusted"],
     ["import conn3x_file.a web/web1:/a", "Command not allowed with -untrusted"],
     ["plan -K", "Option not allowed with -untrusted"],
-    ["validate -engine=tofu", "-untrusted and -engine exclude each other"],
-    ["init", "-untrusted was given"],
+    ["validate -engine=tofu", "-untrusted option cannot be used with the engine"],
+    ["init", "-untrusted is set"],
   ])("refuses conn3x %s", async (command, summary) => {
     add({ ...output("1"), "conn3x.json": '{ "plugins": ["./a.cjs"] }', "a.cjs": "" });
     const [name = "", ...rest] = command.split(" ");

@@ -58,7 +58,7 @@ function run(answers?: Answers) {
 const broken = (detail: string) => [
   {
     severity: "error",
-    summary: `Plug-in ${name} breaks the protocol`,
+    summary: `Plug-in ${name} violated the protocol`,
     detail: expect.stringContaining(detail),
   },
 ];
@@ -74,21 +74,21 @@ describe("a schema is refused", () => {
     [attribute({ name: "A b" }), "lower-case"],
     [attribute({ name: "word" }), "the same name"],
     [attribute({ type: "text" }), 'unknown type "text"'],
-    [attribute({ required: true }), "either required"],
-    [attribute({ identity: true }), "neither required nor has a default"],
-    [attribute({ defaultJson: "[" }), "no string in JSON"],
-    [attribute({ follows: ["b"] }), '"b", which is not in its schema'],
+    [attribute({ required: true }), "must be exactly one of: required"],
+    [attribute({ identity: true }), "must be required or have a default"],
+    [attribute({ defaultJson: "[" }), "not a JSON-encoded string"],
+    [attribute({ follows: ["b"] }), '"b", which is not in the schema'],
     [attribute({ writeOnly: true, computed: true }), "is write-only"],
-    [{ attributes: [] }, "no identity"],
-    [{ id: "x" }, "without {path}"],
+    [{ attributes: [] }, "does not declare an identity attribute"],
+    [{ id: "x" }, "does not include {path}"],
     [{ id: "{path}{tokens}" }, "does not mark as identity"],
-    [{ optionalMethods: ["Apply"] }, "no optional method"],
+    [{ optionalMethods: ["Apply"] }, "not an optional method"],
   ])("%#", (change, error) => {
     expect(() => run({ GetSchema: () => ({ ...fakeSchema, ...change }) })).toThrow(error);
   });
 
   test.each(["file", "template", "service_action", "lifecycle"])("for the name %s", (taken) => {
-    expect(() => programKind(`conn3x-resource-${taken}`, fakeSend())).toThrow("has a name that is taken");
+    expect(() => programKind(`conn3x-resource-${taken}`, fakeSend())).toThrow("has a conflicting name");
   });
 });
 
@@ -190,14 +190,14 @@ test("operations are carried out in order, and numbers stay exact", async () => 
 
 describe("a plug-in is not believed", () => {
   test.each([
-    ["Changed", { action: "NONE" }, "claims that nothing changes"],
-    ["Changed", {}, "is 0, and not NONE"],
-    ["Changed", Buffer.from([8, 7]), "is 7, and not NONE"],
-    ["Plan", { computedJson: '{"colour":1}' }, '"colour", which is not in its schema'],
-    ["Plan", { computedJson: '{"revision":"0"}' }, '"revision", which is not in its schema'],
+    ["Changed", { action: "NONE" }, "reports no change"],
+    ["Changed", {}, "action 0, but the action must be NONE"],
+    ["Changed", Buffer.from([8, 7]), "action 7, but the action must be NONE"],
+    ["Plan", { computedJson: '{"colour":1}' }, '"colour", which is not in the schema'],
+    ["Plan", { computedJson: '{"revision":"0"}' }, '"revision", which is not in the schema'],
     ["Plan", { computedJson: '{"word":"x"}' }, "does not mark as computed"],
-    ["Plan", { computedJson: '{"size":[]}' }, "no number"],
-    ["Plan", { replace: ["path"] }, "which does not change"],
+    ["Plan", { computedJson: '{"size":[]}' }, "not a JSON-encoded number"],
+    ["Plan", { replace: ["path"] }, "that attribute is unchanged"],
     ["Plan", Buffer.from([0x2a, 0]), "field 5 is unknown"],
     [
       "Plan",
@@ -207,7 +207,7 @@ describe("a plug-in is not believed", () => {
           Buffer.alloc(0),
         ),
       ),
-      "not a JSON object",
+      "not encoded as a JSON object",
     ],
   ])("planning %#: %s", async (method, answer, error) => {
     const { diagnostics } = await run({ [method]: () => answer }).tryPlan(await create(), { word: "two" });
@@ -216,9 +216,9 @@ describe("a plug-in is not believed", () => {
 
   test.each([
     ["Parse", {}, "0 results instead of 1"],
-    ["Parse", { found: [{}] }, "neither facts, absent nor unreadable"],
-    ["Observe", {}, 'lacks the observed attribute "word"'],
-    ["Observe", { observedJson: '{"word":"one","ssh":{}}' }, '"ssh", which is not in its schema'],
+    ["Parse", { found: [{}] }, "does not set facts, absent or unreadable"],
+    ["Observe", {}, 'is missing the observed attribute "word"'],
+    ["Observe", { observedJson: '{"word":"one","ssh":{}}' }, '"ssh", which is not in the schema'],
     ["Observe", { observedJson: '{"word":"one","path":"/etc"}' }, "does not mark as observed"],
   ])("reading: %s answers %j", async (method, answer, error) => {
     const made = await create();
@@ -233,15 +233,15 @@ describe("a plug-in is not believed", () => {
     async (script) => {
       const made = await create();
       const { read, apply } = run({ Query: () => ({ script }) });
-      const kept = { state: made.state, diagnostics: [{ summary: "Cannot be read on the host" }] };
+      const kept = { state: made.state, diagnostics: [{ summary: "Failed to read from the host" }] };
       expect(await read(made)).toMatchObject(kept);
       expect(await apply(made, undefined)).toMatchObject(kept);
     },
   );
 
   test.each([
-    [{}, "neither put, run nor wait"],
-    [{ put: { path: "a" } }, "not absolute"],
+    [{}, "other than put, run or wait"],
+    [{ put: { path: "a" } }, "path is relative"],
     [{ put: { path: "/a", mode: "999" } }, "octal"],
     [{ run: { script: "\0", purpose: "a" } }, "NUL"],
   ])("with the operation %j none is carried out", async (operation, error) => {
@@ -258,7 +258,7 @@ describe("a plug-in is not believed", () => {
     const wanted = method === "Remove" ? undefined : settings({ word: "two" });
     expect(await run({ [method]: () => ({}) }).apply(made, wanted)).toMatchObject({
       state: made.state,
-      diagnostics: [{ detail: expect.stringContaining(`${problem}. The plug-in ${name}`) }],
+      diagnostics: [{ detail: expect.stringContaining(`${problem}. Either the plug-in ${name}`) }],
     });
   });
 
@@ -272,8 +272,8 @@ describe("a plug-in is not believed", () => {
 });
 
 test.each([
-  ["Operate", false, /^Because of \(sensitive value\)\.\s+This step has changed nothing on the host/],
-  ["Operate", true, /reports that the host is not in a safe state/],
+  ["Operate", false, /^Because of \(sensitive value\)\.\s+This step made no changes to the host/],
+  ["Operate", true, /reports that the host is in an unsafe state/],
   ["Observe", false, /This step has changed the host/],
 ])(
   "an error in %s says how the host was left (reported as unsafe: %s)",

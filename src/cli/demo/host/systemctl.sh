@@ -141,9 +141,9 @@ status=0 first=1
 case $command in
   daemon-reload) daemon_reload; exit 0 ;;
   is-system-running) echo running; exit 0 ;;
-  '') fail 'systemctl of the demo host: a command is needed' 1 ;;
+  '') fail 'demo systemctl: missing command' 1 ;;
 esac
-[ -n "$names" ] || fail 'systemctl of the demo host: a unit is needed' 1
+[ -n "$names" ] || fail 'demo systemctl: missing unit name' 1
 for unit in $names; do
   case $command in
     start | stop | restart | reload | mask | unmask) "$command" "$unit" ;;
@@ -169,7 +169,7 @@ for unit in $names; do
       first=
       show "$unit" ;;
     cat) must_exist "$unit"; cat "$units/$unit" ;;
-    *) fail "systemctl of the demo host does not know '$command'" 1 ;;
+    *) fail "demo systemctl: unsupported command '$command'" 1 ;;
   esac
 done
 exit "$status"
