@@ -4,6 +4,7 @@
  */
 
 // The provider.
+export type { Differences } from "../resources/framework/differences.ts";
 export { createProvider, providerSchema } from "./create-provider.ts";
 export type {
   ApplyRequest,

@@ -5,7 +5,9 @@
  * Values have no marks here: callers remove them before and add them again afterwards (the protocol does not transmit
  * them). `private` is opaque to callers, who store it with the instance and pass it on.
  */
+
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { Differences } from "../resources/framework/differences.ts";
 import type { RealNames } from "../resources/framework/reading.ts";
 import type { Decision, DependencyChange, PropertyChange } from "../revision/decision.ts";
 import type { Path } from "../values/path.ts";
@@ -59,6 +61,8 @@ export interface ReadResponse {
   readonly unread?: true;
   /** What the host calls the object, where that is another name than the stored one. */
   readonly realNames?: RealNames;
+  /** The drift that the kind describes in the host's terms. It may quote sensitive settings. */
+  readonly differences?: Differences;
 }
 
 export interface PlanRequest {

@@ -2,6 +2,7 @@
  * @module A plan of the embedded engine as data, to be shown, saved and carried out.
  */
 
+import type { Differences } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Decision } from "../revision/decision.ts";
 import type { InstanceKey } from "../values/address.ts";
@@ -84,6 +85,8 @@ export interface PlannedChange {
    */
   readonly deposed?: string;
   readonly decision: Decision;
+  /** The drift that the refresh described in the host's terms. It may quote sensitive settings. */
+  readonly differences?: Differences;
   /** Of a replacement: addresses of instances that refer to it and that this plan updates or replaces. Absent: none. */
   readonly dependants?: readonly string[];
   /** How its resource is configured to have instances; absent for what is not configured. */

@@ -54,7 +54,7 @@ export class Redactor {
   }
 
   /** What is sensitive on one side is hidden on all: the host's copy of a secret has no mark. */
-  change(change: PlannedChange): PlannedChange {
+  change({ differences: _, ...change }: PlannedChange): PlannedChange {
     const { before, after, stored, decision } = change;
     const marks = [before, after].flatMap((object) => unmarkDeep(object).paths);
     const object = (value: Value): Value => this.marked(markPaths(value, marks));

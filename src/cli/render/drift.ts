@@ -8,7 +8,7 @@ import type { Plan, PlannedChange } from "../../engine/index.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
 import { type DriftMode, ownershipOf } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
-import { driftLines } from "./circuits/drift-lines.ts";
+import { driftBody } from "./circuits/drift-lines.ts";
 import { type Description, type Listing, unremarkable } from "./circuits/group.ts";
 import { coverageText } from "./circuits/scope.ts";
 import { renderSections, type SectionOptions } from "./circuits/sections.ts";
@@ -55,14 +55,14 @@ export const driftListing = (changes: readonly PlannedChange[]): Listing => ({
   verb: ["drifted", "drifted"],
 });
 
-function describeDrift(change: PlannedChange): Description {
+function describeDrift(change: PlannedChange, whole: boolean): Description {
   const [drifted] = driftedOf([change]);
   if (drifted === undefined) return unremarkable(change);
   if (drifted.missing)
     return { state: "new", why: "not in the state: new, or gone before a refresh", body: [], besides: [] };
   if (drifted.gone) return { state: "gone", why: "is gone from the host", body: [], besides: [] };
   const why = drifted.mode === "warn" ? "changed on the host, is left as it is" : "changed on the host";
-  return { state: "drifted", why, body: driftLines(change.type, drifted.changes), besides: [] };
+  return { state: "drifted", why, body: driftBody(change, whole), besides: [] };
 }
 
 /** `Drift: 2 instances on 1 of 3 hosts.` */

@@ -5,6 +5,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
+import { visible } from "../../diagnostics/visible.ts";
+import { type Difference, describeDifferences, displayName } from "../../resources/framework/differences.ts";
 import type { Found } from "../../resources/framework/reading.ts";
 import { at, formatPath } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -26,7 +28,18 @@ export function verified(kind: AnyStep, want: PlainObject, after: Found<unknown>
     ([name, attribute]) =>
       attribute.observed && want[name] !== null && !isDeepStrictEqual(want[name], observed[name]),
   );
-  if (wrong !== undefined) throw mismatch(`its ${formatPath(at(wrong[0]))} is another`);
+  if (wrong !== undefined) {
+    const [name] = wrong;
+    const differences = describeDifferences(
+      kind.differences,
+      name,
+      { expected: want, found: observed },
+      { facts },
+    );
+    if (differences !== undefined)
+      throw mismatch(`it still differed from the configuration${listDifferences(differences, show)}`);
+    throw mismatch(`its ${formatPath(at(displayName(kind.schema, name)))} is another`);
+  }
   return { facts, observed, exact: exactNames(kind, facts, observed) };
 }
 
@@ -45,3 +58,12 @@ const mismatchOf =
     const error = errorDiagnostic("verification-failed", "Host does not show what was done", detail);
     return new Failure(withFailureCause(error, after.state === "unreadable" ? after.cause : undefined));
   };
+
+/** Returns the first differences as further sentences without the last full stop, or nothing if values may not be shown. */
+const listDifferences = (differences: readonly Difference[], show: Show): string =>
+  show(
+    differences
+      .slice(0, 5)
+      .map(({ text }) => `. ${visible(text).replace(/\.$/, "")}`)
+      .join(""),
+  );

@@ -1,14 +1,18 @@
 /**
  * @module Refreshes one instance from its host.
  */
+import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { endpointOf, hostOf } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
+import { describeDifferences } from "../../resources/framework/differences.ts";
 import type { Found } from "../../resources/framework/reading.ts";
 import { ownershipOf } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
+import type { PlainObject } from "../../values/plain.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { sshOf } from "../apply/applied.ts";
 import { type Context, diagnosticOf, NotKnownYet, sessionFor } from "../context.ts";
@@ -178,6 +182,7 @@ async function observed(
   const state = withPlain(kind.schema, applied, seen);
   return {
     state,
+    ...describeDrift(kind, object, seen, found.facts),
     ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
     private: encodePlanned(
       kind.schema,
@@ -186,4 +191,20 @@ async function observed(
     ),
     diagnostics: [],
   };
+}
+
+/** Describes the drift from the facts, which are not kept. With `-untrusted`, no text from the host is reported. */
+function describeDrift(
+  { differences: hooks }: AnyStep,
+  expected: PlainObject,
+  found: PlainObject,
+  facts: unknown,
+): Pick<ReadResponse, "differences"> {
+  if (hooks === undefined || isCheckoutUntrusted()) return {};
+  const described = Object.keys(hooks).flatMap((name) => {
+    if (isDeepStrictEqual(expected[name], found[name])) return [];
+    const differences = describeDifferences(hooks, name, { expected, found }, { facts });
+    return differences === undefined ? [] : [[name, differences] as const];
+  });
+  return described.length === 0 ? {} : { differences: Object.fromEntries(described) };
 }

@@ -115,6 +115,7 @@ export function plannedChange(
     ...(instance.deposed === undefined ? {} : { deposed: instance.deposed }),
     ...(loaded === undefined ? {} : { repetition: repetitionOf(loaded) }),
     decision: maskedDecision(decision, [...marks, ...oldMarks]),
+    ...(existing?.differences && { differences: existing.differences }),
     ...(existing?.unread || instance.unseen ? { unread: true } : {}),
     ...(existing?.unreached || instance.unseen ? { unreached: true } : {}),
     ...(existing?.importing === undefined ? {} : { importing: existing.importing }),

@@ -15,6 +15,7 @@ import {
   RequestBuilder,
   withoutUndefined,
 } from "./definition-members.ts";
+import type { DifferenceHooks } from "./differences.ts";
 import type { StepKind } from "./kind.ts";
 import { asRefusal, cannotRead, notKnownYet } from "./obstacles.ts";
 import type { Refusal } from "./operation.ts";
@@ -22,7 +23,7 @@ import type { PlanContext } from "./plan-context.ts";
 import type { Found } from "./reading.ts";
 import type { DecidedStep, InSeries, ReadStep } from "./series.ts";
 import { hostResource } from "./settings.ts";
-import type { BatchHooks, ReadFailureRequest, StepDefinition } from "./step-definition.ts";
+import type { BatchHooks, ReadFailureRequest, ReadHooks, StepDefinition } from "./step-definition.ts";
 import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } from "./typed-settings.ts";
 
 /**
@@ -158,6 +159,7 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
         exists({ ...requests.object(object), facts, wasCreated, isImport: object.id === null })),
     isThere: isPresent && ((facts) => isPresent({ facts })),
     observe: (facts, object) => requests.settings.merge(object, values(readRequest(facts, object))),
+    differences: read.differences && differenceHooks(read.differences, requests),
     exact:
       exactNames &&
       ((facts, observed) => exactNames(readRequest(facts, observed)) as Record<string, string | null>),
@@ -166,6 +168,21 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     imported: importHooks && ((id) => withoutUndefined(importHooks.parse({ id }))),
     importForm: importHooks?.format,
   };
+}
+
+function differenceHooks<S extends SettingDeclarations, F>(
+  hooks: NonNullable<ReadHooks<S, F, Plain, never>["differences"]>,
+  requests: RequestBuilder<S>,
+): DifferenceHooks<F> {
+  const untyped: Record<string, DifferenceHooks<F>[string]> = {};
+  for (const name in hooks)
+    untyped[name] = (expected, found, host) =>
+      hooks[name]?.({
+        expected: requests.settings.typed(expected),
+        found: requests.settings.typed(found),
+        host: host && { facts: host.facts, settings: requests.stored(expected) },
+      });
+  return untyped;
 }
 
 function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(

@@ -12,6 +12,7 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { Members } from "../../values/schema/members.ts";
 import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
+import type { DifferenceHooks } from "./differences.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandAnswer, Operation } from "./operation.ts";
 import type { DataLoss, PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
@@ -129,6 +130,8 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
   readonly closer?: FollowUpQuery<F>;
   /** The object on the host by the facts, with the spelling of the given object where that means the same. */
   readonly observe: (facts: F, object: PlainObject) => PlainObject;
+  /** Describes drift in the host's terms, for the attributes that only stand for it. */
+  readonly differences?: DifferenceHooks<F>;
   /** Exact names on the host of what the observed object's settings stand for: see `AttributeOptions.fits`. */
   readonly exact?: (facts: F, observed: PlainObject) => Readonly<Record<string, string | null>>;
   /**

@@ -7,6 +7,7 @@
  *
  * No hook performs I/O. A kind describes a query and operations as data, and Conn3x sends them to the host.
  */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Changing } from "../../revision/decide.ts";
 import type { ChangeAnswer, Contents } from "../../revision/decision.ts";
@@ -14,6 +15,7 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { JsonObject } from "../../values/json/json-tree.ts";
 import type { Plain } from "../../values/plain.ts";
 import type { DerivedPath, Show } from "../../values/schema/schema.ts";
+import type { Difference } from "./differences.ts";
 import type { HostLook, LocalFiles, Need, Start } from "./kind.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandAnswer, Operation, Question, Refusal } from "./operation.ts";
@@ -201,6 +203,14 @@ export interface ReadRequest<S, F> extends Explicitness<S>, Ownership<S> {
   readonly isImport: boolean;
 }
 
+/** The input of a hook in {@link ReadHooks.differences}. */
+export interface DifferenceRequest<S, F> {
+  readonly expected: Displayed<S>;
+  readonly found: Displayed<S>;
+  /** The result of the read, and the expected object. It is undefined if the facts are not available or may not be shown. */
+  readonly host: { readonly facts: F; readonly settings: Stored<S> } | undefined;
+}
+
 /** The input of {@link ReadHooks.exists}. */
 export interface ExistsRequest<S, F> extends ObjectRequest<S> {
   readonly facts: F;
@@ -254,6 +264,16 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
   readonly isPresent?: (request: { readonly facts: NoInfer<F> }) => boolean;
   /** Returns the host's values. Keep the spelling of the settings where it means the same, or each refresh reports drift. */
   readonly values: (request: ReadRequest<S, NoInfer<F>>) => ReturnedValues<S, N>;
+  /**
+   * Describes drift in the host's terms, for each attribute that only stands for it, such as a digest or a flipped boolean. Plans,
+   * drift reports and errors show the result instead of the attribute. Return undefined to show the values themselves. Pass text
+   * from the host through `excerpt`, and never quote a secret.
+   */
+  readonly differences?: {
+    readonly [K in keyof S]?: (
+      request: DifferenceRequest<S, NoInfer<F>>,
+    ) => readonly Difference[] | undefined;
+  };
   /** Returns the exact names that the observed settings have on the host, for `AttributeOptions.fits`. */
   readonly exactNames?: (request: ReadRequest<S, NoInfer<F>>) => { readonly [K in keyof S]?: string | null };
   /**

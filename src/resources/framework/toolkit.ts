@@ -236,6 +236,7 @@ export { createHiddenTexts, type HiddenTexts, shortestHidden } from "../../diagn
 export { secretForms } from "../../diagnostics/secret-forms.ts";
 export { isBinary } from "../../diagnostics/visible.ts";
 export { wildcardRegExp } from "../../lang/regexp/glob.ts";
+export { type Difference, describeEach, excerpt } from "./differences.ts";
 export { changesAny, driftList, listRevertedDrift, shortened } from "./drift-list.ts";
 export { badGlob, badRegexp, compile, compileGlob, expand, expandMatch, unknownReference } from "./regexp.ts";
 export { sameSet, without } from "./string-sets.ts";

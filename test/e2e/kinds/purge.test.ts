@@ -85,7 +85,9 @@ ${host}
       const drift = await program.run(directory, ["drift", ...flags]);
       expect([drift.status, flat(drift.output)]).toEqual([
         2,
-        expect.stringContaining('extra: expected nothing, found "by-hand/x" and "etc"'),
+        expect.stringContaining(
+          "The directory has an extra entry: by-hand/x. ~ The directory has an extra entry: etc.",
+        ),
       ]);
       const { status, output } = await program.run(directory, ["apply", "-auto-approve", ...flags]);
       expect(status, output).toBe(0);

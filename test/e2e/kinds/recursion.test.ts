@@ -67,7 +67,7 @@ describeLab("a recursion", () => {
     await applyTwice();
     expect(await look()).toEqual(wanted);
     await lab.hosts[0].must("chown deploy:deploy /srv/r/secret; chmod 0606 /srv/r/secret");
-    expect(flat((await run("drift")).output)).toContain('differing: expected nothing, found "secret"');
+    expect(flat((await run("drift")).output)).toContain("The owner, group or mode of secret differs.");
   });
 
   test.each(engines)(

@@ -5,6 +5,7 @@
 
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { Effect } from "../../../engine/json/index.ts";
+import { displayName } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
 import { containsHidden } from "../../../values/marks.ts";
@@ -16,6 +17,7 @@ import { type Line, line } from "../line.ts";
 import { differs } from "../value-diff.ts";
 import { entriesOf } from "../value-lines.ts";
 import { copyLines } from "./copy-lines.ts";
+import { differenceLines, revertedDifferences } from "./host-differences.ts";
 import {
   isHidden,
   isLong,
@@ -37,7 +39,7 @@ export function bodyOf(change: PlannedChange, effect: Effect, whole: boolean): r
   const { before, after, decision } = change;
   switch (effect) {
     case "updated":
-      return [...changedLines(change, before, after), ...detailLines(change, before, whole)];
+      return [...changedLines(change, before, after, whole), ...detailLines(change, before, whole)];
     case "replaced":
       return [...bodyOf(change, "updated", whole), ...overwrittenLines(change)];
     case "taken_over":
@@ -45,7 +47,7 @@ export function bodyOf(change: PlannedChange, effect: Effect, whole: boolean): r
       return decision.existing === undefined
         ? []
         : [
-            ...changedLines(change, decision.existing, after),
+            ...changedLines(change, decision.existing, after, whole),
             ...detailLines(change, decision.existing, whole),
           ];
     case "new":
@@ -53,7 +55,7 @@ export function bodyOf(change: PlannedChange, effect: Effect, whole: boolean): r
     case "runs":
       return textsOf(change, whole);
     case "recorded":
-      return decision.action === "none" ? [] : changedLines(change, before, after);
+      return decision.action === "none" ? [] : changedLines(change, before, after, whole);
     default:
       return [];
   }
@@ -92,7 +94,7 @@ function settingsOf({ type, after, before }: PlannedChange): readonly string[] {
 const isWritten = ({ required, optional, writeOnly }: AttributeSchema): boolean =>
   (required ?? false) || (optional ?? false) || writeOnly !== undefined;
 
-function changedLines(change: PlannedChange, before: Value, after: Value): readonly Line[] {
+function changedLines(change: PlannedChange, before: Value, after: Value, whole: boolean): readonly Line[] {
   const [old, now] = [entriesOf(before), entriesOf(after)];
   const kind = kinds.get(change.type);
   const edited = editedIn(change);
@@ -108,11 +110,17 @@ function changedLines(change: PlannedChange, before: Value, after: Value): reado
   // What a replacement overwrites is shown with the object that is taken over.
   const copied =
     change.decision.action === "replace" && before === change.before ? undefined : copyLines(change);
-  const onlyOne = differing.length === 1;
+  const reverted = revertedDifferences(change, before);
+  const sentences = [...reverted.values()]
+    .flat()
+    .map(({ text, remedy }) => (remedy === undefined ? text : `${text} ${remedy}`));
+  const onlyOne = differing.length === 1 && reverted.size === 0;
   const withheld = settings.filter((name) => isWithheld(change, name));
   return [
     ...(copied === undefined ? withheld.map(() => withheldLine(change)) : []),
+    ...differenceLines(sentences, whole),
     ...differing.flatMap((name) => {
+      if (reverted.has(name)) return [];
       if (name === "content" && copied !== undefined) return [];
       const names = namesIn(old.get(kind?.shown?.names?.[name] ?? ""));
       const layOut = (value: Value | undefined) =>
@@ -120,7 +128,7 @@ function changedLines(change: PlannedChange, before: Value, after: Value): reado
       const next = orDefault(kind?.schema.attributes[name], old.get(name), now.get(name));
       return names.length > 0
         ? [line(0, "~", `${name}:`), ...names.map((each) => line(1, "~", each))]
-        : settingLines(name, layOut(old.get(name)), layOut(next), onlyOne);
+        : settingLines(displayName(kind?.schema, name), layOut(old.get(name)), layOut(next), onlyOne);
     }),
     ...(copied ?? (kind === undefined ? [] : unseenLines(kind.schema, before, after, differing))),
     // What is only written is in no object: that it was edited is all that is known.

@@ -1,9 +1,14 @@
 import { expect, test } from "vitest";
+import type { PropertyChange } from "../../../revision/decision.ts";
 import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
 import { boolValue, stringValue } from "../../../values/value.ts";
 import { lineText } from "../line.ts";
-import { driftLines } from "./drift-lines.ts";
+import { change } from "../testing/planned.ts";
+import { driftBody } from "./drift-lines.ts";
+
+const driftLines = (kind: string, drift: readonly PropertyChange[]) =>
+  driftBody(change({ kind, decision: { action: "none", drift } }), false);
 
 test.each([
   ["tree jq cron", "jq cron", ['~ names: expected "tree", found nothing']],
@@ -16,7 +21,7 @@ test.each([
   const changes = [0, 1, 2]
     .filter((i) => old[i] !== now[i])
     .map((i) => ({ path: at("names", i), before: element(old[i]), after: element(now[i]) }));
-  expect(driftLines("conn3x_package", changes).map(lineText)).toEqual(lines);
+  expect(driftLines("package", changes).map(lineText)).toEqual(lines);
 });
 
 const secret = (text: string) => withMark(stringValue(text), "sensitive");
@@ -31,5 +36,5 @@ test.each([
   ["content", secret("a"), secret("bc"), "~ content: expected (sensitive value), found (sensitive value)"],
   ["secret_intact", boolValue(true), boolValue(false), "~ secret_content (sensitive), differs on the host"],
 ])("of a secret no more is said than in a plan: %s, case %#", (name, before, after, text) => {
-  expect(driftLines("conn3x_file", [{ path: at(name), before, after }]).map(lineText)).toEqual([text]);
+  expect(driftLines("file", [{ path: at(name), before, after }]).map(lineText)).toEqual([text]);
 });

@@ -1,6 +1,8 @@
 /**
  * @module What is under the row of a step that drifted: what was expected, and what was found.
  */
+import type { PlannedChange } from "../../../engine/index.ts";
+import { displayName } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
 import { topName } from "../../../revision/comparison.ts";
 import type { PropertyChange } from "../../../revision/decision.ts";
@@ -11,20 +13,39 @@ import { type AttributeSchema, isConfigurable } from "../../../values/schema/sch
 import type { Value } from "../../../values/value.ts";
 import { type Line, line } from "../line.ts";
 import { oneLine } from "../value-lines.ts";
+import { differenceLines, hostDifferences } from "./host-differences.ts";
 import { isHidden, isLong, settingLines, textIn } from "./setting-lines.ts";
 import { sizeText } from "./sizes.ts";
 import { isHash, secretDiffers } from "./unseen.ts";
 
 type Attributes = Readonly<Record<string, AttributeSchema>>;
 
+/**
+ * Returns the lines for a drifted instance: first the differences that its kind describes, then the other attributes.
+ *
+ * @param whole whether long lists are shown completely
+ */
+export function driftBody(change: PlannedChange, whole: boolean): readonly Line[] {
+  const { type, before, after, decision } = change;
+  const names = new Set(decision.drift.map(({ path }) => topName(path)));
+  const described = new Map([...names].map((name) => [name, hostDifferences(change, name, before, after)]));
+  const sentences = [...described.values()].flatMap((differences = []) =>
+    differences.map(({ text }) => text),
+  );
+  const others = withoutDerived(kinds.get(type)?.schema.attributes ?? {}, decision.drift).filter(
+    ({ path }) => described.get(topName(path)) === undefined,
+  );
+  return [...differenceLines(sentences, whole), ...driftLines(type, others)];
+}
+
 /** @param changes `before` is what was expected, `after` what was found */
-export function driftLines(type: string, changes: readonly PropertyChange[]): readonly Line[] {
+function driftLines(type: string, changes: readonly PropertyChange[]): readonly Line[] {
   const attributes = kinds.get(type)?.schema.attributes ?? {};
   const settings = groupBy(withoutDerived(attributes, changes), ({ path }) => topName(path));
   return [...settings].flatMap(([name, ofSetting]) => {
     const secret = Object.keys(attributes).find((other) => attributes[other]!.writeOnly === name);
     if (secret !== undefined) return [secretDiffers(secret)];
-    return membersLine(name, ofSetting) ?? ofSetting.flatMap(changeLines);
+    return membersLine(name, ofSetting) ?? ofSetting.flatMap((change) => changeLines(type, change));
   });
 }
 
@@ -67,9 +88,10 @@ const nothing = "nothing";
 const expectedLine = (name: string, expected: string, found: string): Line =>
   line(0, "~", `${name}: expected ${expected}, found ${found}`);
 
-function changeLines({ path, before, after }: PropertyChange): readonly Line[] {
-  const name = formatPath(path);
-  if (name === "sha256" && isHash(before)) return [line(0, "~", "the content is not what was applied")];
+function changeLines(type: string, { path, before, after }: PropertyChange): readonly Line[] {
+  const name = displayName(kinds.get(type)?.schema, formatPath(path));
+  if (formatPath(path) === "sha256" && (isHash(before) || isHash(after)))
+    return [line(0, "~", "the content is not what was applied")];
   if (isOtherContent(after) && !isHidden(before) && !isHidden(after))
     return [expectedLine(name, sizeText(textIn(before) ?? ""), `${sizeText(textIn(after)!)} (not shown)`)];
   const [expected, found] = [before, after].map(inOneLine);

@@ -11,6 +11,7 @@ import { memberText } from "../../../values/step-name.ts";
 import type { Line } from "../line.ts";
 import { hostCount, hostsOf } from "../unread-hosts.ts";
 import { bodyOf } from "./body.ts";
+import { remainingSideEffects } from "./host-differences.ts";
 import { appearances, type State } from "./marks.ts";
 import { removedCauses } from "./removed-causes.ts";
 import { objectTitle } from "./subject.ts";
@@ -72,7 +73,7 @@ export function planListing(changes: readonly PlannedChange[]): Listing {
       state: effect,
       why: whyOf(change, effect, { name, removed: [...new Set(causes(change).map(name))] }),
       body: bodyOf(change, effect, whole),
-      besides: change.decision.besides ?? [],
+      besides: remainingSideEffects(change, whole),
     };
   };
   return { changes, describe, verb: ["changes", "change"] };

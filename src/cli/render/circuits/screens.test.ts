@@ -260,6 +260,7 @@ const situations: Readonly<Record<string, () => Plan>> = {
             { kind: "config", paths: [at("managed", 1)] },
             { kind: "drift", paths: [at("recurse")] },
           ],
+          drift: [{ path: at("recurse"), before: boolValue(true), after: boolValue(false) }],
         },
       })),
       ...on(["web1"], () => ({

@@ -2,15 +2,18 @@
  * @module Why something happens, in a few words: `content edited`, `changed on the host, is put back`, `because config
  * changes`.
  */
+
 import { describeDataLoss } from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { Effect } from "../../../engine/json/index.ts";
 import { kinds } from "../../../resources/index.ts";
+import { topName } from "../../../revision/comparison.ts";
 import type { Reason } from "../../../revision/decision.ts";
 import { formatPath, type Path } from "../../../values/path.ts";
 import { memberText } from "../../../values/step-name.ts";
 import { formerInstance } from "../former-instance.ts";
 import { keeping, listed } from "../reason.ts";
+import { revertedDifferences } from "./host-differences.ts";
 import { shownObject } from "./subject.ts";
 import { isWithheld } from "./unseen.ts";
 
@@ -125,6 +128,11 @@ function writtenOnly(change: PlannedChange): readonly Reason[] {
     if (paths.length > 0 && paths.every(isHidden))
       return reasons.length > 1 ? [] : [{ ...reason, paths: [] }];
     const written = paths.filter((path) => isWritten(path) && !isHidden(path));
+    if (reason.kind === "drift") {
+      // The lines below the row describe the drift that an attribute only stands for.
+      const described = revertedDifferences(change, change.before);
+      return [{ ...reason, paths: written.filter((path) => !described.has(topName(path))) }];
+    }
     return [written.length === 0 ? reason : { ...reason, paths: written }];
   });
 }

@@ -124,6 +124,7 @@ function plannedChange(json: Json, action: PlannedAction, found: Found): Planned
     ...subject,
     ...(previous === undefined ? {} : { movedFrom: previous }),
     ...(importing === undefined ? {} : { importing }),
+    ...found.log.differences(parts.type, before),
     decision: {
       ...order,
       ...masked(
@@ -190,6 +191,7 @@ function observed(json: Json, source: PlanSource): PlannedChange {
   return {
     ...parts,
     ...source.subjects(parts),
+    ...source.log.differences(parts.type, after),
     decision: masked(decision, [before, after]),
     before,
     after,

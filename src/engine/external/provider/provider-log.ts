@@ -6,8 +6,10 @@
  * the call: instances for which they are equal are alike. A token in the planned private data would be an instance's alone, but
  * `show -json` leaves private data out, and the rest of a plan file has a format that engines change without notice.
  */
+
 import {
   adoptionKeys,
+  type Differences,
   type Holder,
   type Provider,
   type ReadResponse,
@@ -53,6 +55,8 @@ export interface ProviderLog {
   adopt(type: string, planned: Value): void;
   /** Returns the names that the host reported for a stored object, if it was read in this process. */
   realNames(type: string, prior: Value): RealNames | undefined;
+  /** Returns the description of the drift in a refreshed object, as an optional member of its change. */
+  differences(type: string, refreshed: Value): Pick<PlannedChange, "differences">;
   /** An object's host is logged in to with this when it is deleted, instead of what is stored. */
   logIn(type: string, prior: Value, login: Value): void;
   /** What the host answers about an object is not shown: it holds what is sensitive beyond its schema. */
@@ -77,6 +81,7 @@ export interface LogTexts {
   readonly unread: readonly string[];
   readonly read: readonly string[];
   readonly keeps: readonly (readonly [object: string, because: KeptBecause])[];
+  readonly differences?: readonly (readonly [object: string, differences: Differences])[];
 }
 
 interface Entry {
@@ -106,6 +111,7 @@ export function createProviderLog(
   const secrets = createSecretObjects();
   const wants = new Map<string, Wants>();
   const realNames = new Map<string, RealNames>();
+  const differences = new Map(remembered.differences);
   let hasUnknown = false;
   const remember = (prior: string, entry: Entry): void => {
     const others = entries.get(prior);
@@ -125,6 +131,8 @@ export function createProviderLog(
           if (diagnostic.attribute === undefined) fromReads.add(words(diagnostic));
         if (response.realNames !== undefined)
           realNames.set(objectKey(request.type, response.state), response.realNames);
+        if (response.differences !== undefined)
+          differences.set(objectKey(request.type, response.state), response.differences);
         if (response.unread) {
           unread.add(key);
           failedReads.set(key, () => provider.readResource(request));
@@ -192,6 +200,11 @@ export function createProviderLog(
       for (const key of adoptionKeys(type, planned)) adopted.add(key);
     },
     realNames: (type, prior) => realNames.get(objectKey(type, prior)),
+    differences(type, refreshed) {
+      const found =
+        differences.size === 0 ? undefined : differences.get(objectKey(type, unmarkDeep(refreshed).value));
+      return found === undefined ? {} : { differences: found };
+    },
     logIn: (type, prior, login) => void logins.set(objectKey(type, prior), login),
     holdBack: secrets.add,
     wants: (type, planned) => wants.get(objectKey(type, planned)),
@@ -203,6 +216,7 @@ export function createProviderLog(
       unread: [...unread],
       read: [...read],
       keeps: [...toKeep],
+      ...(differences.size > 0 && { differences: [...differences] }),
     }),
   };
 }

@@ -173,6 +173,7 @@ function refreshedInstance(
     stored: { ...stored, key, tainted: false, dependencies: [], createBeforeDestroy: false },
     before,
     object: read ?? before,
+    ...(read && log.differences(typeName, read)),
     private: stored.private,
     login: undefined,
     marks: [...readSensitivePaths(stored.sensitivePaths), ...sensitiveIn(type, before)],

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Provider, RealNames } from "../../../core/index.ts";
+import type { Differences, Provider, RealNames } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { Endpoint } from "../../../host/login/index.ts";
 import { differences } from "../../../revision/compare.ts";
@@ -58,6 +58,8 @@ export interface Refreshed {
   readonly importing?: string | undefined;
   /** What its host calls the object, where that is another name than the stored one. */
   readonly realNames?: RealNames;
+  /** The drift that the read described in the host's terms. */
+  readonly differences?: Differences;
   /** For an object that is gone: whether another machine is at its host's address now. */
   readonly rebuilt?: true;
   /** Whether the state is to be written again even when nothing else happens to the instance. */
@@ -218,6 +220,7 @@ async function readInstance(
     object: same ? before : response.state,
     unread: response.unread === true,
     ...(response.unread === true ? { unreached: true } : {}),
+    ...(response.differences && { differences: response.differences }),
     ...(response.realNames === undefined ? {} : { realNames: response.realNames }),
     private: samePrivate || isNull(response.state) ? unread.private : response.private,
     changed: unread.changed || !same || !samePrivate,

@@ -72,6 +72,17 @@ export const aclKind = defineStep({
     followUp: aclBelow,
     exists: ({ facts, settings }) => settings.state === "absent" || facts.effective !== undefined,
     values: readValues,
+    differences: {
+      recurse: ({ found }) =>
+        found.recurse === false
+          ? [
+              {
+                text: "The ACL entry differs on some paths inside the directory.",
+                remedy: "Their ACLs will be updated.",
+              },
+            ]
+          : undefined,
+    },
     onFailure: refuseUnreadable,
   },
   plan: {

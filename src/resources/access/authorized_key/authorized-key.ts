@@ -19,8 +19,10 @@ import {
   createsFile,
   type DeleteRequest,
   type Diagnostic,
+  type Difference,
   defineStep,
   definite,
+  excerpt,
   needsNamed,
   type Operation,
   obstacle,
@@ -86,6 +88,14 @@ export const authorizedKeyKind = defineStep({
     exists: ({ settings, facts }) =>
       settings.state === "absent" || entriesFor(facts.lines, settings).length > 0,
     values: readValues,
+    differences: {
+      exclusive: ({ host, found }) =>
+        found.exclusive !== false
+          ? undefined
+          : host === undefined
+            ? [hasExtraKeys]
+            : describeExtraKeys(host.facts, host.settings),
+    },
     onFailure: ({ settings, failure, phase }) =>
       phase === "delete" && !addsKeys(settings)
         ? []
@@ -244,18 +254,56 @@ function writeKeys(
   ];
 }
 
-function describeRemovedKeys(facts: KeyFiles, settings: AuthorizedKey): SideEffects | undefined {
-  if (!isDecided(settings) || settings.state === "absent" || settings.exclusive !== true) return undefined;
+const hasExtraKeys: Difference = {
+  text: "The user has extra authorized keys.",
+  remedy: "They will be removed.",
+};
+
+/** Returns the keys that `exclusive` removes. `path` is only set for a file other than the step's own. */
+function extraKeys(facts: KeyFiles, settings: AuthorizedKey) {
   const own = new Set(keysOf(settings).map(({ key }) => key));
-  const files = userFiles(facts).map((file) => ({
-    lines: linesIn(file),
-    from: ` from ${quoted(file.path)}`,
-  }));
-  const text = [{ lines: facts.lines, from: "" }, ...files].flatMap(({ lines, from }) =>
+  const others = userFiles(facts).map((file) => ({ lines: linesIn(file), path: file.path }));
+  return [{ lines: facts.lines, path: undefined }, ...others].flatMap(({ lines, path }) =>
     keysIn(lines)
       .filter(({ key }) => !own.has(key))
-      .map((entry) => `removes the key ${fingerprintOf(entry)} ${quoted(entry.comment.slice(0, 80))}${from}`),
+      .map((entry) => ({ entry, path })),
   );
+}
+
+function describeRemoval(entry: KeyLine, path: string | undefined): string {
+  const from = path === undefined ? "" : ` from ${quoted(path)}`;
+  return `removes the key ${fingerprintOf(entry)} ${quoted(entry.comment.slice(0, 80))}${from}`;
+}
+
+/** Describes why `exclusive` is read as false. Lines that are not keys are not quoted, because they could contain anything. */
+function describeExtraKeys(facts: KeyFiles, settings: AuthorizedKey): readonly Difference[] {
+  const keys = extraKeys(facts, settings).map(({ entry, path }) => {
+    const file = path === undefined ? "The file" : `The file ${excerpt(path)}`;
+    const comment = entry.comment === "" ? "" : ` (${excerpt(entry.comment)})`;
+    return {
+      text: `${file} has an extra key: ${excerpt(entry.key.split(" ")[0]!)} ${fingerprintOf(entry)}${comment}.`,
+      remedy: "It will be removed.",
+      sideEffect: describeRemoval(entry, path),
+    };
+  });
+  const lines = [facts.lines, ...userFiles(facts).map(linesIn)].flat().filter(({ text }) => !isBlank(text));
+  const hasInvalid = keysIn(lines).length < lines.length;
+  const differences = [
+    ...keys,
+    ...(hasInvalid
+      ? [{ text: "The file has lines that are not valid keys.", remedy: "They will be removed." }]
+      : []),
+  ];
+  const unverified = {
+    text: "Another file that sshd reads may authorize extra keys for this user.",
+    remedy: "The apply will try to revoke them.",
+  };
+  return differences.length > 0 ? differences : [unverified];
+}
+
+function describeRemovedKeys(facts: KeyFiles, settings: AuthorizedKey): SideEffects | undefined {
+  if (!isDecided(settings) || settings.state === "absent" || settings.exclusive !== true) return undefined;
+  const text = extraKeys(facts, settings).map(({ entry, path }) => describeRemoval(entry, path));
   if (text.length === 0) return undefined;
   const count = text.length === 1 ? "1 other key" : `${text.length} other keys`;
   return { text, textWithoutContents: [`removes ${count}`], removes: [] };

@@ -15,6 +15,7 @@ import {
   type Displayed,
   defineStep,
   definite,
+  describeEach,
   listRevertedDrift,
   type ModifyRequest,
   metadataChange,
@@ -80,6 +81,20 @@ step "server" {
     followUp: publicKey,
     exists: ({ facts }) => facts.pem !== undefined,
     values: readValues,
+    differences: {
+      differing: ({ found }) =>
+        describeEach(
+          found.differing,
+          (reason) => `The certificate is out of date: ${reason}.`,
+          "The certificate is out of date.",
+        ),
+      pem: () => [{ text: "The content of the certificate file has changed." }],
+      not_after: ({ expected, found }) =>
+        typeof found.not_after === "string" && typeof expected.not_after === "string"
+          ? [{ text: `The certificate expires at ${found.not_after} instead of ${expected.not_after}.` }]
+          : [],
+      key_sha256: () => [{ text: "The private key file has changed." }],
+    },
     onFailure: reportReadFailure("certificate"),
   },
   preconditions: checkCanIssue,

@@ -4,8 +4,10 @@ import { script } from "../../../host/shell/script.ts";
 import { answerOf } from "../../framework/sections.test-helper.ts";
 import { askSections, parseSections } from "../../framework/sections.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
+import { describeRulesets } from "./differences.ts";
 import { firewallRuleKind } from "./firewall-rule.ts";
 import { firewalld } from "./firewalld.ts";
+import { nftables } from "./nftables.ts";
 import { decidingRule, ruleOf, ruleText, settingsOfText } from "./rule.ts";
 import { ufw } from "./ufw.ts";
 
@@ -89,4 +91,34 @@ test("refuses to add a rule without a firewall, and has nothing to delete there"
   const step = testObject(firewallRuleKind, { port: "22" });
   expect(firewallRuleKind.operate(step, { state: "absent" })).toMatchObject([{ code: "firewall-not-found" }]);
   expect(firewallRuleKind.remove(step, { state: "absent" })).toEqual([]);
+});
+
+const savedTable = [
+  "iif lo accept",
+  "tcp dport 22 accept",
+  "meta l4proto { 1, 58 } accept",
+  "tcp dport 80 reject",
+];
+const liveTable = [
+  'iif "lo" accept',
+  "tcp dport 22 accept",
+  "meta l4proto { icmp, ipv6-icmp } accept",
+  "tcp dport 80 reject with icmp port-unreachable",
+];
+
+test.each([
+  ["no difference", liveTable, []],
+  [
+    "an extra rule",
+    [...liveTable, "tcp dport 8000 accept"],
+    ["The live ruleset has an extra rule: `tcp dport 8000 accept`."],
+  ],
+  ["a flushed table", [], ["The live ruleset is missing the rule `allow 22/tcp`."]],
+  ["another missing rule", liveTable.slice(0, -1), ["The live ruleset is missing other saved rules."]],
+])("nftables: describes %s, regardless of how nft spells the saved rules", (_, live, sentences) => {
+  const indented = (statements: readonly string[]) => statements.map((statement) => `\t\t${statement}`);
+  const sections = { "nft-installed": [], "nft-stored": indented(savedTable), "nft-running": indented(live) };
+  const firewall = nftables.parse(answer(sections), "");
+  if (typeof firewall !== "object") throw new Error("nftables was not found");
+  expect(describeRulesets(firewall, rule("22")).map(({ text }) => text)).toEqual(sentences);
 });

@@ -26,10 +26,11 @@ import {
   wantsAbsent,
 } from "../../framework/index.ts";
 import { checkRule, checkRulePlan, isDecided, noFirewall, reportUnreadableFirewall } from "./check.ts";
+import { describeRulesets, rulesetsDiffer } from "./differences.ts";
 import { editFor, isInSync, operationsFor, rulesFor } from "./edit.ts";
 import { type FirewallFacts, firewallFacts, firewallFollowUp } from "./facts.ts";
 import { nftablesFiles } from "./nftables.ts";
-import { hasRule, type MatchSettings, matchOf, matchText, ruleOf, ruleText, settingsOfText } from "./rule.ts";
+import { type MatchSettings, matchOf, matchText, ruleOf, ruleText, settingsOfText } from "./rule.ts";
 import { type FirewallRuleSettings, firewallRuleSettings } from "./schema.ts";
 
 const formatId = (settings: MatchSettings & { readonly zone?: string | null }): string =>
@@ -68,6 +69,14 @@ step "close_the_rest" {
     exists: ({ settings, facts }) => wantsAbsent(settings) || rulesFor(facts.firewall, settings).length > 0,
     isUnconfirmed: ({ facts }) => facts.isOnTrial === true,
     values: readValues,
+    differences: {
+      in_sync({ found, host }) {
+        if (found.in_sync !== false) return [];
+        const differences =
+          host === undefined ? [] : describeRulesets(host.facts.firewall, ruleOf(host.settings));
+        return differences.length > 0 ? differences : [rulesetsDiffer];
+      },
+    },
     onFailure: reportUnreadableFirewall,
   },
   plan: {
@@ -135,14 +144,9 @@ function describeResync(
   planned: Planned<FirewallRuleSettings>,
   { firewall }: FirewallFacts,
 ): readonly string[] {
-  const [isRunning, isStored] = [firewall.running, firewall.stored].map((rules) =>
-    hasRule(rules, ruleOf(planned)),
-  );
-  if (!isDecided(planned) || wantsAbsent(planned) || isRunning === isStored) return [];
+  if (!isDecided(planned) || wantsAbsent(planned)) return [];
   return [
-    isStored
-      ? "loads the rule, which does not run as it is stored"
-      : "stores the rule, which a reboot would lose",
+    ...new Set(describeRulesets(firewall, ruleOf(planned)).flatMap(({ sideEffect }) => sideEffect ?? [])),
   ];
 }
 

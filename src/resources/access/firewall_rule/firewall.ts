@@ -20,6 +20,15 @@ export interface Firewall {
   /** The rules that a reboot brings back. */
   readonly stored: readonly Rule[];
   readonly running: readonly Rule[];
+  /** How the live table differs from the saved one, for a backend that has no `running` rules while there is any difference. */
+  readonly table?: {
+    readonly live: readonly Rule[];
+    /** The live statements that are not saved, as the host prints them. */
+    readonly extra: readonly string[];
+    /** Whether saved statements are missing from the live table. */
+    readonly isIncomplete: boolean;
+    readonly isDisabledAtBoot: boolean;
+  };
   /** What else decides about connections, as far as it can be put as rules: services, profiles, a zone's target. */
   readonly implied: readonly Rule[];
   /** Whole sentences on why a rule in it may not do what it says. */

@@ -55,6 +55,12 @@ fi`,
       isActive: saved.length > 0,
       stored,
       running: isIntact ? live.flatMap(parseRule) : [],
+      table: {
+        live: live.flatMap(parseRule),
+        extra: statementsNotIn(live, saved),
+        isIncomplete: statementsNotIn(saved, live).length > 0,
+        isDisabledAtBoot: needsUnit,
+      },
       implied: [],
       caveat: hasSystemd
         ? undefined
@@ -75,8 +81,31 @@ fi`,
   },
 };
 
-const statements = (lines: readonly string[]): number =>
-  lines.filter((line) => line.startsWith("\t\t")).length;
+const statements = (lines: readonly string[]): number => lines.filter(isStatement).length;
+
+/** Returns the statements of a table that another table lacks. Each statement of the other table matches only once. */
+function statementsNotIn(lines: readonly string[], others: readonly string[]): readonly string[] {
+  const counts = new Map<string, number>();
+  for (const key of others.filter(isStatement).map(canonicalStatement))
+    counts.set(key, (counts.get(key) ?? 0) + 1);
+  return lines.filter(isStatement).flatMap((line) => {
+    const key = canonicalStatement(line);
+    const count = counts.get(key) ?? 0;
+    counts.set(key, count - 1);
+    return count > 0 ? [] : [line.trim()];
+  });
+}
+
+const isStatement = (line: string): boolean => line.startsWith("\t\t");
+
+/** `nft list` spells some statements differently from the file that they were loaded from. */
+const canonicalStatement = (line: string): string =>
+  parseRule(line).map(statementOf)[0] ??
+  line
+    .trim()
+    .replace("priority filter;", "priority 0;")
+    .replace('iif "lo"', "iif lo")
+    .replace(/\{ (?:icmp|1), (?:ipv6-icmp|icmpv6|58) \}/, "{ 1, 58 }");
 
 function parseRule(line: string): readonly Rule[] {
   const [, source, protocol, port, verdict] =

@@ -36,6 +36,8 @@ import { refusingKeywords } from "./lockout.ts";
 import { type SshdSettings, sshdSettings } from "./schema.ts";
 import { sshdTrial } from "./trial.ts";
 
+const addsInclude = `adds "${includeLine}" at the top of ${mainFile}`;
+
 export const sshdKind = defineStep({
   name: "sshd",
   description:
@@ -66,15 +68,25 @@ export const sshdKind = defineStep({
     exists: ({ settings, facts }) => facts.files.has(fileOf(settings)),
     isUnconfirmed: ({ facts }) => facts.isOnTrial === true,
     values: ({ settings, facts }) => readConfig(facts.files, settings),
+    differences: {
+      settings: ({ host }) =>
+        host !== undefined && lacksInclude(host.facts.files)
+          ? [
+              {
+                text: "sshd_config does not include the drop-in directory, so sshd ignores these settings.",
+                remedy: "The Include line will be added.",
+                sideEffect: addsInclude,
+              },
+            ]
+          : undefined,
+    },
     onFailure: ({ settings, failure, phase }) =>
       phase === "plan" ? [] : [cannotRead(fileOf(settings), failure)],
   },
   plan: {
     check: checkSshdPlan,
     sideEffects: ({ planned, facts }) =>
-      lacksInclude(facts.files) && renderConfig(planned)
-        ? { text: [`adds "${includeLine}" at the top of ${mainFile}`] }
-        : undefined,
+      lacksInclude(facts.files) && renderConfig(planned) ? { text: [addsInclude] } : undefined,
   },
   apply: ({ desired, facts }) => applyDropIn(desired, facts),
   delete: ({ prior, facts }) => applyDropIn({ ...prior, settings: {} }, facts),

@@ -63,6 +63,15 @@ export const replaceKind = defineStep({
       const edit = knownReplacement(settings);
       return { pending: edit === undefined ? 0 : replaceAll(textOf(facts), edit).changes };
     },
+    differences: {
+      pending({ found: { pending } }) {
+        if (pending === 0 || pending === null) return [];
+        if (pending === 1)
+          return [{ text: "The file has 1 match of the pattern.", remedy: "It will be replaced." }];
+        const count = typeof pending === "number" ? `${pending} ` : "";
+        return [{ text: `The file has ${count}matches of the pattern.`, remedy: "They will be replaced." }];
+      },
+    },
     onFailure: (request) =>
       request.phase === "delete" ? [] : refuseUnreadableFile(request.settings.path, request),
   },

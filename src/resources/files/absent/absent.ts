@@ -81,6 +81,10 @@ export const absentKind = defineStep({
     query: entryFacts,
     isPresent: () => false,
     values: ({ facts }) => ({ exists: facts !== null }),
+    differences: {
+      exists: ({ found }) =>
+        found.exists ? [{ text: "The path exists.", remedy: "It will be removed." }] : [],
+    },
     onFailure: reportReadFailure("path"),
   },
   preconditions: ({ planned, facts }) =>

@@ -12,7 +12,9 @@ import {
   type DanglingLink,
   type DeleteRequest,
   type Desired,
+  type Difference,
   defineStep,
+  describeEach,
   errorDiagnostic,
   exactPrincipals,
   type FactQuery,
@@ -108,6 +110,17 @@ export const directoryKind = defineStep({
     // Conn3x never creates a link here, so a link that has replaced its directory is another object.
     exists: ({ facts: { kind, link }, wasCreated }) => kind === "directory" && !(wasCreated && link),
     values: readValues,
+    differences: {
+      recurse: ({ found }) =>
+        found.recurse === false ? describeDiffering(found.differing ?? "unlisted") : undefined,
+      differing: ({ found }) => describeDiffering(found.differing),
+      extra: ({ found }) =>
+        describeEach(
+          found.extra,
+          (name) => `The directory has an extra entry: ${name}.`,
+          "The directory has extra entries.",
+        ),
+    },
     exactNames: ({ facts, settings }) => (facts.kind === "dangling" ? {} : exactPrincipals(facts, settings)),
     onFailure: refuseUnreadablePath(
       (problem, cause) => refuse("make", problem, cause),
@@ -266,3 +279,11 @@ const refuse = (what: "make" | "remove", problem: string, cause?: FailureCause):
   summary: `Cannot ${what} the directory`,
   detail: refusedFor(problem, cause),
 });
+
+/** Describes the entries whose metadata `recurse` has to set. */
+const describeDiffering = (names: readonly string[] | string | null | undefined): readonly Difference[] =>
+  describeEach(
+    names,
+    (name) => `The owner, group or mode of ${name} differs.`,
+    "The owner, group or mode of some entries differs.",
+  ).map(({ text }) => (text.endsWith(".") ? { text, remedy: "It will be reset." } : { text }));

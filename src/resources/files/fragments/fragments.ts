@@ -64,6 +64,12 @@ export const fragmentsKind = defineStep({
     followUp: otherParts,
     exists: ({ facts }) => facts.content !== undefined,
     values: readValues,
+    differences: {
+      assembled: ({ found }) =>
+        found.assembled === true || found.assembled === null
+          ? []
+          : [{ text: "The file differs from its parts.", remedy: "It will be assembled again." }],
+    },
     exactNames: ({ facts: { file }, settings }) =>
       file === undefined ? {} : exactPrincipals(file, settings),
     onFailure: (request) => refuseUnreadableFile(request.settings.path, request),
@@ -76,9 +82,6 @@ export const fragmentsKind = defineStep({
   apply: ({ desired, facts, prior }) => writeAssembled(desired, facts, prior),
   delete: ({ prior, facts }) => removeText(facts, toWriteOptions(prior)),
   import: pathImport,
-  display: {
-    details: ({ before }) => (before.assembled === false ? [["~", "the file differs from its parts"]] : []),
-  },
 });
 
 /** Joins the configured parts and those from the host's directory in the byte order of their names. */

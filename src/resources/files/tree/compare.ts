@@ -4,7 +4,9 @@
 
 import {
   type Detail,
+  type Difference,
   type Displayed,
+  excerpt,
   excludedBy,
   formatMode,
   metadataChange,
@@ -76,5 +78,26 @@ export function changedPaths(
     if (was === undefined || will === undefined) return [[was === undefined ? "+" : "-", shown]];
     const drift = /^\w+ with (.*)/.exec(was)?.[1];
     return [["~", drift === undefined ? shown : `${shown} (has ${drift})`]];
+  });
+}
+
+/** Describes the entries that differ on the host, which `files` records in the form that {@link difference} returns. */
+export function describeEntries(
+  expected: Displayed<TreeSettings>,
+  found: Displayed<TreeSettings>,
+): readonly Difference[] {
+  if (typeof expected.files === "string" || typeof found.files === "string")
+    return [{ text: "Some files differ from the source." }];
+  const actual = storedEntries(found);
+  return [...storedEntries(expected)].flatMap(([name, wanted]) => {
+    const entry = actual.get(name);
+    if (entry === wanted) return [];
+    if (entry === undefined) return [{ text: `${excerpt(name)} is missing.` }];
+    const drift = /^\w+ with (.*)/.exec(entry)?.[1];
+    return [
+      {
+        text: `${excerpt(name)} ${drift === undefined ? "has a different file type" : `has ${excerpt(drift)}`}.`,
+      },
+    ];
   });
 }

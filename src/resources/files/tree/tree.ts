@@ -17,6 +17,7 @@ import {
   type Diagnostic,
   defineStep,
   definite,
+  describeEach,
   findKeyPathLockout,
   hasUnknown,
   lastingObstacle,
@@ -31,7 +32,7 @@ import {
   realPathId,
 } from "../../framework/index.ts";
 import { plannedNames, purgedNames, willBeRemoved } from "../directory/contents.ts";
-import { changedPaths, extraOf, readValues } from "./compare.ts";
+import { changedPaths, describeEntries, extraOf, readValues } from "./compare.ts";
 import { otherLeaves, type TreeFacts, treeFacts } from "./facts.ts";
 import { besideFiles, manifestOf, planFiles, storedEntries } from "./manifest.ts";
 import { refuseUnreadable, removeTree, updateTree } from "./operate.ts";
@@ -63,6 +64,15 @@ export const treeKind = defineStep({
     // A killed run may have left only the directories.
     exists: ({ facts, settings, wasCreated }) => wasCreated === true || hasAnyFile(facts, settings),
     values: readValues,
+    differences: {
+      files: ({ expected, found }) => describeEntries(expected, found),
+      extra: ({ found }) =>
+        describeEach(
+          found.extra,
+          (name) => `The directory has an extra entry: ${name}.`,
+          "The directory has extra entries.",
+        ),
+    },
     onFailure: reportUnreadable,
   },
   plan: {

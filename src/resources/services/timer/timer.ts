@@ -87,6 +87,15 @@ export const timerKind = defineStep({
       ...driftedValues(timerSettings, settings, { enabled: unit?.enabled }, { enabled: unit?.running }),
       rendered: joinUnits(textOf(timer!), textOf(service!)),
     }),
+    differences: {
+      enabled({ host }) {
+        const unit = host?.facts.unit;
+        if (unit === undefined || unit.enabled !== host?.settings.enabled) return undefined;
+        return unit.running
+          ? [{ text: "The timer is disabled but still active.", remedy: "It will be stopped." }]
+          : [{ text: "The timer is enabled but not active.", remedy: "It will be started." }];
+      },
+    },
     onFailure: reportReadFailure("timer"),
   },
   preconditions({ known, facts }) {

@@ -14,6 +14,7 @@ import {
   type Desired,
   defineStep,
   definite,
+  describeEach,
   entriesOf,
   listRevertedDrift,
   type ModifyRequest,
@@ -62,6 +63,22 @@ export const archiveKind = defineStep({
       fingerprint: facts.fingerprint ?? null,
       differing: shortened(facts.differing),
     }),
+    differences: {
+      fingerprint: ({ found }) => [
+        {
+          text:
+            found.fingerprint === "incomplete"
+              ? "The last extraction was interrupted."
+              : "The directory was extracted from a different archive, or with different settings.",
+        },
+      ],
+      differing: ({ found }) =>
+        describeEach(
+          found.differing,
+          (path) => `${path} has changed or was removed since the extraction.`,
+          "Some extracted files have changed or were removed.",
+        ),
+    },
     onFailure: reportReadFailure("archive"),
   },
   plan: { modify: planArchive, needs: ({ planned }) => namedOwners(planned) },

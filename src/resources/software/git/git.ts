@@ -18,8 +18,10 @@ import {
   type Displayed,
   defineStep,
   definite,
+  describeEach,
   didYouMean,
   enter,
+  excerpt,
   inTheWay,
   lastingObstacle,
   lines,
@@ -80,6 +82,18 @@ export const gitKind = defineStep({
     followUp: remoteReferences,
     exists: ({ facts }) => facts.checkout !== undefined,
     values: readValues,
+    differences: {
+      upstream: ({ found: { upstream } }) =>
+        typeof upstream === "string"
+          ? [{ text: `The remote branch has moved to commit ${excerpt(upstream)}.` }]
+          : [],
+      modified: ({ found }) =>
+        describeEach(
+          found.modified,
+          (change) => `The checkout has a local change: ${change}.`,
+          "The checkout has local changes.",
+        ),
+    },
     onFailure: reportReadFailure("checkout"),
   },
   preconditions: checkPathAndGit,

@@ -22,6 +22,7 @@ import {
   Unknown,
   type ValidateRequest,
   warningDiagnostic,
+  without,
 } from "../../framework/index.ts";
 import { checkSideEffects, listSideEffects, removable } from "./besides.ts";
 import { missingPackages, type PackageFacts, packageFacts } from "./facts.ts";
@@ -56,6 +57,32 @@ export const packageKind = defineStep({
     followUp: missingPackages,
     isPresent: ({ facts }) => [...facts.packages.values()].some(({ state }) => state !== "absent"),
     values: ({ settings, facts }) => observePackages(settings, facts),
+    differences: {
+      automatic: ({ found }) =>
+        found.automatic === true
+          ? [
+              {
+                text: "A package is marked as automatically installed, so an autoremove could remove it.",
+                remedy: "It will be marked as manually installed.",
+              },
+            ]
+          : [],
+      // The list that is read lacks the packages that are not in the desired state, which for a removal are the installed ones.
+      names({ expected: { state, names }, found }) {
+        if (
+          (state !== "absent" && state !== "purged") ||
+          !Array.isArray(names) ||
+          !Array.isArray(found.names)
+        )
+          return undefined;
+        const condition =
+          state === "purged" ? "is installed or has configuration files left" : "is installed";
+        return without(names, found.names).map((name) => ({
+          text: `The package ${name} ${condition}.`,
+          remedy: `It will be ${state === "purged" ? "purged" : "removed"}.`,
+        }));
+      },
+    },
     exactNames: ({ settings, facts }) => ({
       version: settings.name === null ? null : ([...facts.packages.values()][0]?.version ?? null),
     }),

@@ -13,6 +13,7 @@ import {
   changesAny,
   type DeleteRequest,
   defineStep,
+  describeEach,
   entriesOf,
   inTheWay,
   listRevertedDrift,
@@ -60,6 +61,15 @@ export const pythonEnvironmentKind = defineStep({
       versions: settings.versions ?? Object.fromEntries(facts.versions),
       differing: shortened(listDrift(facts, settings)),
     }),
+    differences: {
+      versions: () => [{ text: "The installed packages have changed." }],
+      differing: ({ found }) =>
+        describeEach(
+          found.differing,
+          (change) => `The environment has changed: ${change}.`,
+          "The environment has changed.",
+        ),
+    },
     onFailure: reportReadFailure("environment"),
   },
   preconditions: checkPathAndInterpreter,

@@ -65,6 +65,18 @@ export const repositoryKind = defineStep({
     query: repositoryFacts,
     exists: ({ facts }) => facts.definition !== null,
     values: ({ settings, facts }) => readValues(settings, facts),
+    differences: {
+      manager: () => [{ text: "The host now uses a different package manager." }],
+      key_sha256: ({ expected, found }) =>
+        expected.key_sha256 === null
+          ? []
+          : [
+              {
+                text: `The signing key ${found.key_sha256 === null ? "is missing" : "has changed"}.`,
+                remedy: "The configured key will be installed.",
+              },
+            ],
+    },
     onFailure: reportReadFailure("repository"),
   },
   preconditions: ({ planned, facts }) => facts.format.check?.(planned),

@@ -67,6 +67,12 @@ export const filesystemKind = defineStorageStep(
       followUp: searchForUuid<FilesystemFacts>(),
       exists: ({ facts }) => facts.device.state === "used",
       values: readValues,
+      differences: {
+        grow: ({ found }) =>
+          found.grow === false
+            ? [{ text: "The file system is smaller than its device.", remedy: "It will be grown." }]
+            : undefined,
+      },
       onFailure: reportReadFailure("device"),
     },
     plan: {

@@ -11,6 +11,7 @@
 import {
   type Diagnostic,
   driftedValues,
+  excerpt,
   fstabPath,
   isRequiredAtBoot,
   nearest,
@@ -73,6 +74,17 @@ export const mountKind = defineStorageStep(
       followUp: searchForUuid<MountFacts>(),
       exists: ({ facts }) => facts.entries.length > 0,
       values: readValues,
+      differences: {
+        boot_error: ({ found: { boot_error } }) =>
+          typeof boot_error === "string"
+            ? [
+                {
+                  text: `The entry in /etc/fstab would fail at the next boot: ${excerpt(boot_error)}.`,
+                  remedy: "The apply will check the entry again.",
+                },
+              ]
+            : [],
+      },
       onFailure: reportReadFailure("mount"),
     },
     plan: {

@@ -14,6 +14,7 @@ import {
   bool,
   type Desired,
   type Diagnostic,
+  type Displayed,
   defineStep,
   errorDiagnostic,
   hostLook,
@@ -136,6 +137,17 @@ export function defineStorageStep<
         mismatch(request.facts, request.settings, request.settings) !== undefined ||
         isMissing(request.facts, request.settings) ||
         (read.exists?.(request) ?? true),
+      differences: {
+        ...read.differences,
+        identity_error: ({ found: { identity_error } }: { readonly found: Displayed<IdentitySettings> }) =>
+          typeof identity_error === "string"
+            ? [{ text: `The device does not match the state. ${identity_error}` }]
+            : [],
+        ...(isDetached && {
+          device_missing: ({ found }: { readonly found: { readonly device_missing?: unknown } }) =>
+            found.device_missing ? [{ text: "The disk is not attached." }] : [],
+        }),
+      } as NonNullable<typeof read.differences>,
       values(request) {
         const { facts, settings: recorded } = request;
         const problem = mismatch(facts, recorded, recorded) ?? null;

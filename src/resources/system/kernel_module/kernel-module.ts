@@ -70,6 +70,18 @@ export const kernelModuleKind = defineStep({
       if (change === undefined || drifted.state !== undefined) return drifted;
       return { ...drifted, state: change === "load" ? "on_demand" : "loaded" };
     },
+    differences: {
+      state({ host }) {
+        if (
+          host === undefined ||
+          driftedValues(moduleSettings, host.settings, host.facts.stored).state !== undefined
+        )
+          return undefined;
+        return host.facts.loaded
+          ? [{ text: "The module is blocked but still loaded.", remedy: "It will be unloaded." }]
+          : [{ text: "The module is not loaded.", remedy: "It will be loaded." }];
+      },
+    },
     onFailure: reportReadFailure("kernel module"),
   },
   preconditions: ({ known, facts, isIgnored }) => known && checkModule(known, facts, isIgnored("state")),

@@ -1,0 +1,76 @@
+/**
+ * @module The differences that a kind describes in the host's terms, as lines of a plan or a drift report.
+ */
+import type { PlannedChange } from "../../../engine/index.ts";
+import { type Difference, describeDifferences } from "../../../resources/framework/differences.ts";
+import { kinds } from "../../../resources/index.ts";
+import { topName } from "../../../revision/comparison.ts";
+import { containsHidden } from "../../../values/marks.ts";
+import type { Value } from "../../../values/value.ts";
+import { type Line, line } from "../line.ts";
+import { differs } from "../value-diff.ts";
+import { entriesOf } from "../value-lines.ts";
+import { shownObject } from "./subject.ts";
+
+/** The number of lines that are shown without `-expand`. */
+const shownLines = 20;
+
+/** Returns the description of an attribute's drift, or undefined if its values describe it. */
+export function hostDifferences(
+  { type, differences }: Pick<PlannedChange, "type" | "differences">,
+  name: string,
+  expected: Value,
+  found: Value,
+): readonly Difference[] | undefined {
+  const kind = kinds.get(type);
+  if (kind?.role !== "step" || kind.differences?.[name] === undefined) return undefined;
+  // The host's copy of a secret has no mark, so a setting that is sensitive on one side is hidden on both.
+  const sensitive = [expected, found].flatMap((object) =>
+    [...entriesOf(object)].flatMap(([key, value]) => (key !== "ssh" && containsHidden(value) ? [key] : [])),
+  );
+  // The provider does not know which settings are sensitive, so its description may quote one.
+  if (sensitive.length === 0 && differences?.[name] !== undefined) return differences[name];
+  const placeholders = Object.fromEntries(sensitive.map((key) => [key, "(sensitive)"]));
+  const shown = (object: Value) => ({ ...shownObject(object), ...placeholders });
+  return describeDifferences(kind.differences, name, { expected: shown(expected), found: shown(found) });
+}
+
+/**
+ * Returns the differences that a plan reverts, by attribute. An edited setting is not among them.
+ *
+ * @param found the refreshed object, or the object that is adopted
+ */
+export function revertedDifferences(
+  change: PlannedChange,
+  found: Value,
+): ReadonlyMap<string, readonly Difference[]> {
+  const { decision, after } = change;
+  const isAdopted = found === decision.existing;
+  const edited = new Set(decision.edits.map(({ path }) => topName(path)));
+  const drifted = new Set(decision.drift.map(({ path }) => topName(path)));
+  const names = isAdopted ? [...entriesOf(found).keys()] : [...drifted].filter((name) => !edited.has(name));
+  return new Map(
+    names.flatMap((name) => {
+      if (!differs(entriesOf(found).get(name), entriesOf(after).get(name))) return [];
+      const all = hostDifferences(isAdopted ? { type: change.type } : change, name, after, found) ?? [];
+      return all.some(({ remedy }) => remedy !== undefined) ? [[name, all] as const] : [];
+    }),
+  );
+}
+
+/** Returns the side effects of a change, except those that its differences already report. */
+export function remainingSideEffects(change: PlannedChange, whole: boolean): readonly string[] {
+  const { besides = [], action } = change.decision;
+  if (besides.length === 0 || action !== "update") return besides;
+  const reverted = [...revertedDifferences(change, change.before).values()].flat();
+  const reported = new Set(reverted.slice(0, whole ? undefined : shownLines).map((one) => one.sideEffect));
+  return besides.filter((text) => !reported.has(text));
+}
+
+/** Returns one line for each distinct sentence. @param whole whether all of them are shown */
+export function differenceLines(sentences: readonly string[], whole: boolean): readonly Line[] {
+  const distinct = [...new Set(sentences)];
+  const shown = distinct.slice(0, whole ? undefined : shownLines).map((text) => line(0, "~", text));
+  const more = distinct.length - shown.length;
+  return more === 0 ? shown : [...shown, line(0, " ", `(and ${more} more)`)];
+}

@@ -1,0 +1,56 @@
+/**
+ * @module Describes how the live and the saved ruleset differ for a rule whose `in_sync` is false.
+ */
+import { type Difference, excerpt } from "../../framework/index.ts";
+import type { Firewall } from "./firewall.ts";
+import { hasRule, type Rule, ruleText } from "./rule.ts";
+
+/** The description without the facts of the host. */
+export const rulesetsDiffer: Difference = {
+  text: "The live ruleset differs from the saved ruleset.",
+  remedy: "The rule will be loaded and saved.",
+};
+
+/**
+ * Returns the reasons why a rule is not both live and saved. The list is empty if it is both, or neither. The side effects quote no
+ * rule, because they are also shown for a step with sensitive settings.
+ */
+export function describeRulesets({ running, stored, table }: Firewall, rule: Rule): readonly Difference[] {
+  const name = `\`${ruleText(rule)}\``;
+  const isSaved = hasRule(stored, rule);
+  if (hasRule(running, rule) === isSaved) return [];
+  if (!isSaved)
+    return [
+      {
+        text: `The rule ${name} is live but not saved, so a reboot would remove it.`,
+        remedy: "It will be saved.",
+        sideEffect: "saves the rule, which a reboot would remove",
+      },
+    ];
+  const extra = (table?.extra ?? []).map(excerpt).map((statement) => ({
+    text: `The live ruleset has an extra rule: \`${statement}\`.`,
+    remedy: "It will be removed.",
+    sideEffect: "removes extra rules from the live ruleset",
+  }));
+  const missing = {
+    text: `The live ruleset is missing the rule ${name}.`,
+    remedy: "It will be loaded.",
+    sideEffect: "loads the rule, which is missing from the live ruleset",
+  };
+  const incomplete = {
+    text: "The live ruleset is missing other saved rules.",
+    remedy: "They will be loaded.",
+    sideEffect: "loads other saved rules that are missing from the live ruleset",
+  };
+  const disabled = {
+    text: "The saved ruleset is not loaded at boot, because conn3x-firewall.service is not enabled.",
+    remedy: "The service will be enabled.",
+    sideEffect: "enables conn3x-firewall.service, which loads the saved ruleset at boot",
+  };
+  if (table === undefined) return [missing];
+  return [
+    ...extra,
+    ...(hasRule(table.live, rule) ? (table.isIncomplete ? [incomplete] : []) : [missing]),
+    ...(table.isDisabledAtBoot ? [disabled] : []),
+  ];
+}

@@ -1,0 +1,94 @@
+/**
+ * @module Describes drift in the host's terms, for attributes that only stand for it: `in_sync`, a digest, or `exclusive` read as
+ * false. Plans, drift reports and the verification of an apply print these descriptions instead of the attribute.
+ */
+import { quoted } from "../../diagnostics/quoted.ts";
+import type { PlainObject } from "../../values/plain.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
+
+/** One way in which a host differs from the desired state. */
+export interface Difference {
+  /** A complete sentence about the host: `The file has an extra key: ...` */
+  readonly text: string;
+  /** A complete sentence about the apply: `It will be removed.` Without it, a plan shows its usual lines instead. */
+  readonly remedy?: string;
+  /** The line of `plan.sideEffects` that reports the same, so that a plan does not print both. */
+  readonly sideEffect?: string;
+}
+
+/** Differences by the name of the attribute that stands for them. */
+export type Differences = Readonly<Record<string, readonly Difference[]>>;
+
+/** The untyped form of the hooks in `read.differences`. */
+export type DifferenceHooks<F = unknown> = Readonly<
+  Record<
+    string,
+    (
+      expected: PlainObject,
+      found: PlainObject,
+      host?: { readonly facts: F },
+    ) => readonly Difference[] | undefined
+  >
+>;
+
+const maxDifferences = 200;
+const maxSentenceLength = 600;
+const maxExcerptLength = 200;
+
+const truncate = (text: string, length: number): string =>
+  text.length <= length ? text : `${text.slice(0, length).replace(/[\ud800-\udbff]$/, "")}...`;
+
+/** Returns text from a host, shortened, with line breaks and other control characters escaped. */
+export function excerpt(text: string): string {
+  const short = truncate(text, maxExcerptLength);
+  return /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u.test(short) ? quoted(short) : short;
+}
+
+/**
+ * Calls the hook of an attribute, and limits the size of its result.
+ *
+ * @param host the result of the read. Leave it out if it is not available or may not be shown.
+ * @returns undefined if the values of the attribute describe the difference themselves
+ */
+export function describeDifferences(
+  hooks: DifferenceHooks | undefined,
+  name: string,
+  { expected, found }: { readonly expected: PlainObject; readonly found: PlainObject },
+  host?: { readonly facts: unknown },
+): readonly Difference[] | undefined {
+  const all =
+    hooks !== undefined && Object.hasOwn(hooks, name) ? hooks[name]!(expected, found, host) : undefined;
+  if (all === undefined) return undefined;
+  const listed = all
+    .slice(0, maxDifferences)
+    .map((one) => ({ ...one, text: truncate(one.text, maxSentenceLength).replace(/[\r\n]/g, " ") }));
+  if (listed.length === all.length) return listed;
+  const text = `There are ${all.length - listed.length} more differences.`;
+  return [...listed, { text, ...(all[0]!.remedy !== undefined && { remedy: "They will be reverted." }) }];
+}
+
+/**
+ * Describes each name in a computed list.
+ *
+ * @param names the list, or a placeholder string if it is sensitive
+ * @param summary the sentence for a sensitive list
+ */
+export function describeEach(
+  names: readonly string[] | string | null | undefined,
+  describe: (name: string) => string,
+  summary: string,
+): readonly Difference[] {
+  if (typeof names === "string") return [{ text: summary }];
+  // A shortened list ends with the number of omitted names.
+  return (names ?? []).map((name) => ({
+    text: /^\(and \d+ more\)$/.test(name) ? name : describe(excerpt(name)),
+  }));
+}
+
+/** Returns the name under which an attribute is shown: the setting that it tracks, or `content` for the text of a file. */
+export function displayName(schema: ResourceSchema | undefined, name: string): string {
+  const attributes = schema?.attributes ?? {};
+  const secret = Object.keys(attributes).find((other) => attributes[other]!.writeOnly === name);
+  const isContent = (name === "rendered" || name === "sha256") && attributes[name]?.computed === true;
+  return secret ?? (isContent ? "content" : name);
+}
