@@ -29,6 +29,6 @@ describe("type in the console", () => {
   ])("%s is refused", (text) => expect(asked(text).problems).toEqual(["Invalid use of type function"]));
 
   it.each([["type()"], ["type(1, 2)"]])("%s has another number of arguments", (text) =>
-    expect(asked(text).problems).toEqual(["The function type takes one argument"]),
+    expect(asked(text).problems).toEqual(["Invalid number of arguments for type function"]),
   );
 });

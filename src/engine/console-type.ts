@@ -42,12 +42,12 @@ const misplaced = ({ args, nameRange }: FunctionCall): Diagnostic =>
     ? errorDiagnostic(
         "invalid-type-function-use",
         "Invalid use of type function",
-        "The console answers type(…) where that is the whole expression; it is not part of another one.",
+        "The type function can only be used as the outermost call of a console expression. Enter type(VALUE) on its own.",
         { range: nameRange },
       )
     : errorDiagnostic(
         "invalid-type-function-use",
-        "The function type takes one argument",
-        "Write type(VALUE).",
+        "Invalid number of arguments for type function",
+        "The type function requires exactly one argument, as in type(VALUE).",
         { range: nameRange },
       );

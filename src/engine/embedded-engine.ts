@@ -165,8 +165,8 @@ function validate({ configuration, variables: given }: ValidateRequest): readonl
 const unsupportedBlockWarning = ({ range, why }: ForeignBlock): Diagnostic =>
   warningDiagnostic(
     "external-engine-required",
-    "Not for the embedded engine",
-    `${why} Use -engine=tofu or -engine=terraform: that engine checks what is in it, too.`,
+    "External engine required",
+    `${why} Use -engine=tofu or -engine=terraform, which also validate the contents of this block.`,
     { range },
   );
 

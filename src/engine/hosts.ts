@@ -157,8 +157,8 @@ function filterHosts(
   const names = [...new Set(hosts.flatMap(({ circuit }) => circuitNames(circuit)))];
   const unknown = circuits.find((circuit) => !names.includes(circuit));
   if (hosts.length > 0 && unknown !== undefined) {
-    const detail = `There is no circuit "${unknown}".${didYouMean(unknown, names)}`;
-    return { hosts: [], problem: errorDiagnostic("unknown-circuit", "No such circuit", detail) };
+    const detail = `The configuration has no circuit named "${unknown}".${didYouMean(unknown, names)}`;
+    return { hosts: [], problem: errorDiagnostic("unknown-circuit", "Unknown circuit", detail) };
   }
   const patterns = patternsIn(limits);
   const all = [...new Set(hosts.map(({ host }) => host))];
@@ -176,10 +176,10 @@ function filterHosts(
   const detail =
     hosts.length === 0
       ? "The configuration has no circuit with hosts and steps."
-      : `No host fits. There are: ${all.join(", ")}.`;
+      : `No host matches the selection. Available hosts: ${all.join(", ")}.`;
   return {
     hosts: [],
-    problem: errorDiagnostic("no-hosts-selected", "There is no host to run it on", detail),
+    problem: errorDiagnostic("no-hosts-selected", "No hosts selected", detail),
   };
 }
 

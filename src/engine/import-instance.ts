@@ -73,10 +73,10 @@ export function importTarget(
   if (parsed !== undefined)
     return { resource: formatAddress({ ...parsed, key: undefined }), key: parsed.key, id };
   const quotes = /\[[^"\d]/.test(address)
-    ? ` The shell takes quotes away: write '${address.replace(/\[(.*?)\]/g, '["$1"]')}'.`
+    ? ` Your shell may have removed the quotes around the key. Write the address as '${address.replace(/\[(.*?)\]/g, '["$1"]')}'.`
     : "";
-  const detail = `${address} has not the form TYPE.NAME, TYPE.NAME["KEY"] or module.NAME.TYPE.NAME.${quotes}`;
-  problems.report(errorDiagnostic("invalid-resource-address", "That is no address of an instance", detail));
+  const detail = `${address} is not of the form TYPE.NAME, TYPE.NAME["KEY"] or module.NAME.TYPE.NAME.${quotes}`;
+  problems.report(errorDiagnostic("invalid-resource-address", "Invalid resource address", detail));
   return undefined;
 }
 
@@ -127,7 +127,7 @@ async function readImported(
 const isThere = (address: string): Diagnostic =>
   errorDiagnostic(
     "address-in-use",
-    "There is something at this address",
-    `${address} is in the state already. To import to it, forget that first: conn3x state rm '${address}'.`,
+    "Address already in use",
+    `${address} is already in the state. To import another object to this address, first run conn3x state rm '${address}'.`,
     { address },
   );

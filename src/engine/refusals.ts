@@ -19,8 +19,8 @@ export function refuseEndlessWaiting(loaded: Loaded, decided: Decided, problems:
   problems.report(
     errorDiagnostic(
       "host-dependency-cycle",
-      "Hosts would wait for each other",
-      `${[...decided.fleets.keys()].join(", ")} does not go step after step over all hosts (rollout, or order = "host"), and ${resources.join(", ")} need it to: something outside of the circuit comes between its steps. Remove that dependency, or the rollout or order.`,
+      "Dependency cycle between hosts",
+      `${[...decided.fleets.keys()].join(", ")} uses a rollout or order = "host", but a dependency outside the circuit requires one step to finish on all hosts before a later step starts. The cycle involves ${resources.join(", ")}. Remove that dependency, or remove the rollout or order setting.`,
     ),
   );
 }
@@ -32,8 +32,8 @@ export function refuseForeign({ foreign }: StateFile, problems: Problems): void 
   problems.report(
     errorDiagnostic(
       "state-requires-external-engine",
-      "State holds resources that are not for the embedded engine",
-      `${managed.join(", ")}: of another provider, of a provider alias, or of one that a module configured. Use -engine=tofu.`,
+      "State requires an external engine",
+      `The embedded engine cannot manage ${managed.join(", ")}. These resources belong to another provider, a provider alias, or a provider that is configured in a module. Use -engine=tofu.`,
     ),
   );
 }

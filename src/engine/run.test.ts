@@ -357,7 +357,7 @@ describe("a host whose address is edited", () => {
       'test_file.web__a["h2"]': "none",
     });
     expect(planned.diagnostics).toMatchObject([{ severity: "warning", host: "h1" }]);
-    expect(planned.diagnostics[0]!.detail).toMatch(/^h1 was at h1 and is at h9 now\. .*stays there/);
+    expect(planned.diagnostics[0]!.detail).toMatch(/^The address of h1 changed from h1 to h9\. .*stay there/);
     expect(await apply(moved)).toMatchObject({ created: 2, failed: [] });
     expect(hosts.log).toEqual(expect.arrayContaining(["write h9:/a", "write h9:/b", "run h9:nginx"]));
     expect((await plan(moved)).diagnostics).toEqual([]);
@@ -455,7 +455,7 @@ test("when the state cannot be saved any more nothing new is begun", async () =>
   await run.close();
   // The first removal could not be recorded: no file may be written before it is.
   expect(hosts.log.filter((line) => line.startsWith("write"))).toEqual([]);
-  expect(outcome.diagnostics.map(({ summary }) => summary)).toContain("State cannot be saved");
+  expect(outcome.diagnostics.map(({ summary }) => summary)).toContain("Failed to save state");
   expect(outcome.notDone).toContain('test_file.web__b["h1"]');
 });
 

@@ -222,7 +222,7 @@ function plannedRun(
     plan: decided.plan,
     diagnostics: decided.plan.diagnostics,
     apply() {
-      if (applied) throw new Error("a plan is applied once");
+      if (applied) throw new Error("A plan can be applied only once");
       applied = true;
       return act({ loaded, decided, provider, store, events, parallelism, signal });
     },
@@ -234,6 +234,6 @@ function plannedRun(
 const endedRun = (diagnostics: readonly Diagnostic[], lock?: Lock): Run => ({
   plan: undefined,
   diagnostics,
-  apply: () => Promise.reject(new Error("there is no plan")),
+  apply: () => Promise.reject(new Error("Cannot apply because planning did not produce a plan")),
   close: async () => (await lock?.release()) ?? [],
 });

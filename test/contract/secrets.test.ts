@@ -88,7 +88,7 @@ test("X11: what a command printed that has something sensitive in it is sensitiv
   expect(failed).toEqual([]);
   expect(stored.get("shown")?.data).toBe("t0ps3cret\n");
   const refused = embedded.apply(circuit, { before: before + outputs.replace("sensitive = true", "") });
-  await expect(refused).rejects.toThrow("would show something sensitive");
+  await expect(refused).rejects.toThrow("refers to sensitive values");
 
   const { state } = readState(readFileSync(embedded.statePath, "utf8"), embedded.statePath);
   const [instance] = selectInstances(storedInstances(state!), ["conn3x_command.web__one"]).selected;

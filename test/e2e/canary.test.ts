@@ -131,7 +131,7 @@ circuit "web" {
         expect(await logs()).toEqual(["", "reload"]);
         return;
       }
-      expect(await apply(1, "two", ...chosen)).toContain("also change: base on web2. Give -with-earlier");
+      expect(await apply(1, "two", ...chosen)).toContain("also change: base on web2. Add -with-earlier");
       expect(await apply(0, "two", ...chosen, "-with-earlier")).toContain("3 of 5 steps looked at");
       expect(await logs()).toEqual(["", "base reload"]);
     });

@@ -48,13 +48,13 @@ ${Object.entries(hosts)
     expect(status, output).toBe(2);
     return output.replace(/[\s│]+/g, " ");
   };
-  const warning = "Two hosts are one machine";
+  const warning = "Two hosts are the same machine";
 
   test("under two names in a circuit", async () => {
     const { address } = lab.hosts[0];
     const output = await plan(circuit("a", { web: address, db: address }));
     expect(output).toContain(warning);
-    expect(output).toContain(`db and web of circuit a are all at ${address}`);
+    expect(output).toContain(`db and web in circuit a have the same address, ${address}`);
   });
 
   test("at two addresses, in one circuit or two", async () => {

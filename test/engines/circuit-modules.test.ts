@@ -82,7 +82,7 @@ describe.each(titled(findEngines()))(
 
     test.each([
       ["host.facts.os.family == host.vars.nosuch", "nosuch"],
-      ["tonumber(host.facts.os.family) > 1", 'The "when" of a module fails'],
+      ["tonumber(host.facts.os.family) > 1", 'Failed to evaluate "when" of a module'],
     ])("when = %s fails where it is written, once", async (condition, words) => {
       role(file("one"), file("two"));
       main(call(`when = ${condition}`));

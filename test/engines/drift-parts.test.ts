@@ -62,8 +62,8 @@ describe.each(engines)("%s", (_, engine) => {
   });
 
   test("names that nothing has", async () => {
-    expect(await drift("-step=pgae")).toEqual([1, [], ["There is no step or handler pgae"]]);
-    expect(await drift("-limit=db*")).toEqual([1, [], ["There is no host db*"]]);
+    expect(await drift("-step=pgae")).toEqual([1, [], ["Unknown step or handler pgae"]]);
+    expect(await drift("-limit=db*")).toEqual([1, [], ["Unknown host db*"]]);
   });
 
   test("takes no lock and stores nothing", async () => {

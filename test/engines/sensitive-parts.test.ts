@@ -178,7 +178,7 @@ test.each(engines)(
     const applied = await runSilently(site, engine, ["apply", "-auto-approve"]);
     withAddress("Other-HUSH.invalid");
     const planned = await runSilently(site, engine, ["plan"]);
-    expect(planned).toContain("Address of a host was edited");
+    expect(planned).toContain("Host address changed");
     expect(applied + planned).not.toMatch(/localhost/i);
   },
 );

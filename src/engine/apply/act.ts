@@ -151,7 +151,10 @@ async function closeChangedHosts(acting: Acting, batch: string): Promise<void> {
   if (stopped(acting) !== undefined) return;
   for (const { instance, diagnostics } of surprises) {
     fail(acting, instance, diagnostics);
-    acting.isolation.closed(instance, `${instance.subject.address} changed on the host since the plan`);
+    acting.isolation.closed(
+      instance,
+      `${instance.subject.address} changed on the host after the plan was created`,
+    );
   }
 }
 
@@ -316,7 +319,7 @@ async function openBatch(
   const failed = isolation.failedHosts(circuit);
   if (failed > maxFailures) {
     const hosts = failed === 1 ? "1 host" : `${failed} hosts`;
-    isolation.stop(circuit, `the rollout stopped before batch ${batch + 1}: ${hosts} failed`);
+    isolation.stop(circuit, `the rollout stopped before batch ${batch + 1} because ${hosts} failed`);
     return false;
   }
   if (pause > 0) await delay(pause, undefined, { signal }).catch(() => undefined);

@@ -78,16 +78,16 @@ function countOf({ data }: Value): number | undefined {
 const notACount = (range: Expression): Diagnostic =>
   errorDiagnostic(
     "invalid-retry-attempts",
-    "This is not a number of attempts",
-    "It must be a whole number, at least 1.",
+    "Invalid number of attempts",
+    'The setting "attempts" must be a whole number of at least 1.',
     { range },
   );
 
 const notAFlag = (range: Expression): Diagnostic =>
   errorDiagnostic(
     "invalid-boolean",
-    '"ignore_errors" is neither true nor false',
-    "It must be one of these, and known when the step is done.",
+    'Invalid value for "ignore_errors"',
+    'The setting "ignore_errors" must be true or false, and its value must be known by the time the step runs.',
     {
       range,
     },

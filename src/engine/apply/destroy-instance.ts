@@ -73,7 +73,7 @@ const deleted = (
 const hostIsGone = ({ subject }: PlannedInstance): Diagnostic =>
   errorDiagnostic(
     "host-object-removal-failed",
-    "What was made on a host cannot be removed",
+    "Failed to remove objects from an unreachable host",
     goneHostAdvice(subject),
   );
 

@@ -158,20 +158,20 @@ function unlisted(
 const stillUnknown = (address: string): Diagnostic =>
   errorDiagnostic(
     "unknown-value-at-apply",
-    "Something that it refers to is not known",
-    `${address} was not done: what it refers to did not get a value in this run.`,
+    "Value still unknown during apply",
+    `${address} was not applied because it refers to a value that this run did not produce. Fix any earlier errors, then apply again.`,
   );
 
 const mustBeReplaced = (address: string): Diagnostic =>
   errorDiagnostic(
     "inconsistent-final-plan",
-    "Plan does not hold any more",
-    `${address} was to be updated. Now that all it refers to is known, it must be replaced. Plan again.`,
+    "Inconsistent final plan",
+    `${address} was planned as an in-place update, but values that became known during the apply force its replacement. Create a new plan and apply it.`,
   );
 
 const contradicted = (address: string, found: string): Diagnostic =>
   errorDiagnostic(
     "inconsistent-final-plan",
-    "Plan does not hold any more",
-    `${address}: now that all it refers to is known, ${found === "" ? "it" : found} is not what the plan said. Plan again.`,
+    "Inconsistent final plan",
+    `Values that became known during the apply changed the plan for ${address}: ${found === "" ? "the object" : found} no longer matches the planned value. Create a new plan and apply it.`,
   );

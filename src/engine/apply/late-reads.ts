@@ -41,6 +41,6 @@ export async function withLateReads(
 const differs = (address: string): Diagnostic =>
   warningDiagnostic(
     "drift-detected-at-apply",
-    "Drift that the plan could not see",
-    `${address} could be read only after the apply, and has changed on the host. Apply again.`,
+    "Drift detected during apply",
+    `${address} has changed on the host. The plan did not show this drift because the object could not be read until after the apply. Apply again to revert the drift.`,
   );

@@ -227,8 +227,8 @@ function misbehaviour(
   return [
     errorDiagnostic(
       "incomplete-provider-result",
-      "Provider returned no complete object",
-      `${subject.address} was applied, but what it is now was not said. This is a bug in Conn3x; please report it.`,
+      "Provider returned an incomplete result",
+      `${subject.address} was applied, but the provider returned no state for it, or a state with unknown values. This is a bug in Conn3x; please report it.`,
     ),
   ];
 }

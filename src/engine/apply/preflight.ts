@@ -87,5 +87,5 @@ const somethingThere = (address: string): Diagnostic =>
   errorDiagnostic(
     "host-changed-since-plan",
     "Host has changed since the plan",
-    `${address}: there is something else in its place now. Nothing was done on this host, so that nothing happens which the plan did not show. Plan again.`,
+    `${address} would overwrite an object that appeared or changed on the host after the plan was created. No changes were made to this host. Create a new plan to review the difference.`,
   );

@@ -84,7 +84,7 @@ test("batches go in order, only hosts that were started fail, and the next run d
       expect(run.plan?.rollouts?.[0]?.batches).toEqual(batches.length > 1 ? batches : undefined);
       expectInOrder(run.hosts, started);
       expect(run.outcome?.failed.map(({ host }) => host).sort()).toEqual(failedIn(started).sort());
-      const stop = `before batch ${started.length + 1}: ${failedIn(started).length} host`;
+      const stop = `before batch ${started.length + 1} because ${failedIn(started).length} host`;
       expect([...reasons].filter((reason) => reason.includes("rollout"))).toEqual(
         started.length < batches.length ? [expect.stringContaining(stop)] : [],
       );
@@ -100,12 +100,12 @@ test("batches go in order, only hosts that were started fail, and the next run d
 }, 120_000);
 
 test.each([
-  ['["canry"]', "There is no host or group canry: Did you mean canary?"],
-  ['["a[10-12]"]', "not for a range of numbers"],
-  ['"canary"', "It must be a list of hosts, groups or patterns"],
-  ['["!canary"]', "without ! and &"],
-  ["[null]", "It must be a list of hosts, groups or patterns"],
-  ['[sensitive("canary")]', "It cannot be sensitive"],
+  ['["canry"]', "Unknown host or group canry: Did you mean canary?"],
+  ['["a[10-12]"]', "not a range of numbers"],
+  ['"canary"', "must be a list of host names, group names or patterns"],
+  ['["!canary"]', "! and & are not allowed"],
+  ["[null]", "must be a list of host names, group names or patterns"],
+  ['[sensitive("canary")]', "This setting cannot be sensitive"],
 ])("first = %s is refused", async (first, expected) => {
   const project = memoryProject(["a"]);
   const hosts = 'hosts = { a = { address = "a", groups = ["canary"] } }';

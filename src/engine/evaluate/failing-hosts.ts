@@ -15,12 +15,12 @@ import { isEntries } from "../../values/walk.ts";
 /** More hosts than this are counted. */
 const mostHosts = 20;
 
-/** `It fails on h2 and h3.` @param hosts not empty */
+/** Appends `This error occurs on h2 and h3.` @param hosts not empty */
 export function failingOn(diagnostic: Diagnostic, hosts: Iterable<string>): Diagnostic {
   const all = [...hosts].sort(compareText);
   const names = all.length > mostHosts ? [...all.slice(0, mostHosts), `${all.length - mostHosts} more`] : all;
   const list = names.length === 1 ? names[0] : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
-  return { ...diagnostic, detail: `${diagnostic.detail}\n\nIt fails on ${list}.`.trimStart() };
+  return { ...diagnostic, detail: `${diagnostic.detail}\n\nThis error occurs on ${list}.`.trimStart() };
 }
 
 /** Equal for one mistake in one expression, whichever values it shows with. */

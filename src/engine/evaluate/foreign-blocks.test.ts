@@ -20,7 +20,7 @@ describe("backends", () => {
 
   test("another one is pointed to, and named", () => {
     expect(said('terraform {\n  backend "s3" {\n    bucket = "b"\n  }\n}')).toEqual([
-      'backend "s3": The embedded engine does not have the backend "s3" in this version.',
+      'backend "s3": The embedded engine does not support the "s3" backend.',
     ]);
   });
 
@@ -35,6 +35,6 @@ test("only the root module configures the provider", () => {
   const text = 'provider "conn3x" {}';
   expect(said(text)).toEqual([]);
   expect(said(text, true)).toEqual([
-    'provider "conn3x": Only the root module may configure the provider here.',
+    'provider "conn3x": The embedded engine allows provider blocks only in the root module.',
   ]);
 });

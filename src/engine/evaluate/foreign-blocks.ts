@@ -21,19 +21,22 @@ export function foreignBlocks(
 ): readonly ForeignBlock[] {
   const found: ForeignBlock[] = foreign.map(({ block, why }) => ({ range: block.header, why }));
   if (backend !== undefined && !isOwnBackend(backend.type)) {
-    const why = `The embedded engine does not have the backend ${quoted(backend.type)} in this version.`;
+    const why = `The embedded engine does not support the ${quoted(backend.type)} backend.`;
     found.push({ range: backend.range, why });
   }
   if (isCalled)
     for (const { header } of providers)
-      found.push({ range: header, why: "Only the root module may configure the provider here." });
+      found.push({
+        range: header,
+        why: "The embedded engine allows provider blocks only in the root module.",
+      });
   return found;
 }
 
 /** Such blocks as errors: nothing is planned with them. */
 export const foreignProblems = (configuration: Configuration, isCalled: boolean): readonly Diagnostic[] =>
   foreignBlocks(configuration, isCalled).map(({ range, why }) =>
-    errorDiagnostic("external-engine-required", "Not for the embedded engine", `${why} Use -engine=tofu.`, {
+    errorDiagnostic("external-engine-required", "External engine required", `${why} Use -engine=tofu.`, {
       range,
     }),
   );

@@ -269,8 +269,11 @@ const asStored = (addresses: readonly string[]): readonly string[] =>
 
 function unknownType({ type, range }: Resource, types: Iterable<string>) {
   const near = nearest(type, types);
-  const hint = near === undefined ? "Other providers' resources need -engine=tofu." : suggestName(near);
-  return errorDiagnostic("unknown-resource-type", `There is no resource type "${type}"`, hint, { range });
+  const hint =
+    near === undefined
+      ? "Conn3x does not provide this resource type. To use resources of other providers, run with -engine=tofu."
+      : suggestName(near);
+  return errorDiagnostic("unknown-resource-type", `Unknown resource type "${type}"`, hint, { range });
 }
 
 function inCycle(cycle: readonly string[], resources: ReadonlyMap<string, { readonly resource: Resource }>) {
@@ -279,7 +282,7 @@ function inCycle(cycle: readonly string[], resources: ReadonlyMap<string, { read
     return errorDiagnostic(
       "self-reference",
       `${cycle[0]} refers to itself`,
-      "An instance cannot depend on its own resource.",
+      "A resource cannot depend on itself or on any of its own instances. Remove the reference.",
       {
         range,
       },
@@ -287,8 +290,8 @@ function inCycle(cycle: readonly string[], resources: ReadonlyMap<string, { read
   }
   return errorDiagnostic(
     "dependency-cycle",
-    "Resources depend on each other in a cycle",
-    `${[...cycle, cycle[0]].join(" → ")}: each needs the next one first.`,
+    "Dependency cycle between resources",
+    `Each of these resources depends on the next: ${[...cycle, cycle[0]].join(" → ")}. Remove one of the dependencies.`,
     { range },
   );
 }

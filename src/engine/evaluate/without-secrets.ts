@@ -40,7 +40,7 @@ export function withoutSecrets(
       isMarked && withoutValues !== undefined
         ? withoutValues
         : hidesSetting(diagnostic)
-          ? `${formatPath(attribute)} has a value that is sensitive, and wrong.`
+          ? `The value of ${formatPath(attribute)} is invalid. Details are not shown because the value is sensitive.`
           : detail;
     const reported = hide(text);
     return {

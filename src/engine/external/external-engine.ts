@@ -237,6 +237,6 @@ async function delegateStateCommand(
 
 const unsupportedStateOption: Diagnostic = errorDiagnostic(
   "option-requires-embedded-engine",
-  "-state is for the embedded engine",
-  "Other engines end locks only where the configuration has the state. Leave -state out, or -engine.",
+  "The -state option requires the embedded engine",
+  "OpenTofu and Terraform can only unlock the state in the configured backend. Remove either -state or -engine.",
 );

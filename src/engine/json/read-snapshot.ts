@@ -27,7 +27,7 @@ export function readSnapshot(file: string): SnapshotFile | Diagnostic {
   } catch (error) {
     return errorDiagnostic(
       "snapshot-read-failed",
-      "Snapshot cannot be read",
+      "Failed to read snapshot",
       `${file}: ${systemErrorSentence(error)}`,
     );
   }
@@ -39,8 +39,8 @@ function parseSnapshot(file: string, text: string): SnapshotFile | Diagnostic {
   if (!isPlan(json) || (fieldOf(json, "terraform_version") === undefined && Object.keys(json!).length > 1))
     return errorDiagnostic(
       "invalid-snapshot",
-      "This is not a snapshot",
-      `${file} is not what show -json prints. Make one of the state with conn3x show -json, or of a plan with conn3x plan -plan-json=FILE.`,
+      "Invalid snapshot file",
+      `${file} is not in the format of show -json. Create a state snapshot with conn3x show -json, or a plan snapshot with conn3x plan -plan-json=FILE.`,
     );
   const stored = storedResources(objectAt(objectAt(json, "values"), "root_module")).map((resource) => ({
     resource,

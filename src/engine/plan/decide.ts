@@ -203,10 +203,11 @@ export function unknownReplacements(
     .filter((address) => !all.has(address))
     .map((address) => {
       const near = nearest(address, known);
-      const hint = near === undefined ? "See conn3x state list." : suggestText(near);
+      const hint =
+        near === undefined ? "Run conn3x state list to see the available addresses." : suggestText(near);
       return errorDiagnostic(
         "replace-address-not-found",
-        "There is nothing to be replaced at this address",
+        "Address for -replace not found",
         `${address} is not in the state. ${hint}`,
       );
     });

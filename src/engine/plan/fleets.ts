@@ -56,8 +56,8 @@ function referencesAcross(own: readonly PlannedInstance[]): readonly Diagnostic[
     const range = loaded?.resource.range;
     return errorDiagnostic(
       "cross-host-reference",
-      "A step refers to other hosts",
-      `${subject.address} refers to ${across.resource} of other hosts than its own, and with order = "host" nobody waits for those. Remove order, or refer to the own host only.`,
+      "Invalid reference to another host",
+      `${subject.address} refers to instances of ${across.resource} on other hosts. With order = "host", hosts do not wait for each other, so those instances may not have been applied yet. Remove the order setting, or refer only to the instance on the same host.`,
       range === undefined ? { address: subject.address } : { range },
     );
   });

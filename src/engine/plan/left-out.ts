@@ -36,11 +36,11 @@ export class Unapplied {
       const [needed] = (isForAll ? onHosts?.values().next().value : onHosts?.get(subject.host)) ?? [];
       if (needed === undefined) continue;
       const [user, used] = [subject.member ?? loaded.resource.address, needed.subject.member ?? address];
-      const where = isForAll ? ` It runs once, on ${needed.subject.host}.` : "";
+      const where = isForAll ? ` It runs only once, on ${needed.subject.host}.` : "";
       return errorDiagnostic(
         "dependency-excluded",
-        `"${user}" needs "${used}", which is left out`,
-        `"${used}" was never applied, so it has no values to refer to.${where} Choose it as well, or leave out what refers to it too: -exclude=${used}.`,
+        `"${user}" depends on "${used}", which is not selected`,
+        `"${used}" has never been applied, so its attributes have no values yet.${where} Add it to the selection, or use -exclude=${used} to also skip the steps that refer to it.`,
         { range: loaded.resource.range },
       );
     }
@@ -90,8 +90,8 @@ export function lostNotifications(
     for (const revision of textsIn(getPath(before, at("triggers")))) {
       const removal = byRevision.get(revision);
       if (removal === undefined) continue;
-      const summary = `Handler "${member}" would miss a removal of "${removal.member}"`;
-      const detail = `${removal.address} is no longer configured, and its removal, which notifies the handler, is not chosen. Apply that first (-step=${removal.member}), or leave the handler for a later run (-exclude=${member}).`;
+      const summary = `Handler "${member}" would miss the removal of "${removal.member}"`;
+      const detail = `${removal.address} is no longer in the configuration. Its removal notifies the handler, but is not selected for this run. Apply the removal first with -step=${removal.member}, or postpone the handler with -exclude=${member}.`;
       if (!errors.has(summary))
         errors.set(summary, errorDiagnostic("handler-would-miss-removal", summary, detail));
     }

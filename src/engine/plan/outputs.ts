@@ -78,7 +78,10 @@ export function evaluateOutputs(
     if (!problems.reportAll(diagnostics)) continue;
     if (output.ephemeral || containsMark(value, "ephemeral")) {
       problems.report(
-        ephemeralOutput(output, "Outputs of the root module are stored: use ephemeralasnull()."),
+        ephemeralOutput(
+          output,
+          "Root module outputs are stored in the state, so they cannot be ephemeral. Wrap the value in ephemeralasnull().",
+        ),
       );
       continue;
     }
@@ -86,8 +89,8 @@ export function evaluateOutputs(
       problems.report(
         errorDiagnostic(
           "sensitive-output",
-          `Output "${name}" would show something sensitive`,
-          "Set sensitive = true in the output, or use nonsensitive() on what may be shown.",
+          `Output "${name}" refers to sensitive values`,
+          "Set sensitive = true in the output block. If the values are safe to reveal, wrap them in nonsensitive() instead.",
           { range: expression },
         ),
       );
@@ -97,8 +100,8 @@ export function evaluateOutputs(
       problems.report(
         errorDiagnostic(
           "infinite-output",
-          `Output "${name}" is an infinity`,
-          "An infinity, which a division by zero gives, can be reckoned with and cannot be stored.",
+          `Output "${name}" contains an infinite number`,
+          "Infinite numbers can be used in expressions, but cannot be stored in the state. Check the expression for a division by zero.",
           { range: expression },
         ),
       );

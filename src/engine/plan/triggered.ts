@@ -86,15 +86,15 @@ function keyOf(
 const noInstance = (address: string, range: ReplaceTrigger["expression"]): Diagnostic =>
   errorDiagnostic(
     "unknown-instance-key",
-    "There is no such instance",
-    `replace_triggered_by names ${address}, which is not in this plan. Where the resource has several instances, name one of them by its key.`,
+    "Unknown instance in replace_triggered_by",
+    `replace_triggered_by refers to ${address}, which is not in this plan. If the resource has multiple instances, select one by its key.`,
     { range },
   );
 
 const noKey = (range: ReplaceTrigger["expression"]): Diagnostic =>
   errorDiagnostic(
     "instance-key-not-yet-known",
-    "The instance is not known",
-    "The key in replace_triggered_by must be a text or a number that is known when a plan is made.",
+    "Invalid instance key in replace_triggered_by",
+    "The key in replace_triggered_by must be a string or a number that is known during planning.",
     { range },
   );

@@ -33,7 +33,7 @@ test("it is wanted again, and nothing else counts", () => {
     inputsAgain(planned, inputs, declared).problems.map(({ summary }) => summary);
   expect(summaries([])).toEqual(['No value for variable "secret"']);
   expect(summaries([input("secret", "d"), input("other", "x")])).toEqual([
-    'Variable "other" had its default when the plan was made',
+    'Variable "other" differs from the saved plan',
   ]);
 });
 

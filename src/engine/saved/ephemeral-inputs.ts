@@ -59,14 +59,14 @@ const notGivenAgain = (name: string, declared: Declared): Diagnostic =>
   errorDiagnostic(
     "missing-variable-value",
     `No value for variable "${name}"`,
-    `It is ephemeral, so that the plan does not have the value that it was made with. Give it again, as when it was planned: with -var '${name}=…', in a -var-file, or as TF_VAR_${name}.`,
+    `The variable is ephemeral, so its value is not stored in the saved plan. Set it again with -var '${name}=…', in a -var-file, or with the environment variable TF_VAR_${name}.`,
     about(name, declared),
   );
 
 const notGivenBefore = (name: string, declared: Declared): Diagnostic =>
   errorDiagnostic(
     "variable-differs-from-plan",
-    `Variable "${name}" had its default when the plan was made`,
-    "It is given another value now, which is not what was planned. Leave it out, or plan again.",
+    `Variable "${name}" differs from the saved plan`,
+    "The plan was created with the variable's default value, but a different value is set now. Remove the value, or create a new plan.",
     about(name, declared),
   );

@@ -132,7 +132,7 @@ function withStoredCodes(answer: unknown): unknown {
 }
 
 const changedInput = stale(
-  "Something that the configuration reads, a file for example, has been changed since it was made.",
+  "A file or other input that the configuration reads has changed since the plan was created.",
 );
 
 const readKey = ({ type, current, private: secret, login }: ReadRequest): string =>
@@ -215,5 +215,9 @@ const planAnswer = ({ planned, private: secret, decision, ...rest }: PlanText): 
  * @param why a sentence that describes the change since planning
  */
 export function stale(why: string): Diagnostic {
-  return errorDiagnostic("stale-saved-plan", "Saved plan is stale", `${why} Nothing was done. Plan again.`);
+  return errorDiagnostic(
+    "stale-saved-plan",
+    "Saved plan is stale",
+    `${why} No changes were made. Create a new plan.`,
+  );
 }

@@ -87,7 +87,7 @@ describe("is refused as stale", () => {
     await save(steps("two"));
     await engine.apply(steps("three"));
     expect(await problems(steps("two"))).toEqual([
-      expect.stringMatching(/^Saved plan is stale: It was made on serial 1 .* serial 2 now/),
+      expect.stringMatching(/^Saved plan is stale: The state has changed .* serial was 1 and is now 2/),
     ]);
   });
 
@@ -96,14 +96,14 @@ describe("is refused as stale", () => {
     await save(steps("two"));
     const other = readFileSync(engine.statePath, "utf8").replace(/"lineage": "[^"]+"/, '"lineage": "x"');
     writeFileSync(engine.statePath, other);
-    expect(await problems(steps("two"))).toEqual([expect.stringContaining("It was made on another state")]);
+    expect(await problems(steps("two"))).toEqual([
+      expect.stringContaining("The plan was created from a different state"),
+    ]);
   });
 
   test("when the configuration was edited", async () => {
     await save(steps("one"));
-    expect(await problems(steps("two"))).toEqual([
-      expect.stringContaining("The configuration has been changed"),
-    ]);
+    expect(await problems(steps("two"))).toEqual([expect.stringContaining("The configuration has changed")]);
     expect(existsSync(engine.statePath)).toBe(false);
   });
 
@@ -113,7 +113,9 @@ describe("is refused as stale", () => {
     const text = steps(`\${trimspace(file("${file}"))}`);
     await save(text);
     writeFileSync(file, "two");
-    expect(await problems(text)).toEqual([expect.stringContaining("Something that the configuration reads")]);
+    expect(await problems(text)).toEqual([
+      expect.stringContaining("other input that the configuration reads"),
+    ]);
   });
 
   test("when a host changed since: that host is left alone", async () => {
@@ -133,7 +135,7 @@ test.each([
 ])("what is no plan is refused: %s", async (_, bytes) => {
   writeFileSync(path, bytes);
   const { problem } = await readSavedPlan(path);
-  expect(problem?.summary).toBe(`${path} is no plan to apply`);
+  expect(problem?.summary).toBe(`Invalid plan file ${path}`);
 });
 
 test("a file that unpacks to gigabytes is refused before it does", async () => {
@@ -141,7 +143,7 @@ test("a file that unpacks to gigabytes is refused before it does", async () => {
   const member = gzipSync(Buffer.alloc(80 * 2 ** 20));
   writeFileSync(path, Buffer.concat([member, member, member, member]));
   const { problem } = await readSavedPlan(path);
-  expect(problem?.detail).toBe("It unpacks to more than 256 MiB, which no plan does.");
+  expect(problem?.detail).toBe("The file exceeds the limit of 256 MiB when decompressed.");
 });
 
 test("a plan that was edited is refused, and an untouched one is not", async () => {
@@ -152,7 +154,7 @@ test("a plan that was edited is refused, and an untouched one is not", async () 
     .toString("utf8")
     .replace('"mode":"normal"', '"mode":"destroy"');
   writeFileSync(path, gzipSync(edited));
-  expect((await readSavedPlan(path)).problem?.detail).toContain("edited by hand");
+  expect((await readSavedPlan(path)).problem?.detail).toContain("corrupted or edited");
 });
 
 test.each(["OperationTypePlan", "OperationTypeApply"] as const)(

@@ -68,7 +68,11 @@ export async function writeSavedPlan(path: string, plan: SavedPlan): Promise<rea
     return [];
   } catch (error) {
     return [
-      errorDiagnostic("plan-write-failed", "Plan cannot be saved", `${path}: ${systemErrorSentence(error)}`),
+      errorDiagnostic(
+        "plan-write-failed",
+        "Failed to write plan file",
+        `${path}: ${systemErrorSentence(error)}`,
+      ),
     ];
   }
 }
@@ -85,27 +89,34 @@ export async function readSavedPlan(path: string): Promise<ReadSavedPlan> {
     return {
       problem: errorDiagnostic(
         "plan-read-failed",
-        "Plan cannot be read",
-        `${path}: ${systemErrorText(error)}. conn3x plan -out=FILE saves one.`,
+        "Failed to read plan file",
+        `${path}: ${systemErrorText(error)}. To create a plan file, run conn3x plan -out=FILE.`,
       ),
     };
   }
   const json = await unpacked(bytes);
   if (json === "too large") {
-    const why = `It unpacks to more than ${longestPlan / 2 ** 20} MiB, which no plan does.`;
+    const why = `The file exceeds the limit of ${longestPlan / 2 ** 20} MiB when decompressed.`;
     return { problem: noPlan(path, why) };
   }
   if (bytes.subarray(0, 2).toString("latin1") === "PK")
     return {
-      problem: noPlan(path, "OpenTofu or Terraform made it: give -engine=tofu or -engine=terraform."),
+      problem: noPlan(
+        path,
+        "The plan was created by OpenTofu or Terraform. Use -engine=tofu or -engine=terraform.",
+      ),
     };
   if (json?.conn3x_plan === undefined)
-    return { problem: noPlan(path, "It is not one that conn3x plan -out wrote.") };
+    return { problem: noPlan(path, "The file was not created by conn3x plan -out.") };
   if (json.conn3x_plan !== version)
-    return { problem: noPlan(path, "Another version of Conn3x wrote it. Plan again.") };
+    return {
+      problem: noPlan(path, "The plan was created by a different version of Conn3x. Create a new plan."),
+    };
   const { conn3x_plan: _, sha256, ...body } = json;
   if (sha256 !== digestOf(body))
-    return { problem: noPlan(path, "It was damaged, or edited by hand, after it was written. Plan again.") };
+    return {
+      problem: noPlan(path, "The file was corrupted or edited after it was written. Create a new plan."),
+    };
   return { plan: { ...body, planTime: new Date(body.planTime) } };
 }
 
@@ -127,7 +138,7 @@ async function unpacked(bytes: Buffer): Promise<PlanFile | "too large" | undefin
 }
 
 const noPlan = (path: string, why: string): Diagnostic =>
-  errorDiagnostic("invalid-saved-plan", `${path} is no plan to apply`, why);
+  errorDiagnostic("invalid-saved-plan", `Invalid plan file ${path}`, why);
 
 /** Why a saved plan must not be applied; nothing when everything is as it was. */
 export function staleness(
@@ -136,14 +147,14 @@ export function staleness(
   configuration: Configuration,
 ): readonly Diagnostic[] {
   if (configurationDigest(configuration) !== plan.configuration)
-    return [stale("The configuration has been changed since it was made.")];
+    return [stale("The configuration has changed since the plan was created.")];
   const { lineage, serial, hash } = plan.state;
   if (lineage === state.lineage && serial === state.serial && hash === state.hash) return [];
   return [
     stale(
       lineage === state.lineage
-        ? `It was made on serial ${serial} of the state, and the state is at serial ${state.serial} now: something was applied in between.`
-        : "It was made on another state.",
+        ? `The state has changed since the plan was created: its serial was ${serial} and is now ${state.serial}.`
+        : "The plan was created from a different state.",
     ),
   ];
 }

@@ -23,9 +23,9 @@ test.each([
   [
     "is not known yet",
     'test_file.a.revision == ""',
-    [expect.stringMatching(/^warning: A check is made at apply/)],
+    [expect.stringMatching(/^warning: Check assertion deferred until apply/)],
   ],
-  ["is no condition", "[path.module]", [expect.stringMatching(/^warning: A check cannot be made/)]],
+  ["is no condition", "[path.module]", [expect.stringMatching(/^warning: Invalid check assertion result/)]],
   ["has an error", "1 / [path.module] > 1", [expect.stringMatching(/^warning: /)]],
 ])("one that %s", async (_, condition, expected) => {
   const { diagnostics } = await engine.plan(file + check(condition));

@@ -22,27 +22,27 @@ describe("while planning", () => {
     [
       "a precondition",
       file("a", condition("precondition", "1 > 2")),
-      "A precondition does not hold: Not so.",
+      "Resource precondition failed: Not so.",
     ],
     [
       "a postcondition",
       file("a", condition("postcondition", 'self.content == "two"', '"It is ${self.content}."')),
-      "A postcondition does not hold: It is one.",
+      "Resource postcondition failed: It is one.",
     ],
     [
       "an output's precondition",
       `${file("a")}output "o" {\n value = 1\n precondition {\n condition = test_file.a.content == "two"\n error_message = "Not so."\n }\n}\n`,
-      "A precondition of an output does not hold: Not so.",
+      "Output precondition failed: Not so.",
     ],
     [
       "no condition at all",
       file("a", condition("precondition", "[]")),
-      "A precondition is no condition: Its condition is neither true nor false.",
+      "Invalid precondition result: The condition must evaluate to true or false.",
     ],
     [
       "a sensitive message",
       file("a", condition("precondition", "false", 'sensitive("secret")')),
-      "A precondition does not hold: Its condition does not hold. Its message is sensitive, not known, or no text.",
+      "Resource precondition failed: The condition is false. Its error message cannot be shown because it is sensitive, unknown or not a string.",
     ],
   ])("%s that does not hold is an error, and nothing is done", async (_, text, expected) => {
     expect(await engine.problems(text)).toEqual([expected]);
@@ -90,7 +90,7 @@ describe("what is known only while applying", () => {
     expect((await engine.plan(text)).diagnostics).toEqual([]);
     const outcome = await engine.apply(text);
     expect(outcome.diagnostics.map(({ summary, detail }) => `${summary}: ${detail}`)).toEqual([
-      "A precondition does not hold: Not so.",
+      "Resource precondition failed: Not so.",
     ]);
     expect(outcome).toMatchObject({ created: 1, failed: [{ address: "test_file.b" }] });
     expect(paths()).toEqual(["here:/a"]);
@@ -113,7 +113,7 @@ describe("what is known only while applying", () => {
     await engine.apply(file("a") + file("b"));
     const outcome = await engine.apply(file("a", "", "two") + b);
     expect(outcome.diagnostics.map(({ summary, severity }) => [severity, summary])).toEqual([
-      ["error", "A postcondition does not hold"],
+      ["error", "Resource postcondition failed"],
     ]);
   });
 
@@ -123,9 +123,7 @@ describe("what is known only while applying", () => {
     await engine.apply(file("a") + output('!= ""'));
     const before = engine.state().outputs;
     const outcome = await engine.apply(file("a", "", "two") + output('== ""'));
-    expect(outcome.diagnostics.map(({ summary }) => summary)).toEqual([
-      "A precondition of an output does not hold",
-    ]);
+    expect(outcome.diagnostics.map(({ summary }) => summary)).toEqual(["Output precondition failed"]);
     expect(engine.state().outputs).toEqual(before);
   });
 });

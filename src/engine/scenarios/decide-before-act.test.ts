@@ -55,7 +55,7 @@ for (const [what, breaking] of failing) {
     const good = fakeProvider(engine.hosts);
     const run = await engine.start(edited, { provider: { ...good, ...breaking(good) } });
     expect(run.plan).toBe(undefined);
-    await expect(run.apply()).rejects.toThrow("there is no plan");
+    await expect(run.apply()).rejects.toThrow("planning did not produce a plan");
     await run.close();
     expect(run.diagnostics.map(({ summary }) => summary)).toContain("No");
     expect(engine.hosts.log).toEqual([]);

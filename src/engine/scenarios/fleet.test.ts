@@ -131,7 +131,7 @@ describe("a rollout", () => {
     const skipped = engine.events.find(
       (event) => event.kind === "apply_skipped" && event.subject.host === "h3",
     );
-    expect(skipped).toMatchObject({ because: "the rollout stopped before batch 3: 1 host failed" });
+    expect(skipped).toMatchObject({ because: "the rollout stopped before batch 3 because 1 host failed" });
     engine.hosts.failing.clear();
     await apply({ batch: "1" }, "two");
     expect(Object.keys(spans())).toEqual(["h2", "h3", "h4"]);
@@ -167,7 +167,7 @@ describe("a rollout", () => {
 
   test.each(["0", '"150%"', '"many"', "[]"])("refuses batch = %s while planning", async (batch) => {
     expect(await engine.problems("", fleet({ batch }, steps("one")))).toEqual([
-      expect.stringContaining("It must be a number of hosts"),
+      expect.stringContaining("The value must be a number of hosts"),
     ]);
   });
 });
@@ -190,7 +190,7 @@ describe('order = "host"', () => {
   test("is refused where a step refers to other hosts", async () => {
     const text = steps("one").replace('content    = "one"', 'content    = test_file.web__a["h1"].sha');
     expect(await engine.problems("", fleet({ order: "host" }, text))).toEqual([
-      expect.stringContaining("A step refers to other hosts"),
+      expect.stringContaining("Invalid reference to another host"),
     ]);
   });
 
@@ -201,7 +201,7 @@ describe('order = "host"', () => {
       depends_on = [test_file.web__a]
     }`;
     expect(await engine.problems("", fleet({ batch: "1" }, steps("one", between)))).toEqual([
-      expect.stringMatching(/^Hosts would wait for each other: web does not go.*test_file.between/),
+      expect.stringMatching(/^Dependency cycle between hosts: web uses a rollout.*test_file.between/),
     ]);
     expect(actionsOf(await engine.plan("", fleet({ order: "host" }, steps("one", between))))).toBeDefined();
   });
@@ -265,12 +265,14 @@ describe("a host that was taken out and does not answer", () => {
     engine.hosts.down.add("h4");
     const { diagnostics } = await engine.plan("", without("fail"));
     expect(diagnostics).toContainEqual(
-      expect.objectContaining({ severity: "warning", summary: "Host is gone" }),
+      expect.objectContaining({ severity: "warning", summary: "Removed host is unreachable" }),
     );
     const outcome = await engine.apply("", without("fail"));
     expect(outcome.failed.length).toBeGreaterThan(0);
     const said = outcome.diagnostics.map(({ detail }) => detail).join("\n");
-    expect(said).toMatch(/Bring h4 back.*state rm.*removed block.*on_host_gone = "forget" in circuit web/);
+    expect(said).toMatch(
+      /Make h4 reachable.*state rm.*removed block.*on_host_gone = "forget" in circuit web/,
+    );
     engine.hosts.down.clear();
     await engine.apply("", without("fail"));
     expect(engine.hosts.files.has("h4:/a")).toBe(false);

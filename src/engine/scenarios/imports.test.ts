@@ -99,24 +99,24 @@ describe("is refused", () => {
     [
       "a resource that is not configured",
       block("test_file.gone", "h1:/x"),
-      "There is no configuration for what is imported: test_file.gone is not configured: write the resource, or the step, first. Its settings say what becomes of the object.",
+      "Import target is not in the configuration: test_file.gone is not in the configuration. Add the resource or step before you import it, because its settings define the desired state of the imported object.",
     ],
     [
       "a key that is not configured",
       files() + block('test_file.web__x["h3"]', "h1:/x"),
-      'There is no configuration for what is imported: test_file.web__x["h3"] is not configured: write the resource, or the step, first. Its settings say what becomes of the object.',
+      'Import target is not in the configuration: test_file.web__x["h3"] is not in the configuration. Add the resource or step before you import it, because its settings define the desired state of the imported object.',
     ],
     [
       "an id that is not known",
       `${files() + block('test_file.web__x["h1"]', '${test_file.web__x["h2"].revision}')}`,
-      "This cannot be the id of an import: It is not known before an apply. Apply what it comes from first.",
+      "Invalid import ID: The import ID depends on values that are known only after apply. Apply the resources that it depends on first.",
     ],
     [
       "two blocks for one instance",
       files() + block('test_file.web__x["h1"]', "h1:/x") + block('test_file.web__x["h1"]', "h2:/x"),
-      'Two import blocks for one instance: Another block imports test_file.web__x["h1"] too.',
+      'Duplicate import block: Another import block already targets test_file.web__x["h1"]. Remove one of the blocks.',
     ],
-    ["a module", files() + block("module.m", "h1:/x"), expect.stringMatching(/^This is not the address/)],
+    ["a module", files() + block("module.m", "h1:/x"), expect.stringMatching(/^Invalid resource address/)],
   ])("%s", async (_, text, problem) => {
     expect(await engine.problems("", using(text))).toEqual([problem]);
   });
@@ -124,7 +124,7 @@ describe("is refused", () => {
   test("in a module", async () => {
     const inner = files() + block('test_file.web__x["h1"]', "h1:/x");
     expect(await engine.problems("", using('module "m" {\n source = "./m"\n}', { "./m": inner }))).toEqual([
-      expect.stringMatching(/^An import block in a module/),
+      expect.stringMatching(/^Import block not allowed in a child module/),
     ]);
   });
 });
@@ -156,14 +156,14 @@ describe("by itself, without a plan", () => {
 
   test.each([
     ["what is not there", 'test_file.web__x["h1"]', "h1:/y", "Nothing to import"],
-    ["what is not configured", "test_file.y", "h1:/x", "There is no configuration for what is imported"],
+    ["what is not configured", "test_file.y", "h1:/x", "Import target is not in the configuration"],
     [
       "a key that is not configured",
       'test_file.web__x["h3"]',
       "h1:/x",
-      "There is no configuration for what is imported",
+      "Import target is not in the configuration",
     ],
-    ["no address", "test_file.web__x[h1]", "h1:/x", "That is no address of an instance"],
+    ["no address", "test_file.web__x[h1]", "h1:/x", "Invalid resource address"],
   ])("is refused for %s", async (_, address, id, summary) => {
     const problems = await importing(files(), address, id);
     expect(problems.map((problem) => problem.summary)).toEqual([summary]);
@@ -173,6 +173,6 @@ describe("by itself, without a plan", () => {
   test("is refused where something is already", async () => {
     await importing(files(), 'test_file.web__x["h1"]', "h1:/x");
     const again = await importing(files(), 'test_file.web__x["h1"]', "h2:/x");
-    expect(again.map(({ summary }) => summary)).toEqual(["There is something at this address"]);
+    expect(again.map(({ summary }) => summary)).toEqual(["Address already in use"]);
   });
 });

@@ -94,7 +94,7 @@ describe("instances", () => {
   test("must be known without any resource", async () => {
     const text = `${file("r")}\nmodule "m" {\n source = "./files"\n for_each = toset([test_file.r.revision])\n path = "/x"\n}`;
     expect(await engine.problems("", using(text, { "./files": files }))).toEqual([
-      'Which instances module "m" has comes from a resource: The embedded engine must know it before anything is planned: take it from variables and local values, or use -engine=tofu.',
+      'Instances of module "m" depend on a resource: The embedded engine must evaluate a module\'s count or for_each before it plans any resource. Compute the value from variables and local values only, or use -engine=tofu.',
     ]);
   });
 });
@@ -133,12 +133,12 @@ output "all" { value = module.second }
     [
       "of the wrong type",
       'text = "x"\n hosts = 5',
-      'Variable "hosts" cannot have this value: The value from module "m": set of string required, but have number.\nIn module.m.',
+      'Invalid value for variable "hosts": The value from module "m" is not valid: set of string required, but have number.\nIn module.m.',
     ],
     [
       "null where that may not be",
       "text = null",
-      'Variable "text" must not be null: It is declared with nullable = false.\nIn module.m.',
+      'Variable "text" must not be null: The variable is declared with nullable = false. Set it to a value other than null.\nIn module.m.',
     ],
   ])("%s", async (_, setting, problem) => {
     const text = `module "m" {\n source = "./files"\n ${setting}\n path = "/x"\n}`;
@@ -155,7 +155,7 @@ output "all" { value = module.second }
 }`;
     const text = 'module "m" {\n source = "./checked"\n for_each = { a = 1, b = 2 }\n n = each.value\n}';
     expect(await engine.problems("", using(text, { "./checked": checked }))).toEqual([
-      'Variable "n" has an invalid value: Not 2.\nIn module.m["b"].',
+      'Validation failed for variable "n": Not 2.\nIn module.m["b"].',
     ]);
   });
 
@@ -198,7 +198,7 @@ output "length" { value = nonsensitive(length(var.s)) }`;
     const text = `module "m" {\n source = "./inner"\n s = "t0ps3cret"\n}
 output "shown" { value = module.m.out }`;
     expect(await engine.problems("", using(text, { "./inner": inner }))).toEqual([
-      expect.stringMatching(/^Output "shown" would show something sensitive/),
+      expect.stringMatching(/^Output "shown" refers to sensitive values/),
     ]);
     const fine = text.replace('"shown" { value = module.m.out }', '"shown" {\n value = module.m.length\n}');
     expect((await engine.plan("", using(fine, { "./inner": inner }))).outputs).toMatchObject([
@@ -216,8 +216,8 @@ output "shown" { value = module.m.out }`;
   });
 
   test.each([
-    ["no such output", "module.m.nothing", 'There is no output of module "m" "nothing"'],
-    ["no such instance", 'module.k["z"].path', "module.k has no such instance"],
+    ["no such output", "module.m.nothing", 'Reference to undeclared module.m output "nothing"'],
+    ["no such instance", 'module.k["z"].path', "Unknown instance of module.k"],
   ])("%s", async (_, expression, problem) => {
     const text = `module "m" {\n source = "./files"\n path = "/m"\n}
 module "k" {\n source = "./files"\n for_each = toset(["y"])\n path = "/k"\n}
@@ -301,12 +301,12 @@ resource "test_action" "run" {
     const text = `module "a" {\n source = "./pass"\n in = module.b.out\n}
 module "b" {\n source = "./pass"\n in = module.a.out\n}`;
     expect(await engine.problems("", using(text, { "./pass": pass }))).toEqual([
-      expect.stringContaining("Values refer to each other in a cycle: "),
+      expect.stringContaining("Dependency cycle between values: "),
     ]);
     const each = `module "a" {\n source = "./pass"\n in = 1\n for_each = module.b.out\n}
 module "b" {\n source = "./pass"\n in = 1\n for_each = module.a.out\n}`;
     expect(await engine.problems("", using(each, { "./pass": pass }))).toContainEqual(
-      expect.stringContaining("Modules depend on each other in a cycle"),
+      expect.stringContaining("Dependency cycle between modules"),
     );
   });
 });
@@ -434,7 +434,7 @@ describe("what moves", () => {
     await engine.apply("", using(call("a"), { "./files": files }));
     const text = move("module.a", "test_file.x");
     expect(await engine.problems("", using(text, {}))).toEqual([
-      expect.stringContaining("A module cannot become a resource"),
+      expect.stringContaining("Cannot move between a module and a resource"),
     ]);
   });
 

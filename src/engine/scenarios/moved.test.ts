@@ -107,7 +107,7 @@ describe("what moved", () => {
   test("to an address that is taken stays, with a warning", async () => {
     await engine.apply(`${file("a")}${file("b")}`);
     const { diagnostics } = await engine.plan("", moved(file("b"), ["a", "b"]));
-    expect(diagnostics).toContainEqual(expect.objectContaining({ summary: "An instance cannot move" }));
+    expect(diagnostics).toContainEqual(expect.objectContaining({ summary: "Cannot move instance" }));
   });
 });
 
@@ -124,7 +124,7 @@ describe("what is still configured", () => {
     engine.hosts.log.length = 0;
     const before = engine.state();
     expect(await engine.problems("", moved(text, [from, to]))).toContainEqual(
-      expect.stringContaining(`What is moved is still configured: ${address} is still there, at `),
+      expect.stringContaining(`Moved object is still in the configuration: ${address} is still declared at `),
     );
     expect([engine.hosts.log, engine.state()]).toEqual([[], before]);
   });
@@ -135,7 +135,9 @@ describe("what is still configured", () => {
     const { range } = configuration.resources[0]!;
     const removed = [{ from: address("a"), destroy, range }];
     expect(await engine.problems("", { configuration: { ...configuration, removed } })).toEqual([
-      expect.stringContaining("What is removed is still configured: test_file.a is still there, at "),
+      expect.stringContaining(
+        "Removed object is still in the configuration: test_file.a is still declared at ",
+      ),
     ]);
   });
 
@@ -144,7 +146,7 @@ describe("what is still configured", () => {
     const { configuration } = moved(text, ["a", "c"], ["b", "d"]);
     expect(configuration.moved[0]!.range).toBe(configuration.moved[1]!.range);
     expect(await engine.problems("", { configuration })).toEqual([
-      expect.stringContaining("What is moved is still configured: test_file.a is still there"),
+      expect.stringContaining("Moved object is still in the configuration: test_file.a is still declared"),
     ]);
   });
 

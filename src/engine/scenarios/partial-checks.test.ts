@@ -81,7 +81,7 @@ describe("refresh-only", () => {
   test("of what is not there yet only what does not need it is looked at", async () => {
     const plan = await engine.plan(site(10), { mode: "refresh-only" });
     expect(said(plan)).toEqual([
-      "warning: What it is about is not known before: whether it holds is said when this plan is applied.",
+      "warning: The condition depends on values that are not known yet. It will be checked when this plan is applied.",
       "warning: out bad",
       "warning: pre a",
     ]);

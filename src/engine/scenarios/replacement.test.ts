@@ -130,7 +130,7 @@ describe("create_before_destroy", () => {
       keeps: "same_object",
     });
     expect(plan.diagnostics.map(({ detail }) => detail)).toEqual([
-      "The old object of test_file.a and the new one of test_file.a are the same on the host: it is written, and not deleted afterwards.",
+      "The old object of test_file.a and its replacement, test_file.a, are the same object on the host. It will be updated and will not be deleted afterwards.",
     ]);
     expect(await engine.apply(text, { replace: ["test_file.a"] })).toMatchObject({ replaced: 1, failed: [] });
     expect(engine.hosts.log).toEqual(["write h:/a"]);
@@ -323,11 +323,11 @@ describe("replace_triggered_by", () => {
   });
 
   for (const [trigger, said] of [
-    ["var.x", "names something that cannot trigger: It names resources of this configuration"],
-    ["test_file.none", "There is no resource test_file.none"],
-    ['"test_file.t"', "names something that cannot trigger: It names resources of this configuration"],
-    ['test_file.t["none"]', 'replace_triggered_by names test_file.t["none"], which is not in this plan'],
-    ["test_file.t.content", "replace_triggered_by names test_file.t, which is not in this plan"],
+    ["var.x", 'Invalid "replace_triggered_by" argument: Each element must refer to a resource'],
+    ["test_file.none", "The resource test_file.none is not declared"],
+    ['"test_file.t"', 'Invalid "replace_triggered_by" argument: Each element must refer to a resource'],
+    ['test_file.t["none"]', 'replace_triggered_by refers to test_file.t["none"], which is not in this plan'],
+    ["test_file.t.content", "replace_triggered_by refers to test_file.t, which is not in this plan"],
   ] as const) {
     test(`${trigger} is refused`, async () => {
       const problems = await engine.problems(text("one", trigger));
@@ -356,10 +356,10 @@ describe("ignore_changes", () => {
   });
 
   for (const [names, said] of [
-    ["[conten]", "There is no argument conten. Did you mean content?"],
-    ['["content"]', "Arguments are named without quotes"],
-    ["content", "It is a list"],
-    ["[ssh.nothing]", "In ssh.nothing: There is no argument nothing"],
+    ["[conten]", 'The argument "conten" does not exist. Did you mean content?'],
+    ['["content"]', "Write argument names without quotes"],
+    ["content", "must be a list of arguments"],
+    ["[ssh.nothing]", 'In ssh.nothing: The argument "nothing" does not exist'],
   ] as const) {
     test(`${names} is refused`, async () => {
       const [problem] = await engine.problems(text("one", names));
@@ -386,7 +386,7 @@ test("prevent_destroy holds through what is asked for, what triggers, and the re
     `resource "test_file" "t" {\n  path = "/t"\n  content = "${content}"\n}\n` +
     `resource "test_file" "web__a" {\n  for_each = toset(${hosts})\n  path = "/a"\n  ssh {\n    address = each.key\n  }\n  lifecycle {\n    prevent_destroy = true\n    replace_triggered_by = [test_file.t]\n  }\n}\n`;
   await engine.apply(text('["h1", "h2"]'));
-  const prevented = [expect.stringContaining("Instance must not be destroyed")];
+  const prevented = [expect.stringContaining("Instance cannot be destroyed")];
   expect(await engine.problems(text('["h1", "h2"]'), { replace: ['test_file.web__a["h1"]'] })).toEqual(
     prevented,
   );

@@ -115,12 +115,12 @@ describe("destroying a part", () => {
 });
 
 test.each([
-  [{ target: ["test_file.web__d"] }, "There is no address test_file.web__d: Did you mean test_file.web__"],
-  [{ circuit: ["wep"] }, "There is no circuit wep: Did you mean web?"],
-  [{ step: ["relaod"] }, "There is no step or handler relaod: Did you mean reload?"],
+  [{ target: ["test_file.web__d"] }, "Unknown address test_file.web__d: Did you mean test_file.web__"],
+  [{ circuit: ["wep"] }, "Unknown circuit wep: Did you mean web?"],
+  [{ step: ["relaod"] }, "Unknown step or handler relaod: Did you mean reload?"],
   [
     { limit: ["db*"] },
-    "There is no host db*: Neither the configuration nor the state has one. There are: h1, h2.",
+    "Unknown host db*: This name was not found in the configuration or the state. Valid names: h1, h2.",
   ],
 ] as const)("%o is an error that says what there is", async (names, expected) => {
   await engine.apply(circuit());

@@ -126,7 +126,7 @@ describe("sensitive values", () => {
   test("are not shown by an output that does not say so", async () => {
     const shown = `${text}output "x" { value = test_file.a.content }`;
     expect(await engine.problems(shown)).toEqual([
-      expect.stringContaining('Output "x" would show something sensitive'),
+      expect.stringContaining('Output "x" refers to sensitive values'),
     ]);
     await engine.apply(
       shown.replace("content }", "content\n sensitive = true\n}").replace("{ value", "{\n value"),
@@ -137,7 +137,7 @@ describe("sensitive values", () => {
   test("are no keys of instances", async () => {
     const each = text.replace('path = "/a"', "for_each = toset([var.token])\npath = each.key");
     const said = await engine.problems(each);
-    expect(said).toEqual([expect.stringContaining('"for_each" is sensitive')]);
+    expect(said).toEqual([expect.stringContaining('Sensitive value in "for_each"')]);
     expect(said.join()).not.toContain("t0ps3cret");
   });
 });
@@ -153,9 +153,9 @@ describe("what is wrong in a configuration is said, each thing once", () => {
     ["locals in a cycle", "locals {\n a = local.b\n b = local.a\n}", ["local.a → local.b → local.a"]],
     ["a misspelt argument", file("a", 'path = "/a"\ncontnet = "x"'), ['Did you mean "content"?']],
     ["a misspelt block", file("a", 'path = "/a"\nshs {\n}'), ['Did you mean "ssh"?']],
-    ["a missing argument", file("a", 'content = "x"'), ['"path" is missing']],
+    ["a missing argument", file("a", 'content = "x"'), ['Missing required argument "path"']],
     ["a computed argument", file("a", 'path = "/a"\nsha = "x"'), ['"sha" cannot be set']],
-    ["a wrong type", file("a", 'path = ["/a"]'), ['"path" has a value of the wrong type']],
+    ["a wrong type", file("a", 'path = ["/a"]'), ['Incorrect value type for "path"']],
     ["a null that is required", file("a", "path = null"), ['"path" must not be null']],
     ["an unknown type", 'resource "test_fil" "a" {\n}', ['Did you mean "test_file"?']],
     [
@@ -166,20 +166,20 @@ describe("what is wrong in a configuration is said, each thing once", () => {
     [
       "an unknown instance",
       `${file("a", 'for_each = { x = 1 }\npath = "/a"')}output "x" {\n value = test_file.a["y"].path\n}`,
-      ["test_file.a has no such instance"],
+      ["Unknown instance of test_file.a"],
     ],
     [
       "the same on every host",
       file("a", 'for_each = { a = 1, b = 2, c = 3 }\npath = "/${each.name}"'),
       ['"each" has no attribute "name"'],
     ],
-    ["each outside of for_each", file("a", "path = each.key"), ['"each" has no meaning here']],
+    ["each outside of for_each", file("a", "path = each.key"), ['Invalid reference to "each"']],
     ["a list for for_each", file("a", 'for_each = ["a"]\npath = "/a"'), ["Convert it with toset()"]],
-    ["a negative count", file("a", 'count = -1\npath = "/a"'), ['"count" cannot be -1']],
+    ["a negative count", file("a", 'count = -1\npath = "/a"'), ['Invalid "count" argument: The value is -1']],
     [
       "a second provider",
       'provider "test" {\n}\nprovider "test" {\n alias = "b"\n}',
-      ["Only one provider configuration"],
+      ["Multiple provider configurations"],
     ],
     ["a data source", 'output "x" {\n value = data.x.y\n}', ["data.x.y"]],
   ] as const) {
@@ -209,10 +209,10 @@ describe("meta-arguments", () => {
     const text = file("a", 'path = "/a"\nlifecycle {\n prevent_destroy = true\n}');
     await engine.apply(text);
     expect(await engine.problems(text.replace('"/a"', '"/b"'))).toEqual([
-      expect.stringContaining("Instance must not be destroyed"),
+      expect.stringContaining("Instance cannot be destroyed"),
     ]);
     expect(await engine.problems(text, { mode: "destroy" })).toEqual([
-      expect.stringContaining("Instance must not be destroyed"),
+      expect.stringContaining("Instance cannot be destroyed"),
     ]);
   });
 
@@ -235,7 +235,9 @@ describe("an object that another address holds", () => {
     expect(actionsOf(plan)).toEqual({ "test_file.old": "delete removed", "test_file.new": "create create" });
     expect(plan.changes.map(({ decision }) => decision.keeps)).toEqual(["shared", undefined]);
     expect(plan.diagnostics.map(({ summary, detail }) => `${summary}: ${detail}`)).toEqual([
-      expect.stringMatching(/not deleted: test_file\.old ends, and test_file\.new is the same object/),
+      expect.stringMatching(
+        /not be deleted from the host: test_file\.old is being removed, but test_file\.new manages the same object/,
+      ),
     ]);
     expect(await engine.apply(text("new"))).toMatchObject({ deleted: 0, kept: 1 });
     expect(engine.hosts.log).toEqual(["write h1:/a"]);
@@ -264,7 +266,7 @@ test("an instance is replaced when that is asked for", async () => {
   expect(await engine.apply(text, { replace: ["test_file.a"] })).toMatchObject({ replaced: 1 });
   expect(engine.hosts.log).toEqual(["remove here:/a", "write here:/a"]);
   expect(await engine.problems(text, { replace: ["test_file.b"] })).toEqual([
-    "There is nothing to be replaced at this address: test_file.b is not in the state. Did you mean test_file.a?",
+    "Address for -replace not found: test_file.b is not in the state. Did you mean test_file.a?",
   ]);
 });
 
@@ -342,13 +344,13 @@ describe("variables", () => {
   test("that are wrong are said", async () => {
     expect(await wrong("")).toEqual([expect.stringContaining('No value for variable "x"')]);
     expect(await wrong("type = number", input("x", "abc"))).toEqual([
-      expect.stringContaining('Variable "x" cannot have this value'),
+      expect.stringContaining('Invalid value for variable "x"'),
     ]);
     expect(await wrong("type = number\nsensitive = true", input("x", "abc"))).toEqual([
       expect.not.stringContaining("abc"),
     ]);
     expect(await wrong('default = "d"', input("y", "1"))).toEqual([
-      expect.stringContaining('There is no variable "y"'),
+      expect.stringContaining('Value for undeclared variable "y"'),
     ]);
     expect(await wrong("default = null\nnullable = false")).toEqual([
       expect.stringContaining("must not be null"),

@@ -36,13 +36,15 @@ test("#4335: a limit that leaves out the first host says what does not run", asy
   const { on, problems } = await project(migrate).apply("one", { limit: ["b"] });
   expect([on("b"), problems]).toEqual([
     "app",
-    [expect.stringContaining('"migrate" runs once, on a, which is left out')],
+    [expect.stringContaining('"migrate" runs once, on a, which is not selected')],
   ]);
 });
 
 test("patrickjahns/ansible-role-promtail#112: run_once in a role that the first host lacks is reported", async () => {
   const { problems } = await project(role("app", 'when = host.name != "a"'), migrate).apply("one");
-  expect(problems).toEqual([expect.stringContaining("on a, where it does not apply: It would on b")]);
+  expect(problems).toEqual([
+    expect.stringContaining("on a, where its condition is false: The condition is true on b"),
+  ]);
 });
 
 const withFacts =
@@ -102,6 +104,6 @@ test("#32906: a pattern takes the hosts that fit as well as the groups", async (
 });
 
 test("#85278: a limit of separators alone is not all hosts", async () => {
-  expect(wrongLimit(",")).toContain("must name a host");
+  expect(wrongLimit(",")).toContain("must not contain an empty host pattern");
   expect((await project(thingStep("app")).apply("one", { limit: [":"] })).plan).toBeUndefined();
 });

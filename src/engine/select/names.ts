@@ -56,7 +56,7 @@ export const patternsIn = (options: readonly string[]): readonly string[] =>
 /** What is wrong with a `-limit`: none that is empty may pass for all hosts. */
 export const wrongLimit = (text: string): string | undefined =>
   patternsIn([text]).some((pattern) => namesIn(pattern) === "")
-    ? `must name a host each time, not ${JSON.stringify(text)}`
+    ? `must not contain an empty host pattern, but is ${JSON.stringify(text)}`
     : undefined;
 
 /** The trimmed parts of a text. A separator within a quoted key, as in `site["a,b"]`, is part of that. */

@@ -49,15 +49,15 @@ export function runOnceWarnings(
       return mayLeaveGaps(names) || isLeft(names.limit ?? [], host, inventoryOf(loaded).groupsOf(host))
         ? []
         : warning(
-            "which is left out",
-            `The chosen hosts go on without it. If they need it, apply ${host} first.`,
+            "which is not selected",
+            `The selected hosts will be applied without this step. If they depend on it, apply ${host} first.`,
           );
     }
     const other = appliesElsewhere(step, host, loaded, world);
     if (other === undefined) return [];
     return warning(
-      "where it does not apply",
-      `It would on ${other}, but runs nowhere. Name its host instead of run_once: when = host.name == "${other}".`,
+      "where its condition is false",
+      `The condition is true on ${other}, but the step will not run on any host. To run it there, replace run_once with when = host.name == "${other}".`,
     );
   });
 }

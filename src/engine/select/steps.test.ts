@@ -73,20 +73,20 @@ test.each<[SelectionNames, string]>([
 });
 
 test.each<[SelectionNames, string]>([
-  [{ tags: ["ap"] }, "There is no tag ap: Did you mean app?"],
-  [{ skipTags: ["secrets"] }, "There is no tag secrets: Did you mean secret?"],
+  [{ tags: ["ap"] }, "Unknown tag ap: Did you mean app?"],
+  [{ skipTags: ["secrets"] }, "Unknown tag secrets: Did you mean secret?"],
   [{ step: ["web/confg"] }, "Did you mean web/config?"],
-  [{ step: ["web"] }, "There is no step or handler web"],
-  [{ step: ['site["shop"]'] }, 'There is no step or handler site["shop"]'],
-  [{ limit: ["!canry"] }, "There is no host or group canry: Did you mean canary?"],
-  [{ limit: ["h3", "&front"] }, "-limit h3,&front leaves no host"],
-  [{ limit: ["h[1:3]"] }, "not for a range of numbers"],
-  [{ limit: ["!h[1:2]"] }, "not for a range of numbers"],
-  [{ limit: ["h[10-12]"] }, "not for a range of numbers"],
-  [{ exclude: ["h[1:2]"] }, "not for a range of numbers"],
-  [{ step: ["confi[a:g]"] }, "not for a range of numbers"],
-  [{ exclude: ["modt"] }, "There is no address, step or host modt: Did you mean motd?"],
-  [{ skipTags: ["secret"] }, '"config" needs "key", which is left out'],
+  [{ step: ["web"] }, "Unknown step or handler web"],
+  [{ step: ['site["shop"]'] }, 'Unknown step or handler site["shop"]'],
+  [{ limit: ["!canry"] }, "Unknown host or group canry: Did you mean canary?"],
+  [{ limit: ["h3", "&front"] }, "No hosts match -limit h3,&front"],
+  [{ limit: ["h[1:3]"] }, "not a range of numbers"],
+  [{ limit: ["!h[1:2]"] }, "not a range of numbers"],
+  [{ limit: ["h[10-12]"] }, "not a range of numbers"],
+  [{ exclude: ["h[1:2]"] }, "not a range of numbers"],
+  [{ step: ["confi[a:g]"] }, "not a range of numbers"],
+  [{ exclude: ["modt"] }, "Unknown address, step or host modt: Did you mean motd?"],
+  [{ skipTags: ["secret"] }, '"config" depends on "key", which is not selected'],
 ])("%j is refused", async (names, expected) => {
   const { problems, hosts } = await fresh().apply("one", names);
   expect([problems, hosts]).toEqual([[expect.stringContaining(expected)], []]);
@@ -151,7 +151,7 @@ describe("a handler of which only some notifying steps are chosen", () => {
     const project = await applied(web(thingStep("a", notify), sites()));
     project.write(web(thingStep("a", notify), rest));
     expect((await project.apply("two", { step: ["a"] })).problems).toEqual([
-      expect.stringContaining('Handler "reload" would miss a removal of "site"'),
+      expect.stringContaining('Handler "reload" would miss the removal of "site"'),
     ]);
     expect((await project.apply("one", { step: ["site"] })).on("h1")).toBe(removal);
     expect((await project.apply("two", { step: ["a"] })).on("h1")).toBe("a unit0");

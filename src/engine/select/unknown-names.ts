@@ -72,6 +72,7 @@ export function limitProblems(
   const problems = patterns.flatMap((pattern) => hostProblem(pattern, hosts, inventory) ?? []);
   if (patterns.length === 0 || problems.length > 0) return problems;
   if (hosts.some((host) => isLeft(patterns, host, inventory.groupsOf(host)))) return [];
-  const detail = "A host must fit one of the plain patterns, each one with &, and none with !.";
-  return [errorDiagnostic("no-hosts-selected", `-limit ${patterns.join(",")} leaves no host`, detail)];
+  const detail =
+    "To be selected, a host must match at least one pattern without a prefix, every pattern that starts with &, and no pattern that starts with !.";
+  return [errorDiagnostic("no-hosts-selected", `No hosts match -limit ${patterns.join(",")}`, detail)];
 }

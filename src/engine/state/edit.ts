@@ -45,7 +45,7 @@ export function pushState(
   force: boolean,
 ): Promise<readonly Diagnostic[]> {
   return locked(options, async (backend) => {
-    const pushed = readState(text, "The given state");
+    const pushed = readState(text, "The pushed state");
     if (pushed.problem !== undefined) return [pushed.problem];
     const { store, problem } = await openStore(backend);
     if (store === undefined) return [problem];
@@ -62,15 +62,15 @@ function whyNot(stored: StateFile, pushed: StateFile): Diagnostic | undefined {
   if (stored.lineage !== "" && stored.lineage !== pushed.lineage) {
     return errorDiagnostic(
       "state-lineage-mismatch",
-      "The given state is another one's",
-      `Its lineage is ${pushed.lineage}, that of the stored state ${stored.lineage}. With -force it takes its place all the same.`,
+      "State lineage does not match",
+      `The pushed state has lineage ${pushed.lineage}, but the stored state has lineage ${stored.lineage}. Use -force to overwrite the stored state anyway.`,
     );
   }
   if (pushed.serial >= stored.serial) return undefined;
   return errorDiagnostic(
     "state-serial-older",
-    "The given state is older",
-    `Its serial is ${pushed.serial}, that of the stored state ${stored.serial}. With -force it takes its place all the same.`,
+    "Pushed state is older than the stored state",
+    `The pushed state has serial ${pushed.serial}, but the stored state has serial ${stored.serial}. Use -force to overwrite the stored state anyway.`,
   );
 }
 
@@ -99,6 +99,6 @@ async function inPlace(
   try {
     return await work(backend);
   } catch (error) {
-    return [backendProblem(error, "state-write-failed", "State cannot be written", backend.name)];
+    return [backendProblem(error, "state-write-failed", "Failed to save state", backend.name)];
   }
 }

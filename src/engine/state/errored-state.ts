@@ -15,7 +15,7 @@ const path = "errored.tfstate";
 export async function keepErroredState(bytes: Parameters<typeof replaceFile>[1]): Promise<string> {
   try {
     await replaceFile(path, bytes, { mode: 0o600 });
-    return `The whole state is in ${path}, too: conn3x state push ${path} stores it, and so does the same command of OpenTofu.`;
+    return `The complete state was also written to ${path}. You can upload it with conn3x state push ${path}, or with tofu state push.`;
   } catch (error) {
     return `${path} could not be written either: ${systemErrorSentence(error)}`;
   }
@@ -33,8 +33,8 @@ export async function neededNoMore({ lineage, serial }: StateIdentity): Promise<
   return [
     warningDiagnostic(
       "errored-state-recovered",
-      "State of an earlier run is stored now",
-      `What that run could not store was taken in from its journal. ${path} is not needed any more: remove it. It may hold secrets, and storing it later would take back what is done from now on.`,
+      "Recovered the state of an earlier run",
+      `The changes that an earlier run failed to save were recovered from its journal. Delete ${path}, which is no longer needed. It may contain secrets, and pushing it later would discard newer changes from the state.`,
     ),
   ];
 }

@@ -20,13 +20,12 @@ export class StateError extends Error {
 export const corrupt = (why: string): StateError =>
   new StateError(
     "state-corrupt",
-    "State file is damaged",
-    `${why} Restore it from the .backup file beside it or from your own copy.`,
+    "State file is corrupt",
+    `${why} Restore it from the .backup file in the same directory or from your own backup.`,
   );
 
 export function expect(scanner: JsonScanner, kind: JsonKind, what: string): void {
-  if (scanner.kind() !== kind)
-    throw corrupt(`In it ${what} is not ${kind === "object" ? "an" : "a"} ${kind}.`);
+  if (scanner.kind() !== kind) throw corrupt(`Expected a JSON ${kind} for ${what}.`);
 }
 
 export function expectString(scanner: JsonScanner, what: string): string {
@@ -37,7 +36,7 @@ export function expectString(scanner: JsonScanner, what: string): string {
 export function expectCount(scanner: JsonScanner, what: string): number {
   const count = scanner.plain();
   if (typeof count !== "number" || !Number.isSafeInteger(count) || count < 0) {
-    throw corrupt(`Its ${what} is not a whole number.`);
+    throw corrupt(`The "${what}" field is not a whole number.`);
   }
   return count;
 }
@@ -45,7 +44,7 @@ export function expectCount(scanner: JsonScanner, what: string): number {
 export function expectKey(scanner: JsonScanner, address: string): InstanceKey {
   const key = scanner.plain();
   if (typeof key === "string" || (typeof key === "number" && Number.isSafeInteger(key))) return key;
-  throw corrupt(`An instance of ${address} has a key that is neither text nor a whole number.`);
+  throw corrupt(`An instance of ${address} has a key that is neither a string nor a whole number.`);
 }
 
 /**

@@ -72,9 +72,9 @@ describe("state mv", () => {
       "conn3x_file.other",
       [['module.a["y"].conn3x_file.f["h1"]', "conn3x_file.other"]],
     ],
-    ["several instances to one", "module.a", 'module.d["k"]', "These are several instances"],
-    ["a module to a resource", "module.c", "conn3x_file.x", "That is no module"],
-    ["a resource to a module", "conn3x_file.f", "module.d", "That is no address"],
-    ["to what is there", "conn3x_file.f", "module.c.conn3x_file.f", "There is something at that address"],
+    ["several instances to one", "module.a", 'module.d["k"]', "Source address matches multiple instances"],
+    ["a module to a resource", "module.c", "conn3x_file.x", "Invalid module address"],
+    ["a resource to a module", "conn3x_file.f", "module.d", "Invalid resource address"],
+    ["to what is there", "conn3x_file.f", "module.c.conn3x_file.f", "Address already in use"],
   ])("%s", (_, source, destination, expected) => expect(moves(source, destination)).toEqual(expected));
 });

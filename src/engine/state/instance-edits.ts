@@ -91,7 +91,11 @@ export function planMoves(
   const taken = planned.moves.find(({ to }) => staying.has(to));
   return taken === undefined
     ? planned
-    : refused("address-in-use", "There is something at that address", `${taken.to} is in the state already.`);
+    : refused(
+        "address-in-use",
+        "Address already in use",
+        `${taken.to} is already in the state. Choose another destination, or remove that instance first with conn3x state rm.`,
+      );
 }
 
 type Planned = ReturnType<typeof planMoves>;
@@ -102,14 +106,14 @@ function moveResource(selected: readonly StoredInstance[], source: string, desti
   if (target === undefined)
     return refused(
       "invalid-resource-address",
-      "That is no address",
-      `${destination} has not the form TYPE.NAME or TYPE.NAME["KEY"].`,
+      "Invalid resource address",
+      `${destination} is not of the form TYPE.NAME or TYPE.NAME["KEY"].`,
     );
   if (target.type !== type) {
     return refused(
       "resource-type-change",
-      "The type cannot change",
-      `${source} is a ${type}, so it cannot become ${destination}.`,
+      "Resource type mismatch",
+      `${source} cannot be moved to ${destination} because the destination must also be of type ${type}.`,
     );
   }
   const whole = selected.some(({ resource }) => resource === source);
@@ -117,8 +121,8 @@ function moveResource(selected: readonly StoredInstance[], source: string, desti
   if (whole && target.key !== undefined && count > 1) {
     return refused(
       "multiple-instances-matched",
-      "These are several instances",
-      `${source} has ${count} of them; name one, or a resource to move all to.`,
+      "Source address matches multiple instances",
+      `${source} has ${count} instances. Specify one instance as the source, or use a destination without a key to move all of them.`,
     );
   }
   return {
@@ -138,8 +142,8 @@ function moveModule(
   if (target === undefined)
     return refused(
       "invalid-module-address",
-      "That is no module",
-      `${destination} has not the form module.NAME or module.NAME["KEY"].`,
+      "Invalid module address",
+      `${destination} is not of the form module.NAME or module.NAME["KEY"].`,
     );
   const [last, now] = [source.at(-1)!, target.at(-1)!];
   const keys = new Set(
@@ -149,8 +153,8 @@ function moveModule(
   if (!whole && last.key === undefined && !(keys.size === 1 && keys.has(undefined))) {
     return refused(
       "multiple-instances-matched",
-      "These are several instances",
-      `module.${last.name} has the keys ${[...keys].map((key) => JSON.stringify(key)).join(", ")}; name one, or a module to move all to.`,
+      "Source address matches multiple instances",
+      `module.${last.name} has the keys ${[...keys].map((key) => JSON.stringify(key)).join(", ")}. Specify one instance as the source, or use a destination without a key to move all of them.`,
     );
   }
   return {

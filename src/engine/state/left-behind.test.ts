@@ -62,7 +62,7 @@ test.runIf(process.getuid?.() === 0)("a disk without room leaves no half lock", 
     make("filler", "x".repeat(4096));
     const { problem } = await lockState({ statePath, operation: "x", timeout: 0 });
     expect(problem).toMatchObject({
-      summary: "Cannot lock the state",
+      summary: "Failed to lock state",
       detail: expect.stringContaining("no space left"),
     });
     expect(readdirSync(folder)).toEqual(["filler"]);

@@ -63,7 +63,7 @@ export const lockedProblem = (lines: readonly string[], remedy: string): Diagnos
   errorDiagnostic(
     "state-locked",
     "Error acquiring the state lock",
-    `${lines.join("\n")}\nWait for it to end (-lock-timeout). ${remedy}`,
+    `${lines.join("\n")}\nWait for the lock to be released, or use -lock-timeout to retry automatically. ${remedy}`,
   );
 
 /** Another program may write fewer members than we do: those that are there are shown. */
@@ -73,5 +73,5 @@ export function lockLines(info: Partial<LockInfo> | undefined, nameless: string)
   const reported = Object.entries(members)
     .filter(([, value]) => typeof value === "string")
     .map(([name, value]) => `  ${`${name}:`.padEnd(10)} ${value}`);
-  return reported.length === 0 ? [nameless] : ["Somebody else is working with this state:", ...reported];
+  return reported.length === 0 ? [nameless] : ["The state is locked by another process:", ...reported];
 }

@@ -41,7 +41,7 @@ test("a lock is held until it is released, and leaves nothing behind", async () 
   const second = await lockState(request());
   expect(second.lock).toBeUndefined();
   expect(second.problem?.summary).toBe("Error acquiring the state lock");
-  expect(second.problem?.detail).toContain(`conn3x force-unlock ${lock!.info.ID}, or remove `);
+  expect(second.problem?.detail).toContain(`conn3x force-unlock ${lock!.info.ID} or delete `);
   await lock!.release();
   const third = await lockState(request());
   expect(third.lock).toBeDefined();
@@ -118,12 +118,12 @@ test.each(["", "null", "7", "{"])("a lock file that says %j is held", async (tex
   writeFileSync(lockPath(statePath), text);
   const { problem } = await lockState(request());
   expect(problem?.summary).toBe("Error acquiring the state lock");
-  expect(problem?.detail).toContain(`any more, remove ${lockPath(statePath)}.`);
+  expect(problem?.detail).toContain(`no longer running, delete ${lockPath(statePath)}.`);
 });
 
 test("a lock file that cannot be read is held", async () => {
   mkdirSync(lockPath(statePath));
-  expect((await lockState(request())).problem?.detail).toContain("does not say who");
+  expect((await lockState(request())).problem?.detail).toContain("does not identify the lock holder");
 });
 
 test("releasing leaves another's lock alone", async () => {

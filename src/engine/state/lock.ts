@@ -209,38 +209,40 @@ export async function forceUnlockFile(statePath: string, id: string): Promise<Di
     const held = await readLock(path);
     if (held === undefined) return notLocked(statePath);
     const of = held.info?.ID;
-    if (of !== id) return otherLock(of ?? `not said: remove ${path}`);
+    if (of !== id) return otherLock(of, path);
     await rm(path);
     return undefined;
   } catch (error) {
     return errorDiagnostic(
       "state-unlock-failed",
-      "The state cannot be unlocked",
+      "Failed to unlock state",
       `${path}: ${systemErrorSentence(error)}`,
     );
   }
 }
 
 const notLocked = (name: string): Diagnostic =>
-  errorDiagnostic("state-not-locked", "The state is not locked", `Nobody holds the lock of ${name}.`);
+  errorDiagnostic("state-not-locked", "The state is not locked", `${name} has no lock to release.`);
 
-const otherLock = (id: string): Diagnostic =>
+const otherLock = (id: string | undefined, path: string): Diagnostic =>
   errorDiagnostic(
     "lock-id-mismatch",
-    "That is another lock",
-    `The id of the lock that the state has is ${id}. Nothing was unlocked.`,
+    "Lock ID does not match",
+    id === undefined
+      ? `The lock file does not contain an ID, so the state was not unlocked. To unlock it, delete ${path}.`
+      : `The current lock has the ID ${id}. The state was not unlocked.`,
   );
 
 const cannotLock = (path: string, error: Error): Diagnostic =>
   errorDiagnostic(
     "state-lock-failed",
-    "Cannot lock the state",
-    `${path} cannot be made: ${systemErrorSentence(error)}`,
+    "Failed to lock state",
+    `The lock file ${path} could not be created: ${systemErrorSentence(error)}`,
   );
 
 function heldLock(path: string, info: Partial<LockInfo> | undefined): Diagnostic {
   return lockedProblem(
-    lockLines(info, `${path} exists and does not say who holds the lock.`),
-    `When you are certain that it does not run any more${info?.ID === undefined ? "," : `: conn3x force-unlock ${info.ID}, or`} remove ${path}.`,
+    lockLines(info, `The lock file ${path} exists, but does not identify the lock holder.`),
+    `If you are sure that the process is no longer running, ${info?.ID === undefined ? "" : `run conn3x force-unlock ${info.ID} or `}delete ${path}.`,
   );
 }

@@ -29,7 +29,7 @@ export async function openStore(location: StateLocation): Promise<OpenedStore> {
   try {
     return await open(backend);
   } catch (error) {
-    return { problem: backendProblem(error, "state-read-failed", "State cannot be read", backend.name) };
+    return { problem: backendProblem(error, "state-read-failed", "Failed to read state", backend.name) };
   }
 }
 
@@ -75,8 +75,8 @@ function withoutStored(begun: Begun, state: State): Begun {
 const misfit = ({ journal, name }: StateBackend, file: StateFile, base: JournalBase): Diagnostic =>
   errorDiagnostic(
     "state-journal-mismatch",
-    "State journal does not fit the state",
-    `${journal} holds what an interrupted run did on top of serial ${base.serial} of lineage ${base.lineage}. ` +
-      `${name} is at serial ${file.serial} of lineage ${file.lineage === "" ? "none" : file.lineage} and was written by another program meanwhile. ` +
-      "Neither was changed. Put that older state back to take the journal in, or move the journal away to go on without it.",
+    "State journal does not match the state",
+    `${journal} records the changes of an interrupted run, based on serial ${base.serial} of lineage ${base.lineage}. ` +
+      `Another program has since written ${name}, which is now at serial ${file.serial} of lineage ${file.lineage === "" ? "none" : file.lineage}. ` +
+      "Neither was changed. Restore the older state to recover the journal's changes, or move the journal elsewhere to continue without them.",
   );

@@ -76,7 +76,7 @@ test("what a cut-off run left in its journal counts, and nothing is written", as
 test("a journal that does not fit is refused", async () => {
   await put();
   writeFileSync(journalPath(path), headerLine({ lineage: "x", serial: 7, hash: "y" }) + settled + removed);
-  expect((await peekState(path)).problem?.summary).toBe("State journal cannot be read");
+  expect((await peekState(path)).problem?.summary).toBe("Failed to read state journal");
 });
 
 const settled = settleLine("conn3x_file.a", "x");
@@ -95,7 +95,7 @@ test.each([
   writeFileSync(journalPath(path), text);
   const before = files();
   for (const { problem } of [await peekState(path), await openStore(path)]) {
-    expect(problem?.summary).toBe("State journal is damaged");
+    expect(problem?.summary).toBe("State journal is corrupt");
     for (const part of parts) expect(problem?.detail).toContain(part);
     expect(problem?.detail).not.toContain(not);
   }
@@ -109,9 +109,11 @@ test("a pushed state takes the stored one's place, which stays as the backup; an
   expect(await pushState(edit(), newer, false)).toEqual([]);
   expect(readFileSync(path, "utf8")).toBe(newer);
   expect(readFileSync(`${path}.backup`, "utf8")).toBe(old);
-  expect(await pushState(edit(), old, false)).toMatchObject([{ summary: "The given state is older" }]);
+  expect(await pushState(edit(), old, false)).toMatchObject([
+    { summary: "Pushed state is older than the stored state" },
+  ]);
   expect(await pushState(edit(), newer.replace(/"lineage": "[^"]+"/, '"lineage": "x"'), false)).toMatchObject(
-    [{ summary: "The given state is another one's" }],
+    [{ summary: "State lineage does not match" }],
   );
   expect(readFileSync(path, "utf8")).toBe(newer);
   expect(await pushState(edit(), old, true)).toEqual([]);

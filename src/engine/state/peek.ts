@@ -32,7 +32,7 @@ export async function peekState(location: StateLocation): Promise<Peeked> {
     const lineage = file.lineage === "" ? read.base.lineage : file.lineage;
     return { file: state.toFile({ serial: file.serial, lineage }) };
   } catch (error) {
-    return { problem: backendProblem(error, "state-read-failed", "State cannot be read", backend.name) };
+    return { problem: backendProblem(error, "state-read-failed", "Failed to read state", backend.name) };
   } finally {
     await backend.close();
   }
@@ -41,6 +41,6 @@ export async function peekState(location: StateLocation): Promise<Peeked> {
 const unreadable = ({ journal, name }: StateBackend): Diagnostic =>
   errorDiagnostic(
     "state-journal-read-failed",
-    "State journal cannot be read",
-    `${journal} holds what an interrupted run did, and does not fit ${name}. conn3x plan says more.`,
+    "Failed to read state journal",
+    `${journal} records the changes of an interrupted run, but it does not match ${name}. Run conn3x plan for details.`,
   );

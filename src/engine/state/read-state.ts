@@ -50,7 +50,7 @@ export function readState(text: string, path: string): ReadState {
       problem: errorDiagnostic(
         refusal.code,
         refusal.message,
-        `${path}: ${refusal.detail} The file was left alone.`,
+        `${path}: ${refusal.detail} The file was not modified.`,
       ),
     };
   }
@@ -59,7 +59,7 @@ export function readState(text: string, path: string): ReadState {
 /** @throws the error itself when it is something else */
 function asStateError(error: unknown): StateError {
   if (error instanceof StateError) return error;
-  if (error instanceof JsonSyntaxError) return corrupt(`It is not JSON (${error.message}).`);
+  if (error instanceof JsonSyntaxError) return corrupt(`The file is not valid JSON (${error.message}).`);
   throw error;
 }
 
@@ -67,32 +67,36 @@ const encrypted = (): StateError =>
   new StateError(
     "state-encrypted",
     "State file is encrypted",
-    "OpenTofu encrypted this state, and only OpenTofu can read it: use -engine=tofu, where its configuration has the keys, and without -state. For a file elsewhere, tofu state pull in its own directory prints it decrypted.",
+    "This state was encrypted by OpenTofu, and only OpenTofu can read it. Use -engine=tofu without -state in the configuration that defines the keys. If the file belongs to another directory, run tofu state pull there to get a decrypted copy.",
   );
 
 function checkVersion(version: unknown): void {
   if (typeof version !== "number" || !Number.isInteger(version) || version < 1) {
-    throw corrupt("Its format version is not a positive whole number.");
+    throw corrupt("The format version is not a positive whole number.");
   }
   if (version > 4) {
     throw new StateError(
       "state-format-too-new",
-      "State file is of a newer format",
-      `Its format version is ${version}; this version of Conn3x knows version 4. Use a newer Conn3x.`,
+      "State file format is too new",
+      `The format version is ${version}, but this version of Conn3x supports only version 4. Upgrade Conn3x.`,
     );
   }
   if (version < 4) {
     throw new StateError(
       "state-format-too-old",
-      "State file is of an older format",
-      `Its format version is ${version}. Let a current OpenTofu or Terraform apply once, which writes version 4.`,
+      "State file format is too old",
+      `The format version is ${version}. Apply once with a current version of OpenTofu or Terraform to upgrade it to version 4.`,
     );
   }
 }
 
 function readFile(scanner: JsonScanner): StateFile {
   if (scanner.kind() !== "object")
-    throw new StateError("invalid-state-file", "Not a state file", "Its content is not a JSON object.");
+    throw new StateError(
+      "invalid-state-file",
+      "Invalid state file",
+      "The file does not contain a JSON object.",
+    );
   let version: unknown;
   let toolVersion: string | undefined;
   let serial: number | undefined;
@@ -117,11 +121,11 @@ function readFile(scanner: JsonScanner): StateFile {
   });
   scanner.finish();
   if (version === undefined)
-    throw new StateError("invalid-state-file", "Not a state file", "It has no format version.");
-  if (lineage === undefined || lineage === "") throw corrupt("It has no lineage.");
-  if (serial === undefined) throw corrupt("It has no serial.");
+    throw new StateError("invalid-state-file", "Invalid state file", 'The "version" field is missing.');
+  if (lineage === undefined || lineage === "") throw corrupt('The "lineage" field is missing.');
+  if (serial === undefined) throw corrupt('The "serial" field is missing.');
   if (toolVersion === undefined || !/^\d+\.\d+\.\d+/.test(toolVersion)) {
-    throw corrupt("Its terraform_version is no version.");
+    throw corrupt('The "terraform_version" field is not a valid version number.');
   }
   return { toolVersion, serial, lineage, outputs, resources, foreign, checkResults };
 }
@@ -168,7 +172,7 @@ function readResources(
       foreign.push({ ...head, address, json: scanner.since(start) });
       return;
     }
-    if (resources.has(address)) throw corrupt(`It holds ${address} twice.`);
+    if (resources.has(address)) throw corrupt(`The file contains ${address} twice.`);
     // A resource without instances is what remains of a removed one.
     if (instances.current.size + instances.deposed.size === 0) return;
     const { module, type, name } = head;
@@ -213,10 +217,10 @@ function readResource(scanner: JsonScanner): {
     }
   });
   if (head.mode === "" || head.type === "" || head.name === "" || head.provider === "") {
-    throw corrupt("A resource in it lacks its mode, type, name or provider.");
+    throw corrupt("A resource is missing its mode, type, name or provider.");
   }
   if (head.module !== "" && parseModule(head.module) === undefined)
-    throw corrupt(`${head.type}.${head.name} in it has a module that is no address: ${quoted(head.module)}.`);
+    throw corrupt(`${head.type}.${head.name} has the invalid module address ${quoted(head.module)}.`);
   if (!isOurs(head)) return { head, instances: undefined };
   return { head, instances: instances ?? readInstances(new JsonScanner(early ?? "[]"), addressOf(head)) };
 }
@@ -236,7 +240,7 @@ function readInstances(scanner: JsonScanner, address: string): Instances {
     const instance = readInstance(scanner, address, known);
     const isTwice =
       instance.deposed === undefined ? current.has(instance.key) : deposed.has(instance.deposed);
-    if (isTwice) throw corrupt(`It holds ${instanceAddress(address, instance.key)} twice.`);
+    if (isTwice) throw corrupt(`The file contains ${instanceAddress(address, instance.key)} twice.`);
     if (instance.deposed === undefined) current.set(instance.key, instance);
     else deposed.set(instance.deposed, instance);
   });
@@ -273,7 +277,7 @@ export function readInstance(
     else if (name === "deposed") deposed = expectString(scanner, "deposed");
     else scanner.skip();
   });
-  if (attributes === undefined) throw corrupt(`An instance of ${address} in it has no attributes.`);
+  if (attributes === undefined) throw corrupt(`An instance of ${address} has no attributes.`);
   if (status !== undefined && status !== "tainted")
     throw corrupt(`An instance of ${address} has an unknown status.`);
   return {

@@ -43,11 +43,11 @@ function modulesOf(resource: string): readonly string[] {
 function noSuchAddress(address: string, known: Iterable<string>): Diagnostic {
   const near = nearest(address, known);
   const quotes = /\[[^"\d]/.test(address)
-    ? ` The shell takes quotes away: write '${address.replace(/\[(.*)\]$/, '["$1"]')}'.`
+    ? ` Your shell may have removed the quotes around the key. Write the address as '${address.replace(/\[(.*)\]$/, '["$1"]')}'.`
     : "";
   return errorDiagnostic(
     "address-not-in-state",
-    "There is nothing at this address",
-    `${address} is not in the state.${near === undefined ? "" : ` ${suggestText(near)}`}${quotes} conn3x state list shows what is.`,
+    "Address not found in state",
+    `${address} is not in the state.${near === undefined ? "" : ` ${suggestText(near)}`}${quotes} Run conn3x state list to see the available addresses.`,
   );
 }

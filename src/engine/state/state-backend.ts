@@ -70,9 +70,9 @@ export function backendProblem(error: unknown, code: string, summary: string, na
 
 /** The code and summary of the error for each request that a state server can fail. */
 export const requestFailures = {
-  read: { code: "state-read-failed", summary: "State cannot be read" },
-  write: { code: "state-write-failed", summary: "State cannot be saved" },
-  lock: { code: "state-lock-failed", summary: "Cannot lock the state" },
+  read: { code: "state-read-failed", summary: "Failed to read state" },
+  write: { code: "state-write-failed", summary: "Failed to save state" },
+  lock: { code: "state-lock-failed", summary: "Failed to lock state" },
   release: { code: "state-unlock-failed", summary: "Error releasing the state lock" },
-  forceUnlock: { code: "state-unlock-failed", summary: "The state cannot be unlocked" },
+  forceUnlock: { code: "state-unlock-failed", summary: "Failed to unlock state" },
 } as const satisfies Record<string, DiagnosticTitle>;

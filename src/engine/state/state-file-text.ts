@@ -51,6 +51,6 @@ const emptied = (path: string): Diagnostic =>
   errorDiagnostic(
     "state-file-empty",
     "State file is empty",
-    `${path} holds nothing, and ${path}.backup beside it holds a state: the disk was full or failed, or something else has emptied the file. Taken for no state, everything would be made anew. ` +
-      `Put the backup back (cp ${path}.backup ${path}) and let the next plan find out what has changed since; or, to begin without a state, remove both. (OpenTofu takes an empty file for no state.) Nothing was touched.`,
+    `${path} is empty, but ${path}.backup contains a state. A full or failing disk, or another program, may have truncated the file. Unlike OpenTofu, Conn3x does not treat this as a new state, because it would then create every object again. ` +
+      `No files were changed. Restore the backup with cp ${path}.backup ${path}, and run a plan to detect any later changes. To start with an empty state instead, delete both files.`,
   );

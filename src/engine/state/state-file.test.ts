@@ -99,36 +99,36 @@ test("an unknown and an infinity are not stored", () => {
 describe("what is not a state to work with is refused", () => {
   const good = fixture("opentofu-empty.tfstate");
   for (const [what, text, summary] of [
-    ["half a file", fixture("opentofu-1.12.tfstate").slice(0, 2000), "State file is damaged"],
-    ["another JSON", '{"a": 1}', "Not a state file"],
-    ["an array", "[]", "Not a state file"],
-    ["a newer format", good.replace('"version": 4', '"version": 5'), "State file is of a newer format"],
-    ["an older format", good.replace('"version": 4', '"version": 3'), "State file is of an older format"],
-    ["a format that is no number", good.replace('"version": 4', '"version": "4"'), "State file is damaged"],
+    ["half a file", fixture("opentofu-1.12.tfstate").slice(0, 2000), "State file is corrupt"],
+    ["another JSON", '{"a": 1}', "Invalid state file"],
+    ["an array", "[]", "Invalid state file"],
+    ["a newer format", good.replace('"version": 4', '"version": 5'), "State file format is too new"],
+    ["an older format", good.replace('"version": 4', '"version": 3'), "State file format is too old"],
+    ["a format that is no number", good.replace('"version": 4', '"version": "4"'), "State file is corrupt"],
     [
       "an encrypted one",
       '{"meta":{},"encrypted_data":"YQ==","encryption_version":"v0"}',
       "State file is encrypted",
     ],
-    ["one without lineage", good.replace("lineage", "x"), "State file is damaged"],
-    ["one with a negative serial", good.replace(/"serial": \d+/, '"serial": -1'), "State file is damaged"],
+    ["one without lineage", good.replace("lineage", "x"), "State file is corrupt"],
+    ["one with a negative serial", good.replace(/"serial": \d+/, '"serial": -1'), "State file is corrupt"],
     [
       "one with a module that is no address",
       asOurs(fixture("opentofu-1.12.tfstate")).replace(
         '"mode": "managed"',
         '"module": "module.a[", "mode": "managed"',
       ),
-      "State file is damaged",
+      "State file is corrupt",
     ],
     [
       "one with an instance twice",
       asOurs(fixture("opentofu-1.12.tfstate")).replace('"index_key": 1', '"index_key": 0'),
-      "State file is damaged",
+      "State file is corrupt",
     ],
     [
       "one with an old object twice",
       asOurs(fixture("opentofu-1.12-deposed.tfstate")).replace("d04f75eb", "e6eed53b"),
-      "State file is damaged",
+      "State file is corrupt",
     ],
   ] as const) {
     test(what, () => expect(readState(text, "terraform.tfstate").problem?.summary).toBe(summary));

@@ -233,7 +233,7 @@ export class StoreWriter implements StateStore {
 
   async #checkUntouched(): Promise<void> {
     if ((await this.#backend.presentHash()) !== this.#hash)
-      throw new PlainError("another program has written the state meanwhile");
+      throw new PlainError("another program modified the state during this run");
   }
 
   /** Keeps the state from before this run as a backup. */
@@ -255,15 +255,15 @@ export class StoreWriter implements StateStore {
     if (error instanceof BackendError) {
       this.problem ??= errorDiagnostic(
         "state-write-failed",
-        "State cannot be saved",
-        `${error.message} What this run did is in ${journal}: run the same again here when that works again, and it is stored first.`,
+        "Failed to save state",
+        `${error.message} The changes of this run are recorded in ${journal}. When the backend is available again, rerun the command in this directory to save them.`,
       );
       return;
     }
     this.problem ??= errorDiagnostic(
       "state-write-failed",
-      "State cannot be saved",
-      `${name}: ${systemErrorSentence(error)} Nothing new was started. What was done until then is in ${journal} as far as it could be written.`,
+      "Failed to save state",
+      `${name}: ${systemErrorSentence(error)} No further changes were started. Completed changes are recorded in ${journal}, unless writing to that file also failed.`,
     );
   }
 }

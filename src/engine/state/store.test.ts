@@ -169,7 +169,7 @@ describe("after a killed process", () => {
     writeFileSync(path, other);
     const journal = readFileSync(journalPath(path), "utf8");
     const { problem } = await openStore(path);
-    expect(problem?.summary).toBe("State journal does not fit the state");
+    expect(problem?.summary).toBe("State journal does not match the state");
     expect(problem?.detail).toContain("serial 1");
     expect(readFileSync(path, "utf8")).toBe(other);
     expect(readFileSync(journalPath(path), "utf8")).toBe(journal);
@@ -181,7 +181,7 @@ describe("after a killed process", () => {
     killed.put("conn3x_file", "a", instance("h1"));
     appendFileSync(journalPath(path), "garbage\n");
     killed.put("conn3x_file", "a", instance("h2"));
-    expect((await openStore(path)).problem?.summary).toBe("State journal is damaged");
+    expect((await openStore(path)).problem?.summary).toBe("State journal is corrupt");
   });
 });
 
@@ -245,7 +245,7 @@ test("a state that another program wrote during the run is not overwritten", asy
   const other = readFileSync(path, "utf8").replace('"serial": 1', '"serial": 2');
   writeFileSync(path, other);
   const problems = await store.close();
-  expect(problems.map(({ summary }) => summary)).toEqual(["State cannot be saved"]);
+  expect(problems.map(({ summary }) => summary)).toEqual(["Failed to save state"]);
   expect(readFileSync(path, "utf8")).toBe(other);
   expect(existsSync(journalPath(path))).toBe(true);
 });
@@ -301,14 +301,14 @@ test("when nothing can be written that is said, and what is on disk stays", asyn
   mkdirSync(`${path}.backup`);
   mkdirSync(journalPath(path));
   store.put("conn3x_file", "a", instance("h1", '{"ssh":{"address":"10.0.0.1"}}'));
-  expect(store.problem?.summary).toBe("State cannot be saved");
+  expect(store.problem?.summary).toBe("Failed to save state");
   store.remove("conn3x_file.a", "old");
   const said = await store.close();
   expect(said.map(({ summary }) => summary)).toEqual([
-    "State cannot be saved",
-    "Something was done and is recorded nowhere",
+    "Failed to save state",
+    "Failed to record applied changes",
   ]);
-  expect(said[1]!.detail).toContain('    conn3x_file.a["h1"] on 10.0.0.1: made\n    conn3x_file.a["old"]');
+  expect(said[1]!.detail).toContain('    conn3x_file.a["h1"] on 10.0.0.1: applied\n    conn3x_file.a["old"]');
   expect(readFileSync(path, "utf8")).toBe(before);
 });
 
@@ -319,7 +319,7 @@ test("what could not be recorded at once and is in the end is not said to be mis
   mkdirSync(journalPath(path));
   store.put("conn3x_file", "a", instance("h1"));
   rmSync(journalPath(path), { recursive: true });
-  expect((await store.close()).map(({ summary }) => summary)).toEqual(["State cannot be saved"]);
+  expect((await store.close()).map(({ summary }) => summary)).toEqual(["Failed to save state"]);
   rmSync(`${path}.backup`, { recursive: true });
   expect([...keys(await open())].sort()).toEqual(["h1", "old"]);
 });
@@ -339,7 +339,7 @@ describe("when the state file cannot be written", () => {
     } finally {
       vi.useRealTimers();
     }
-    await vi.waitFor(() => expect(store.problem?.summary).toBe("State cannot be saved"));
+    await vi.waitFor(() => expect(store.problem?.summary).toBe("Failed to save state"));
     return store;
   }
 

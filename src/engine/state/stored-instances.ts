@@ -55,7 +55,7 @@ export function storedValue({ address, type, stored }: StoredInstance): Value | 
 const notOurs = (address: string): Diagnostic =>
   errorDiagnostic(
     "instance-not-displayable",
-    `${address} cannot be shown`,
-    "The state holds it in a form that this version of Conn3x does not know. It was written by another version.",
+    `Cannot show ${address}`,
+    "The instance is stored in a format that this version of Conn3x does not support. Use the version that wrote the state.",
     { address },
   );

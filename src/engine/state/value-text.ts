@@ -25,7 +25,7 @@ export function valueText(value: Value, type: Type): string {
   if (data instanceof BigFloat) return numberText(data);
   if (isElements(data))
     return `[${data.map((element, i) => valueText(element, elementType(type, i, element))).join(",")}]`;
-  if (!isEntries(data)) throw new RangeError("an unknown value cannot be stored");
+  if (!isEntries(data)) throw new RangeError("An unknown value cannot be stored in the state");
   let head = "";
   const parts = ["{"];
   for (const [name, label] of value.type.kind === "object"
@@ -57,7 +57,7 @@ const loginText = memoize((login: Value): string => valueText(login, login.type)
 export const typeText = (type: Type): string => jsonText(typeToJson(type));
 
 function numberText(number: BigFloat): string {
-  if (!number.isFinite) throw new RangeError("an infinity cannot be stored");
+  if (!number.isFinite) throw new RangeError("An infinite number cannot be stored in the state");
   return number.toString();
 }
 

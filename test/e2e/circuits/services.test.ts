@@ -153,7 +153,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
       "runuser -u postgres -- psql -c 'ALTER ROLE shop SUPERUSER' && systemctl stop postgresql@15-main",
     );
     expect(await place().run(1, "apply", "-auto-approve", "-step=postgresql")).toContain(
-      "Drift that the plan could not see",
+      "Drift detected during apply",
     );
     await place().apply("-step=postgresql");
     await check(stories.postgresql!.works);

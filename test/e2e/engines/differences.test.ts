@@ -127,7 +127,7 @@ ${file("after")}`);
       await lab.hosts[1]!.cut();
       try {
         const planned = await conn3x(directory, "plan", `-engine=${engine.program}`);
-        expect(planned.output).toContain("Host is forgotten");
+        expect(planned.output).toContain("Unreachable host will be removed from the state");
         expect(planned.output).not.toContain("no effect");
         const applied = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine.program}`);
         expect(applied.status, applied.output).toBe(0);

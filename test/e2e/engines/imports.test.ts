@@ -159,13 +159,8 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       expect(output).toContain("changes. 1 updated.");
       write("", 'step "more" {\n  file {\n    path = "/srv/more"\n  }\n}\n');
       for (const [what, to, from, problem] of [
-        [
-          "again",
-          address,
-          id,
-          engine === "" ? "There is something at this address" : "Resource already managed",
-        ],
-        ["elsewhere", 'conn3x_file.web__other["web2"]', id, "There is no configuration for what is imported"],
+        ["again", address, id, engine === "" ? "Address already in use" : "Resource already managed"],
+        ["elsewhere", 'conn3x_file.web__other["web2"]', id, "Import target is not in the configuration"],
         ["nothing", 'conn3x_file.web__more["web1"]', `${id}.not`, "Nothing to import"],
         ["no host", 'conn3x_file.web__more["web1"]', "web/web7:/srv/other", "Import id cannot be used"],
       ] as const) {

@@ -38,12 +38,14 @@ describeLab("conn3x -engine, parts of a run", () => {
 
       const wrong = await plain("apply", "saved");
       expect(wrong.status).toBe(1);
-      expect(wrong.output).toContain("OpenTofu or Terraform made it");
+      expect(wrong.output).toContain("created by OpenTofu or Terraform");
       await plain("plan", "-out=ours");
-      expect((await withEngine("apply", "ours")).output).toContain("is no plan of this engine");
+      expect((await withEngine("apply", "ours")).output).toContain(
+        "Plan file was created by a different engine",
+      );
       const nothing = await withEngine("apply", "main.circuit.hcl");
       expect(nothing.status).toBe(1);
-      expect(nothing.output).toContain("main.circuit.hcl is no plan to apply");
+      expect(nothing.output).toContain("Invalid plan file main.circuit.hcl");
 
       const applied = await withEngine("apply", "saved");
       expect(applied.status, applied.output).toBe(0);
@@ -105,7 +107,7 @@ output "seen" {
       );
       const saved = await withEngine("plan", "-out=saved");
       expect(saved.status).toBe(1);
-      expect(saved.output).toContain("A rollout cannot be saved");
+      expect(saved.output).toContain("Cannot save a plan with a rollout");
       const applied = await withEngine("apply", "-auto-approve");
       expect(applied.status, applied.output).toBe(0);
       expect(applied.output.match(/will do the following/g)).toHaveLength(1);
@@ -144,7 +146,7 @@ circuit "after" {
       await hosts()[0].must("mkdir /srv/page-a");
       const stopped = await withEngine("apply", "-auto-approve");
       expect(stopped.status, stopped.output).toBe(1);
-      expect(stopped.output).toContain("the rollout stopped before batch 2: 1 host failed");
+      expect(stopped.output).toContain("the rollout stopped before batch 2 because 1 host failed");
       expect(stopped.output).toContain(
         "Apply incomplete: 1 failed, 6 not done. 1 of 2 hosts changed. 2 new.",
       );
@@ -234,7 +236,7 @@ ${web()}
       for (const command of ["init", "plan", "validate"]) {
         const { status, output } = await withEngine(command);
         expect(status).toBe(1);
-        expect(output).toContain(`${name === "tofu" ? "OpenTofu" : "Terraform"} could not be initialised`);
+        expect(output).toContain(`Failed to initialise ${name === "tofu" ? "OpenTofu" : "Terraform"}`);
         expect(output).toContain("registry.invalid/nobody/nobody");
       }
     });

@@ -98,7 +98,7 @@ circuit "other" {
       expect((await withEngine("apply", "-auto-approve")).status).toBe(0);
       const refused = await withEngine("destroy", "-auto-approve", "-limit=web2");
       expect(refused.status).toBe(1);
-      expect(refused.output).toContain("This engine would do more than was chosen");
+      expect(refused.output).toContain("External engine would exceed the selection");
       expect(refused.output).toContain('conn3x_file.web__pages["web1/a"]');
       expect(await hosts()[0].must("cat /srv/page-a")).toBe("page");
       expect(await hosts()[1].must("cat /srv/page-a")).toBe("page");
@@ -125,7 +125,7 @@ circuit "base" {
       );
       const refused = await withEngine("apply", "-auto-approve", "-limit=web1");
       expect(refused.status).toBe(1);
-      expect(refused.output).toContain("This engine would do more than was chosen");
+      expect(refused.output).toContain("External engine would exceed the selection");
       expect(refused.output).toContain('conn3x_file.base__last["db1"]');
       expect((await hosts()[0].exec("test -e /srv/note")).status).toBe(1);
       const first = await withEngine("apply", "-auto-approve", "-limit=db1");

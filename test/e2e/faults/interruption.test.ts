@@ -194,7 +194,7 @@ describeLab("another engine in between", { tags: ["exhaustive"] }, () => {
         expect(applied.status, applied.stdout + applied.stderr).toBe(0);
         const next = await rounds.run("apply", "-auto-approve");
         if (next.status !== 0) {
-          expect(next.output).toContain("State journal does not fit the state");
+          expect(next.output).toContain("State journal does not match the state");
           rmSync(journalPath(rounds.state));
           await rounds.done("apply", "-auto-approve");
         }
@@ -241,7 +241,7 @@ describeLab("a full disk of the controller", { tags: ["exhaustive"] }, () => {
       const { status, output } = await rounds.run("apply", "-auto-approve");
       if (status !== 0) {
         stopped++;
-        expect(output).toMatch(/cannot be saved|Cannot lock the state|cannot be read/);
+        expect(output).toMatch(/Failed to (save|lock|read) state/);
         expect(output).not.toContain("defect");
       }
       expectReadable(rounds.state);

@@ -92,7 +92,7 @@ describeLab.each(engines)("edited logins, %s", (_, engine) => {
     const [host, other] = lab.hosts;
     write(other!, deploy, "kept");
     const planned = await done("plan");
-    expect(planned).toContain("Address of a host was edited");
+    expect(planned).toContain("Host address changed");
     expect(planned).not.toContain("Host is another machine");
     expect(planned.replace(/\s+/g, " ")).toContain("kept file /srv/kept one new: ssh.address edited");
     await done("apply", "-auto-approve");

@@ -197,7 +197,7 @@ test(
     ]);
     expect(await conn3x("plan -diff=f.json")).toMatchObject({
       status: 1,
-      text: expect.stringContaining("not a snapshot"),
+      text: expect.stringContaining("Invalid snapshot file"),
     });
   },
 );

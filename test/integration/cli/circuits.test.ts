@@ -187,7 +187,7 @@ test("each refuses a wrong value without a host", async () => {
   configureAll(wrong.map(([name, given]) => [name, given]));
   const output = (await conn3x("validate")).stderr.replace(/[\s│]+/g, " ");
   for (const [, , message] of wrong) expect(output).toContain(message);
-  expect(output.match(/has an invalid value/g)).toHaveLength(wrong.length);
+  expect(output.match(/Validation failed for variable/g)).toHaveLength(wrong.length);
   expect(new Set(wrong.map(([name]) => name))).toEqual(new Set(names));
   expect(output).not.toContain("HUSH");
 });

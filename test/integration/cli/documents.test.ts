@@ -38,7 +38,7 @@ test("-out gets the page and not the saved plan; after an error, not the page of
   expect(page()).toContain("<title>Conn3x plan: 1 of 1 host changes. 3 new; 1 handler runs.</title>");
   // A limit that fits no host is an error, too (ansible/ansible#14693).
   expect(await conn3x("plan", "-format=html", "-out=page.html", "-limit=wbe1")).toMatchObject({ status: 1 });
-  expect(page()).toContain("<summary>Error: There is no host");
+  expect(page()).toContain("<summary>Error: Unknown host");
 });
 
 test("standard output has the result of an apply alone: its plan and question are on standard error", async () => {

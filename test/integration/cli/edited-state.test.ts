@@ -37,6 +37,6 @@ test("a module that is no address", async () => {
   writeFileSync(state(), good.replace('"mode": "managed"', '"module": "web[",\n      "mode": "managed"'));
   const { status, stderr } = await conn3x("plan");
   expect(status).toBe(1);
-  expect(stderr).toContain("State file is damaged");
+  expect(stderr).toContain("State file is corrupt");
   expect(stderr).toContain('"web["');
 });

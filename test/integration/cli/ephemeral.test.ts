@@ -88,7 +88,7 @@ test("a saved plan asks for it again, and takes what it is then", async () => {
   const without = await run(undefined, "apply", "tfplan");
   expect([without.status, without.stderr.replace(/\s+/g, " ")]).toEqual([
     1,
-    expect.stringContaining("It is ephemeral, so that the plan does not have the value"),
+    expect.stringContaining("The variable is ephemeral, so its value is not stored in the saved plan"),
   ]);
   const narrowed = await run(before, "apply", "-var=text=third", "tfplan");
   expect([narrowed.status, narrowed.stderr]).toEqual([1, expect.stringContaining("takes no -var")]);

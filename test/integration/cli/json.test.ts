@@ -230,9 +230,11 @@ describe("a saved plan", () => {
     expect(readFileSync(site.path("srv/site/page"), "utf8")).toBe("saved\n");
     const again = await conn3x("apply", "saved");
     expect([again.status, again.stderr.includes("Saved plan is stale")]).toEqual([1, true]);
-    expect((await conn3x("apply", "key")).stderr).toContain("key is no plan to apply");
+    expect((await conn3x("apply", "key")).stderr).toContain("Invalid plan file key");
     const { stderr } = await conn3x("show", "none");
-    expect(stderr).toContain("none: no such file or directory. conn3x plan -out=FILE saves one.");
+    expect(stderr).toContain(
+      "none: no such file or directory. To create a plan file, run conn3x plan -out=FILE.",
+    );
   });
 });
 

@@ -85,7 +85,10 @@ describe("force-unlock", () => {
 
   test("takes no file: the engine looks where the configuration has the state", async () => {
     const { status, stderr } = await unlock(undefined, "-force", "-state=x");
-    expect([status, stderr]).toEqual([1, expect.stringContaining("-state is for the embedded engine")]);
+    expect([status, stderr]).toEqual([
+      1,
+      expect.stringContaining("The -state option requires the embedded engine"),
+    ]);
     expect(calls()).toBe("");
   });
 });
@@ -211,7 +214,7 @@ describe("drift", () => {
     const engine = fakeEngine(around, `"state pull") echo '{"version": 7}';;`);
     write("web.circuit.hcl", circuit);
     const { status, stderr } = await conn3x(["drift", `-engine=${engine}`]);
-    expect([status, stderr]).toEqual([1, expect.stringContaining("newer format")]);
+    expect([status, stderr]).toEqual([1, expect.stringContaining("format is too new")]);
   });
 
   test("is an error where the file of the state cannot be read", async () => {
@@ -227,7 +230,7 @@ test("an engine that cannot show its plan is an error, not a defect", async () =
   const engine = fakeEngine(around, `"show -json"*) echo 'Error: out of memory' >&2; exit 1;;`);
   write("web.circuit.hcl", circuit);
   const { status, stderr } = await conn3x(["plan", `-engine=${engine}`]);
-  expect([status, stderr]).toEqual([1, expect.stringContaining("OpenTofu cannot show the plan")]);
+  expect([status, stderr]).toEqual([1, expect.stringContaining("Failed to read the plan from OpenTofu")]);
   expect(stderr).toContain("out of memory");
   expect(stderr).not.toContain("defect");
 });
@@ -257,7 +260,7 @@ describe("an engine that succeeds and did not do what it was asked to", () => {
       const engine = fakeEngine(around, `"show -json"*) echo '${printed}';;`);
       write("web.circuit.hcl", circuit);
       const { status, stdout, stderr } = await conn3x(["plan", `-engine=${engine}`]);
-      expect([status, stderr]).toEqual([1, expect.stringContaining("OpenTofu cannot show the plan")]);
+      expect([status, stderr]).toEqual([1, expect.stringContaining("Failed to read the plan from OpenTofu")]);
       expect(stdout + stderr).not.toMatch(/defect|No changes/);
     },
   );
@@ -267,7 +270,7 @@ describe("an engine that succeeds and did not do what it was asked to", () => {
     write("web.circuit.hcl", circuit);
     const args = [`-engine=${engine}`, 'conn3x_file.web__page["web1"]', "web/web1:/srv/page"];
     const { status, stdout, stderr } = await conn3x(["import", ...args]);
-    expect([status, stderr]).toEqual([1, expect.stringContaining("OpenTofu imported nothing")]);
+    expect([status, stderr]).toEqual([1, expect.stringContaining("OpenTofu did not import the object")]);
     expect(stdout).not.toContain("successful");
   });
 
@@ -283,7 +286,7 @@ test("an engine that is killed while it plans is an error that says so", async (
   const engine = fakeEngine(around, `plan*) echo '{"type": "version"}'; kill -9 $$;;`);
   write("web.circuit.hcl", circuit);
   const { status, stderr } = await conn3x(["plan", `-engine=${engine}`]);
-  expect([status, stderr]).toEqual([1, expect.stringContaining("plan ended with status 137")]);
+  expect([status, stderr]).toEqual([1, expect.stringContaining("plan exited with status 137")]);
 });
 
 test("an engine's console has what is typed, and its status is passed on", async () => {
@@ -298,7 +301,7 @@ test("an engine that may not be started says why", async () => {
   write("web.circuit.hcl", circuit);
   write("engine", "");
   const { status, stderr } = await conn3x(["plan", "-engine=./engine"]);
-  expect([status, stderr]).toEqual([1, expect.stringContaining("Engine cannot be started")]);
+  expect([status, stderr]).toEqual([1, expect.stringContaining("Failed to start engine")]);
   expect(stderr).not.toContain("spawnSync");
 });
 

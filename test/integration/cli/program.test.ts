@@ -189,7 +189,7 @@ test("compile says when the directory of the outputs cannot be made", async () =
 describe("files that cannot be read or written", () => {
   test.each<[string[], string]>([
     [["plan", "-var-file=no"], "Failed to read no No such file or directory."],
-    [["plan", "-state=nowhere/x"], "nowhere/.x.lock.info cannot be made: no such file or directory."],
+    [["plan", "-state=nowhere/x"], "nowhere/.x.lock.info could not be created: no such file or directory."],
     [["state", "list", "-state=."], ".: the path is a directory."],
   ])("%j", async (args, text) => {
     writeFileSync(join(directory, "web.circuit.hcl"), good);
@@ -216,6 +216,6 @@ describe("show", () => {
     });
     writeFileSync(join(directory, "terraform.tfstate"), "{");
     expect(await conn3x("show")).toMatchObject({ status: 1, stdout: "" });
-    expect((await conn3x("show", "-state=.")).stderr).toContain("Error: State cannot be read");
+    expect((await conn3x("show", "-state=.")).stderr).toContain("Error: Failed to read state");
   });
 });

@@ -69,13 +69,13 @@ describe("run", () => {
 
   test("chooses hosts", { timeout: 60_000 }, async () => {
     expect(await conn3x("run", "-limit=w*", "--", "true")).toMatchObject({ status: 0, stderr: "" });
-    expect((await conn3x("run", "-limit=db?", "--", "true")).stderr).toContain("There are: web1.");
+    expect((await conn3x("run", "-limit=db?", "--", "true")).stderr).toContain("Valid names: web1.");
     const some = await conn3x("run", "-limit=web1, {web1,web2}", "--", "true");
     expect(some).toMatchObject({ status: 1, stdout: "" });
-    expect(some.stderr.replace(/\s+/g, " ")).toContain("There is no host {web1");
-    expect(some.stderr.replace(/\s+/g, " ")).toContain("* stands for any characters");
+    expect(some.stderr.replace(/\s+/g, " ")).toContain("Unknown host {web1");
+    expect(some.stderr.replace(/\s+/g, " ")).toContain("* matches any characters");
     expect(await conn3x("run", "-limit=web[12]", "--", "true")).toMatchObject({ status: 0 });
-    expect((await conn3x("run", "-limit=!web1", "--", "true")).stderr).toContain("leaves no host");
+    expect((await conn3x("run", "-limit=!web1", "--", "true")).stderr).toContain("No hosts match -limit");
     expect((await conn3x("run", "-limit=", "--", "true")).stderr).toContain(
       "Invalid value for option -limit",
     );
@@ -248,7 +248,7 @@ describe("on a directory", () => {
       expect([status, stdout, stderr.match(/^Error: .*$/gm)]).toEqual([
         1,
         "",
-        ["Error: Not for the embedded engine"],
+        ["Error: External engine required"],
       ]);
       expect(stderr.replace(/\s+/g, " ")).toContain("Use -engine=tofu");
     },

@@ -84,7 +84,7 @@ describe("state", () => {
       "Did you mean conn3x_file.web__page?",
     );
     expect(await refusal("state", "show", "conn3x_file.web__page[web1]")).toContain(
-      `write 'conn3x_file.web__page["web1"]'`,
+      `Write the address as 'conn3x_file.web__page["web1"]'`,
     );
     expect(await refusal("state", "show")).toContain("conn3x state show [options] ADDRESS...");
   });
@@ -101,9 +101,9 @@ describe("state", () => {
     expect(await answer("state", "list")).toContain(other);
     await answer("state", "mv", "conn3x_file.web__other", "conn3x_file.web__page");
     expect(state().resources).toEqual(before.resources);
-    expect(await refusal("state", "mv", page, "conn3x_line.x")).toContain("The type cannot change");
+    expect(await refusal("state", "mv", page, "conn3x_line.x")).toContain("Resource type mismatch");
     expect(await refusal("state", "mv", page, 'conn3x_file.web__token["web1"]')).toContain(
-      "in the state already",
+      "is already in the state",
     );
     expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
   });
@@ -121,10 +121,10 @@ describe("state", () => {
     expect(await answer("state", "list")).not.toContain(page);
     expect(existsSync(site.path("srv/site/page"))).toBe(true);
     writeFileSync(join(site.directory, "saved"), pulled);
-    expect(await refusal("state", "push", "saved")).toContain("The given state is older");
+    expect(await refusal("state", "push", "saved")).toContain("Pushed state is older than the stored state");
     const other = join(site.directory, "other");
     writeFileSync(other, pulled.replace(/"lineage": "[^"]*"/, '"lineage": "another"'));
-    expect(await refusal("state", "push", "other")).toContain("another one's");
+    expect(await refusal("state", "push", "other")).toContain("lineage does not match");
     await answer("state", "push", "-force", "saved");
     expect(state()).toEqual(JSON.parse(pulled));
     for (const name of ["saved", "other"]) rmSync(join(site.directory, name));
@@ -288,7 +288,9 @@ describe("what a replacement left", () => {
     ]);
     leave(true);
     expect((await answer("state", "list", "-state=left.tfstate")).split("\n")).toContain(page);
-    expect(await refusal("state", "show", "-state=left.tfstate", page)).toContain("nothing at this address");
+    expect(await refusal("state", "show", "-state=left.tfstate", page)).toContain(
+      "Address not found in state",
+    );
   });
 
   test("moves and goes with its instance", async () => {

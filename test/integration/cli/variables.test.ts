@@ -74,22 +74,22 @@ describe("a wrong value", () => {
   it("of a variables file is shown there, the part that is wrong", async () => {
     put("bad.tfvars", 'size = "x"\nlist = [\n  { a = 1 },\n  { a = "y" },\n]\n');
     expect((await reported(["-var-file=bad.tfvars"])).texts).toEqual([
-      'bad.tfvars:1 Variable "size" cannot have this value: The value from bad.tfvars line 1: a number is required.',
-      'bad.tfvars:4 Variable "list" cannot have this value: The value from bad.tfvars line 2 at [1].a: a number is required.',
+      'bad.tfvars:1 Invalid value for variable "size": The value from bad.tfvars line 1 is not valid: a number is required.',
+      'bad.tfvars:4 Invalid value for variable "list": The value from bad.tfvars line 2 is not valid at [1].a: a number is required.',
     ]);
   });
 
   it("of a variables file in JSON as well", async () => {
     put("bad.json", '{\n  "list": [{ "a": "y" }]\n}\n');
     expect((await reported(["-var-file=bad.json"])).texts).toEqual([
-      'bad.json:2 Variable "list" cannot have this value: The value from bad.json line 2 at [0].a: a number is required.',
+      'bad.json:2 Invalid value for variable "list": The value from bad.json line 2 is not valid at [0].a: a number is required.',
     ]);
   });
 
   it("of an option or the environment names it", async () => {
     expect((await reported(["-var", "size=x"], { TF_VAR_list: '[{ a = "y" }]' })).texts).toEqual([
-      'main.circuit.hcl:1 Variable "size" cannot have this value: The value from -var: a number is required.',
-      'main.circuit.hcl:9 Variable "list" cannot have this value: The value from TF_VAR_list at [0].a: a number is required.',
+      'main.circuit.hcl:1 Invalid value for variable "size": The value from -var is not valid: a number is required.',
+      'main.circuit.hcl:9 Invalid value for variable "list": The value from TF_VAR_list is not valid at [0].a: a number is required.',
     ]);
   });
 
@@ -100,20 +100,20 @@ describe("a wrong value", () => {
   ])("that misses a condition names where it is from: %j %j", async (args, env, place) => {
     put("three.tfvars", "\nsize = 3\n");
     expect((await reported(args, env)).texts).toEqual([
-      `main.circuit.hcl:5 Variable "size" has an invalid value: Not three.\n\nThe value is from ${place}.`,
+      `main.circuit.hcl:5 Validation failed for variable "size": Not three.\n\nThe value was set by ${place}.`,
     ]);
   });
 
   it("that is secret is not shown, wherever it is from and whatever is wrong with it", async () => {
     put("secret.tfvars", 'secret = { a = "hunter2" }\n');
-    const place = 'main.circuit.hcl:13 Variable "secret" cannot have this value';
-    const unfit = `${place}: The value from secret.tfvars line 1: it does not fit the declared type.`;
+    const place = 'main.circuit.hcl:13 Invalid value for variable "secret"';
+    const unfit = `${place}: The value from secret.tfvars line 1 is not valid: it does not match the declared type.`;
     const ofFile = await reported(["-var-file=secret.tfvars"]);
     expect(ofFile.texts).toEqual([unfit]);
     for (const text of ["[hunter2", "[hunter2]", 'hunter2("x")', "hunter2"]) {
       const ofOption = await reported(["-var", `secret=${text}`]);
       expect(ofOption.texts).toEqual([
-        `${place}: The value from -var is no value in HCL's syntax. It is not shown, because the variable is sensitive.`,
+        `${place}: The value from -var is not a valid HCL value. It is not shown because the variable is sensitive.`,
       ]);
       expect(ofOption.json).not.toContain("hunter2");
     }
@@ -124,9 +124,9 @@ describe("a wrong value", () => {
     put("refers.tfvars", "list = [var.x, upper(y)]\n");
     const found = (await reported(["-var-file=refers.tfvars"])).texts;
     expect(found.map((text) => text.slice(0, text.indexOf(": ")))).toEqual([
-      "refers.tfvars:1 A reference in a variable's value",
-      "refers.tfvars:1 A function in a variable's value",
-      "refers.tfvars:1 A reference in a variable's value",
+      "refers.tfvars:1 Reference not allowed in variable value",
+      "refers.tfvars:1 Function call not allowed in variable value",
+      "refers.tfvars:1 Reference not allowed in variable value",
     ]);
   });
 });
@@ -140,7 +140,7 @@ describe("a mistake in a variables file", () => {
     put("mistaken.tfvars", `${text}size = "x"\n`);
     const { all } = await reported(["-var-file=mistaken.tfvars"]);
     expect(all.toSorted()).toEqual(
-      [...summaries, 'Variable "size" cannot have this value', ofConfiguration].toSorted(),
+      [...summaries, 'Invalid value for variable "size"', ofConfiguration].toSorted(),
     );
   });
 
@@ -148,7 +148,7 @@ describe("a mistake in a variables file", () => {
     const { all } = await reported(["-var-file=missing.tfvars"], { TF_VAR_size: "x" });
     expect(all).toEqual([
       "Failed to read missing.tfvars",
-      'Variable "size" cannot have this value',
+      'Invalid value for variable "size"',
       ofConfiguration,
     ]);
     put(

@@ -268,7 +268,7 @@ test("what a removed module has made still belongs to its circuit", async () => 
 
 test("a circuit whose hosts line is lost removes nothing", async () => {
   await apply(web(file("f")));
-  await expect(apply(block('circuit "web"', file("f")))).rejects.toThrow('Circuit "web" has lost its hosts');
+  await expect(apply(block('circuit "web"', file("f")))).rejects.toThrow('Missing hosts in circuit "web"');
 });
 
 test("a wrong login setting is reported where the caller has it", async () => {
@@ -297,5 +297,5 @@ test("hosts that a function makes sensitive are one error, where they are writte
 test("a when that fails on some hosts names them", async () => {
   role("m", step("one"));
   const { cause } = await apply(web(call("m", "when = { a = true }[host.name]"))).catch((error) => error);
-  expect(cause).toMatchObject([{ detail: expect.stringMatching(/It fails on b\.$/) }]);
+  expect(cause).toMatchObject([{ detail: expect.stringMatching(/This error occurs on b\.$/) }]);
 });

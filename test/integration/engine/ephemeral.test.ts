@@ -98,5 +98,5 @@ it("a message that would tell it is not shown", () => {
     "ephemeral = true\n",
     'ephemeral = true\n  validation {\n    condition     = var.e == ""\n    error_message = "No ${var.e}."\n  }\n',
   );
-  expect(said(text).map((one) => one.split(" | ")[0])).toEqual(['Variable "e" has an invalid value']);
+  expect(said(text).map((one) => one.split(" | ")[0])).toEqual(['Validation failed for variable "e"']);
 });

@@ -87,8 +87,8 @@ describe("misspelt settings of hosts", () => {
         '{ web1 = { address = "a", prt = 1 }, web2 = { address = "b", user = "x" }, web3 = { address = "c", rack = 7 } }',
     });
     expect(lines(found.values)).toEqual([
-      'Unknown setting "prt" | There is no setting of that name in a host, and the type of the variable that it comes from drops it. Did you mean "port"? | web1 | var.fleet',
-      '"user" is lost on the way | The type of the variable that it comes from has no such attribute, and drops it. Add it to the type: user = optional(…). | web2 | var.fleet',
+      'Unknown setting "prt" | Hosts have no setting with this name, and the type of the variable that defines the host discards it. Did you mean "port"? | web1 | var.fleet',
+      'Host setting "user" dropped by type conversion | The host is defined in a variable whose type does not declare this attribute, so the value is discarded. Add user = optional(…) to the variable\'s type. | web2 | var.fleet',
     ]);
   });
 
@@ -112,7 +112,7 @@ describe("values of hosts", () => {
     expect(text).toEqual([]);
     expect(lines(values)).toEqual([
       "Invalid value | port must be a whole number from 1 to 65535, not 0. | a | 0",
-      '"become" has a value of the wrong type | For "become": a bool is required. | b | "maybe"',
+      'Incorrect value type for "become" | Inappropriate value for "become": a bool is required. | b | "maybe"',
       'Invalid value | address must not include a user name. Use the user setting instead, and set address to "z". | c | "u@z"',
       "Invalid value | connect_timeout must be a non-negative number of seconds. | c | -3",
       'Invalid value | address must not include a port. Use the port setting instead: port = 22 and address = "h". | d | "h:22"',
@@ -303,14 +303,14 @@ circuit "web" {
     const wrong = ['"x"', "-1", '"3 days"', '"maybe"', "0", "[]"].map((value) => `  default = ${value}`);
     const { text, values } = validate(settings(variables(wrong)));
     expect(text).toEqual([]);
-    const hosts = 'It must be a number of hosts, or a share of them such as "25%".';
+    const hosts = 'The value must be a number of hosts, or a percentage such as "25%".';
     expect(lines(values)).toEqual([
-      `This cannot be how a circuit goes through its hosts | ${hosts} | var.batch`,
-      `This cannot be how a circuit goes through its hosts | ${hosts} | var.failures`,
-      'This is not a time | It must be a time such as "500ms", "30s", "5m" or "1h". | var.pause',
-      "This is not a number of attempts | It must be a whole number, at least 1. | var.attempts",
-      'This is not a time | It must be a time such as "500ms", "30s", "5m" or "1h". | var.interval',
-      '"ignore_errors" is neither true nor false | It must be one of these, and known when the step is done. | var.ignored',
+      `Invalid rollout setting | ${hosts} | var.batch`,
+      `Invalid rollout setting | ${hosts} | var.failures`,
+      'Invalid duration | The value must be a duration such as "500ms", "30s", "5m" or "1h". | var.pause',
+      'Invalid number of attempts | The setting "attempts" must be a whole number of at least 1. | var.attempts',
+      'Invalid duration | The value must be a duration such as "500ms", "30s", "5m" or "1h". | var.interval',
+      'Invalid value for "ignore_errors" | The setting "ignore_errors" must be true or false, and its value must be known by the time the step runs. | var.ignored',
     ]);
   });
 
@@ -470,7 +470,7 @@ describe("what nothing refers to", () => {
     const text = declared + block("conn3x_directory.d") + block("conn3x_directory.e");
     expect(validate(text).values).toEqual([]);
     expect(lines(validate(text, { id: '"ssh://a/d"' }).values)).toEqual([
-      "There is no configuration for what is imported | conn3x_directory.e is not configured: write the resource, or the step, first. Its settings say what becomes of the object. | import",
+      "Import target is not in the configuration | conn3x_directory.e is not in the configuration. Add the resource or step before you import it, because its settings define the desired state of the imported object. | import",
     ]);
   });
 });
@@ -489,7 +489,7 @@ locals {
 }
 `;
     expect(lines(validate(text).values)).toEqual([
-      'Variable "x" has an invalid value | It must be a. | var.x == local.right',
+      'Validation failed for variable "x" | It must be a. | var.x == local.right',
     ]);
     expect(validate(text, { x: '"a"' }).values).toEqual([]);
   });
@@ -497,7 +497,7 @@ locals {
   it("that a default does not fit its type shows at the default", () => {
     const text = 'variable "x" {\n  type    = number\n  default = "many"\n}\n';
     expect(lines(validate(text).values)).toEqual([
-      'Variable "x" cannot have this value | The value from its default: a number is required. | "many"',
+      'Invalid value for variable "x" | The value from its default is not valid: a number is required. | "many"',
     ]);
   });
 });
@@ -632,7 +632,7 @@ circuit "web" {
     for (const right of ['"web2"', '{ address = "c" }', "null"])
       expect(validate(text, { where: right }).values).toEqual([]);
     expect(lines(validate(text, { where: '"web3"' }).values)).toEqual([
-      'Unknown host "web3" | Circuit "web" has no host of that name. Did you mean "web1"? A host that is not in the circuit is written as { address = "10.0.1.9" }. | var.where',
+      'Unknown host "web3" | Circuit "web" has no host with this name. Did you mean "web1"? To run on a host outside the circuit, use an object such as { address = "10.0.1.9" }. | var.where',
     ]);
   });
 });
@@ -643,8 +643,8 @@ it("lifecycle is looked at beside errors of the text", () => {
     '  step "b" {\n    directory {\n      path = "/b"\n    }\n    lifecycle {\n      prevent_destroy      = 3\n      replace_triggered_by = [host.name, step.nope]\n    }\n  }',
   );
   expect(lines(validate(text).values)).toEqual([
-    '"prevent_destroy" is not a fixed value | It must be true or false, without any reference. | 3',
-    '"replace_triggered_by" names something that cannot trigger | It names resources of this configuration, instances of them, or attributes of these; no variables, locals or calls. | host.name',
+    'Literal value required for "prevent_destroy" | The value must be the literal true or false. References and other expressions are not allowed here. | 3',
+    'Invalid "replace_triggered_by" argument | Each element must refer to a resource in this configuration, or to one of its instances or attributes. Variables, local values and function calls are not allowed. | host.name',
   ]);
 });
 
@@ -653,7 +653,11 @@ describe("numbers that cannot be stored", () => {
     `circuit "web" {\n  hosts = { a = "10.0.0.1" }\n  step "s" {\n    wait_for {\n      ${setting}\n    }\n  }\n}\n`;
 
   it.each([
-    ["an output", 'output "x" {\n  value = [1, { a = 1 / 0 }]\n}\n', 'Output "x" is an infinity'],
+    [
+      "an output",
+      'output "x" {\n  value = [1, { a = 1 / 0 }]\n}\n',
+      'Output "x" contains an infinite number',
+    ],
     [
       "a setting",
       ofStep("port = 1 / 0"),
@@ -667,7 +671,7 @@ describe("numbers that cannot be stored", () => {
     [
       "a host's setting",
       circuit('{ a = { address = "10.0.0.1", connect_timeout = 1 / 0 } }'),
-      "Invalid value | connect_timeout must be a finite number, and is an infinity.",
+      "Invalid value | connect_timeout must be a finite number, not infinity.",
     ],
   ])("%s", (_, text, expected) => {
     const { values } = validate(text);
@@ -683,10 +687,7 @@ describe("numbers that cannot be stored", () => {
 });
 
 it.each([
-  [
-    '["canary"]',
-    ['There is no host or group canry | Did you mean canary? There are: a, canary. | ["canry"]'],
-  ],
+  ['["canary"]', ['Unknown host or group canry | Did you mean canary? Valid names: a, canary. | ["canry"]']],
   ['["canry"]', []],
   ["var.groups", []],
 ])("rollout.first is held against the groups %s", (groups, expected) => {

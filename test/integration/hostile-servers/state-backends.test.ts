@@ -76,7 +76,7 @@ describe("an HTTP server", () => {
       endless(response.writeHead(200));
     });
     const grown = await growth(async () => {
-      expect(await problemOf(backend)).toMatch(/its answer is longer than 256 MiB\.$/);
+      expect(await problemOf(backend)).toMatch(/the response is larger than 256 MiB\.$/);
     });
     expect(requests).toBe(1);
     // What arrived, and what was on its way; it was 3.4 GB in 12 s.
@@ -85,7 +85,7 @@ describe("an HTTP server", () => {
 
   test("that says much about a lock is left much earlier", async () => {
     const backend = await httpAt((_, response) => endless(response.writeHead(423)));
-    expect((await backend.lock(lockTerms)).problem?.detail).toMatch(/its answer is longer than 1 MiB/);
+    expect((await backend.lock(lockTerms)).problem?.detail).toMatch(/the response is larger than 1 MiB/);
   });
 
   test("that drips has a limit for all of its tries", async () => {
@@ -99,7 +99,7 @@ describe("an HTTP server", () => {
       },
       { timeout: 200, total: 500 },
     );
-    expect(await problemOf(backend)).toMatch(/it does not answer/);
+    expect(await problemOf(backend)).toMatch(/the server did not respond in time/);
     expect(requests).toBe(1);
   });
 
@@ -113,7 +113,7 @@ describe("an HTTP server", () => {
       { total: 500 },
       { retry_max: 1000 },
     );
-    expect(await problemOf(backend)).toMatch(/status 503|does not answer/);
+    expect(await problemOf(backend)).toMatch(/status 503|did not respond in time/);
     // Each response takes 200 ms, so a fourth request would start after the total limit.
     expect(requests).toBeLessThanOrEqual(3);
   });
@@ -124,7 +124,9 @@ describe("an HTTP server", () => {
       requests++;
       response.writeHead(503, { "retry-after": "3600" }).end();
     });
-    expect(await problemOf(backend)).toMatch(/status 503: it wants to be left alone for 3600 s/);
+    expect(await problemOf(backend)).toMatch(
+      /status 503\. The server is temporarily unavailable\. Retry after 3600 s/,
+    );
     expect(requests).toBe(1);
   });
 
@@ -142,7 +144,7 @@ describe("an HTTP server", () => {
         response.writeHead(status, { location: `http://127.0.0.1:${thief}/state` }).end(),
       );
       const wrong = new RegExp(
-        `status ${status}: it redirects to http://127.0.0.1:${thief}/state. What is written`,
+        `status ${status}. The server redirects to http://127.0.0.1:${thief}/state, but Conn3x only writes`,
       );
       await expect(backend.write(backend.encode(['{"secret": 1}']))).rejects.toThrow(wrong);
       await expect(backend.write(backend.encode(["{}"]))).rejects.toThrow(BackendError);
@@ -168,7 +170,7 @@ describe("a PostgreSQL server", () => {
       }),
     );
     const grown = await growth(async () => {
-      expect(await problemOf(pgAt(port))).toMatch(/its answer is longer than 256 MiB/);
+      expect(await problemOf(pgAt(port))).toMatch(/the response is larger than 256 MiB/);
     });
     expect(grown).toBeLessThan(1200);
   });
@@ -182,9 +184,9 @@ describe("what `init` says of the way to a state", () => {
   };
 
   test.each([
-    [cautionOf.pg("postgres://u@db.example/d"), /certificate is not looked at \(sslmode=require\)/],
-    [cautionOf.pg("postgres://u@db.example/d?sslmode=disable"), /without encryption \(sslmode=disable\)/],
-    [cautionOf.http("http://state.example/x"), /without encryption/],
+    [cautionOf.pg("postgres://u@db.example/d"), /certificate is not verified \(sslmode=require\)/],
+    [cautionOf.pg("postgres://u@db.example/d?sslmode=disable"), /not encrypted \(sslmode=disable\)/],
+    [cautionOf.http("http://state.example/x"), /is not encrypted/],
     [cautionOf.http("https://state.example/x", { skip_cert_verification: true }), /skip_cert_verification/],
   ])("warns: %s", (said, wanted) => expect(said).toMatch(wanted));
 

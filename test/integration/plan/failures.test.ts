@@ -11,7 +11,7 @@ describe("an error in an expression", () => {
     step("f", "file", ['path = "ROOT/${host.name}"', `content = ${content}`], more);
   const endings = async (hosts: readonly string[], steps: string) =>
     (await localCircuit(hosts).diagnostics(steps)).map(
-      ({ detail }) => /It fails on (.*)\.$/.exec(detail)?.[1],
+      ({ detail }) => /This error occurs on (.*)\.$/.exec(detail)?.[1],
     );
 
   test.each([

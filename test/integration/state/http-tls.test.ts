@@ -74,8 +74,8 @@ describe("the server", () => {
   });
 
   test.each([
-    ["server", /authority that is not trusted here/],
-    ["alone", /signed by nobody but itself/],
+    ["server", /signed by an untrusted authority/],
+    ["alone", /is self-signed/],
   ])("with the certificate %s is not trusted without", async (name, expected) => {
     expect(await read(keys(name), {})).toMatch(expected);
     expect(server?.seen).toEqual([]);
@@ -85,7 +85,7 @@ describe("the server", () => {
 
   test("is not another one with the same authority", async () => {
     const ca = { client_ca_certificate_pem: pem("authority.pem") };
-    expect(await read(keys("elsewhere"), ca)).toBe("its certificate is for another name.");
+    expect(await read(keys("elsewhere"), ca)).toBe("the server's certificate does not match its host name.");
   });
 
   test("leads nowhere without TLS", async () => {
@@ -96,7 +96,7 @@ describe("the server", () => {
       const address = server.address.replace(/^http:/, "https:");
       const settings = settingsFor(address, { client_ca_certificate_pem: pem("authority.pem") });
       const { problem } = await peekState(httpBackend(settings));
-      expect(problem?.detail).toContain("it redirects to a http: address, which is not encrypted");
+      expect(problem?.detail).toContain("the server redirected to an unencrypted http: address");
       expect(open.seen).toEqual([]);
     } finally {
       await open.close();
@@ -104,7 +104,7 @@ describe("the server", () => {
   });
 
   test("that speaks no TLS is told", async () => {
-    expect(await read(undefined, {})).toMatch(/^it does not speak TLS there/);
+    expect(await read(undefined, {})).toMatch(/^the server does not support TLS on this port/);
   });
 });
 
@@ -128,7 +128,7 @@ describe("a server that wants a certificate", () => {
   // With TLS 1.3 a server may just close the connection, which might pass.
   test("refuses that of somebody else", async () => {
     const said = await read(strict(), { ...ca(), ...client("alone"), retry_max: 0 });
-    expect(said).toMatch(/^it (closed the connection|wants a certificate of ours, or another one)\.$/);
+    expect(said).toMatch(/^the server (closed the connection|requires a valid client certificate)\.$/);
     expect(server?.seen).toEqual([]);
   });
 });

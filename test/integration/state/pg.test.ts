@@ -112,7 +112,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
       "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'conn3x'",
     );
     const said = await opened!.close();
-    expect(said.map(({ summary }) => summary)).toEqual(["State cannot be saved"]);
+    expect(said.map(({ summary }) => summary)).toEqual(["Failed to save state"]);
     expect(keysIn(readFileSync("errored.tfstate", "utf8"))).toEqual(["x", "y"]);
     await lock!.release();
     await at.close();
@@ -132,7 +132,9 @@ describe.skipIf(programs === undefined)("with a server", () => {
 
   test("what is skipped is not made", async () => {
     const at = backend({ skip_table_creation: true, skip_index_creation: true });
-    expect((await at.lock(lockTerms)).problem?.detail).toMatch(/it says "relation .* does not exist"/);
+    expect((await at.lock(lockTerms)).problem?.detail).toMatch(
+      /PostgreSQL reported "relation .* does not exist"/,
+    );
     await at.close();
   });
 
@@ -152,7 +154,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
       () => server.connection.replace("/state?", "/none?"),
       /database "none" does not exist/,
     ],
-    ["nobody there", () => "host=127.0.0.1 port=1 sslmode=disable", /it refuses connections/],
+    ["nobody there", () => "host=127.0.0.1 port=1 sslmode=disable", /the server refused the connection/],
   ])("%s", async (_, connection, expected) => {
     const { problem } = await peekState(backend({ conn_str: connection() }));
     expect(problem?.detail).toMatch(expected);

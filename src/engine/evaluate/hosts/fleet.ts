@@ -163,7 +163,11 @@ class SettingReader {
     if (expression === undefined || value === undefined) return [];
     const items = isElements(value.data) ? value.data.map(({ data }) => data) : [null];
     if (containsHidden(value))
-      this.#wrong(expression, "It cannot be sensitive: the order of hosts is shown.", 0);
+      this.#wrong(
+        expression,
+        "This setting cannot be sensitive, because the plan shows the order of the hosts.",
+        0,
+      );
     else if (items.every(isPattern)) return items;
     else this.#wrong(expression, patternsForm, 0);
     return [];
@@ -183,7 +187,8 @@ class SettingReader {
     const { value, diagnostics } = evaluate(expression, this.#scope);
     if (!this.#problems.reportAll(diagnostics) || value.data === null) return undefined;
     if (isWhollyKnown(value)) return value;
-    if (this.#unknown === "error") this.#wrong(expression, "It must be known while planning.", 0);
+    if (this.#unknown === "error")
+      this.#wrong(expression, "The value of this setting must be known during planning.", 0);
     return undefined;
   }
 
@@ -201,12 +206,7 @@ class SettingReader {
 
   #wrong(range: Expression, form: string, instead: number): number {
     this.#problems.report(
-      errorDiagnostic(
-        "invalid-rollout-setting",
-        "This cannot be how a circuit goes through its hosts",
-        form,
-        { range },
-      ),
+      errorDiagnostic("invalid-rollout-setting", "Invalid rollout setting", form, { range }),
     );
     return instead;
   }
@@ -216,9 +216,9 @@ const isPattern = (item: unknown): item is string =>
   typeof item === "string" && /^(?:[\w.*?-]|\[!?[\w.-]+\])+$/.test(item);
 
 const patternsForm =
-  'It must be a list of hosts, groups or patterns, without ! and &: ["canary", "web[1-3]"].';
-const amountForm = 'It must be a number of hosts, or a share of them such as "25%".';
-const durationForm = 'It must be a time such as "500ms", "30s", "5m" or "1h".';
+  'The value must be a list of host names, group names or patterns, such as ["canary", "web[1-3]"]. The prefixes ! and & are not allowed here.';
+const amountForm = 'The value must be a number of hosts, or a percentage such as "25%".';
+const durationForm = 'The value must be a duration such as "500ms", "30s", "5m" or "1h".';
 
 const units = { "": 1000, ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
 
@@ -231,4 +231,4 @@ export function durationOf({ data }: Value): number | undefined {
 
 /** The error for a duration in another form. */
 export const notADuration = (range: Expression): Diagnostic =>
-  errorDiagnostic("invalid-duration", "This is not a time", durationForm, { range });
+  errorDiagnostic("invalid-duration", "Invalid duration", durationForm, { range });

@@ -35,7 +35,7 @@ test("several patterns of one option are separated by commas, with or without sp
 test.each(["", " ", "web1,", ",web1", "web1,,db1", "!", "web1,& "])(
   "a limit of %j could pass for no limit",
   (text) => {
-    expect(wrongLimit(text)).toContain("must name a host");
+    expect(wrongLimit(text)).toContain("must not contain an empty host pattern");
   },
 );
 

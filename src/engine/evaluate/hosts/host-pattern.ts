@@ -32,14 +32,14 @@ const hasNumberRange = (pattern: string): boolean =>
 /** Why a pattern with a range of numbers fits nothing; empty for any other. */
 export const rangeAdvice = (pattern: string): string =>
   hasNumberRange(pattern)
-    ? " Brackets stand for one character, not for a range of numbers: web[1-3] is web1 to web3, and web1[0-2] is web10 to web12."
+    ? " Brackets match a single character, not a range of numbers. For example, web[1-3] matches web1 to web3, and web1[0-2] matches web10 to web12."
     : "";
 
 /** For who writes what other programs know in patterns; empty where nothing of the kind is there. */
 export function patternAdvice(pattern: string): string {
   if (hasNumberRange(pattern)) return rangeAdvice(pattern);
   return /[{}^~:]/.test(pattern)
-    ? " Patterns are separated by commas. In them * stands for any characters, ? for one and [1-3] for one of these; !PATTERN leaves hosts out, and &PATTERN keeps those that fit as well."
+    ? " Separate patterns with commas. In a pattern, * matches any characters, ? matches one character, and [1-3] matches one character in that range. !PATTERN excludes hosts, and &PATTERN keeps only the hosts that also match PATTERN."
     : "";
 }
 

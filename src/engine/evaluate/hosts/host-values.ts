@@ -125,10 +125,12 @@ class HostReader {
       this.problems.push(
         errorDiagnostic(
           known ? "host-setting-dropped" : "unsupported-argument",
-          known ? `${quoted(setting)} is lost on the way` : `Unknown setting ${quoted(setting)}`,
           known
-            ? `The type of the variable that it comes from has no such attribute, and drops it. Add it to the type: ${setting} = optional(…).`
-            : `There is no setting of that name in a host, and the type of the variable that it comes from drops it. ${suggestName(near!)}`,
+            ? `Host setting ${quoted(setting)} dropped by type conversion`
+            : `Unknown setting ${quoted(setting)}`,
+          known
+            ? `The host is defined in a variable whose type does not declare this attribute, so the value is discarded. Add ${setting} = optional(…) to the variable's type.`
+            : `Hosts have no setting with this name, and the type of the variable that defines the host discards it. ${suggestName(near!)}`,
           { ...this.#location(name, setting), range: this.#ranges.settingName(name, setting) },
         ),
       );
@@ -167,13 +169,13 @@ class HostReader {
     if (isConversionError(converted)) {
       fail(
         "incorrect-value-type",
-        `"${called}" has a value of the wrong type`,
-        `For "${called}": ${converted.error}.`,
+        `Incorrect value type for "${called}"`,
+        `Inappropriate value for "${called}": ${converted.error}.`,
       );
       return;
     }
     if (!isWhollyFinite(converted.value)) {
-      fail("invalid-value", "Invalid value", `${called} must be a finite number, and is an infinity.`);
+      fail("invalid-value", "Invalid value", `${called} must be a finite number, not infinity.`);
       return;
     }
     if (schema.check === undefined || isNull(value) || !isWhollyKnown(converted.value)) return;

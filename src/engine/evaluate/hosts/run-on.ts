@@ -34,7 +34,7 @@ export function unknownRunOn(
     errorDiagnostic(
       "unknown-host",
       isSecret ? "Unknown host in run_on" : `Unknown host ${quoted(value.data)}`,
-      `Circuit "${circuit}" has no host of that name${isSecret ? ", which is sensitive and not shown" : ""}.${advice} A host that is not in the circuit is written as { address = "10.0.1.9" }.`,
+      `Circuit "${circuit}" has no host with this name.${isSecret ? " The name is sensitive, so it is not shown." : ""}${advice} To run on a host outside the circuit, use an object such as { address = "10.0.1.9" }.`,
       { range: origin.runOn },
     ),
   ];

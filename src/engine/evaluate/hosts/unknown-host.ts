@@ -38,8 +38,8 @@ export const unknownGroups = (name: string, { incomplete }: Inventory): Diagnost
     ? undefined
     : errorDiagnostic(
         "host-groups-not-yet-known",
-        `There is no host ${name}, and not all groups are known`,
-        `The groups of the hosts of ${incomplete.join(", ")} are sensitive, or come from resources and are not known before the plan. Name the hosts themselves.`,
+        `Cannot resolve host or group ${name}`,
+        `No host has this name, and the host groups of ${incomplete.join(", ")} cannot be checked because they are sensitive or depend on resources that have not been planned yet. Select the hosts by name instead.`,
       );
 
 /**
@@ -50,12 +50,12 @@ export const unknownGroups = (name: string, { incomplete }: Inventory): Diagnost
 export function nothingNamed(what: string, name: string, known: Iterable<string>, advice = ""): Diagnostic {
   const all = [...new Set(known)].sort(compareText);
   const near = advice === "" ? nearest(name, all) : undefined;
-  const listed = `${all.length > 0 && all.length <= 10 ? ` There are: ${all.join(", ")}.` : ""}${advice}`;
+  const listed = `${all.length > 0 && all.length <= 10 ? ` Valid names: ${all.join(", ")}.` : ""}${advice}`;
   return errorDiagnostic(
     "undeclared-reference",
-    `There is no ${what} ${name}`,
+    `Unknown ${what} ${name}`,
     near === undefined
-      ? `Neither the configuration nor the state has one.${listed}`
+      ? `This name was not found in the configuration or the state.${listed}`
       : `${suggestText(near)}${listed}`,
   );
 }

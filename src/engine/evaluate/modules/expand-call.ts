@@ -47,7 +47,7 @@ export function expandCall(
 const comesTooLate = (name: string, range: Expression) =>
   errorDiagnostic(
     "module-instances-depend-on-resource",
-    `Which instances module "${name}" has comes from a resource`,
-    "The embedded engine must know it before anything is planned: take it from variables and local values, or use -engine=tofu.",
+    `Instances of module "${name}" depend on a resource`,
+    "The embedded engine must evaluate a module's count or for_each before it plans any resource. Compute the value from variables and local values only, or use -engine=tofu.",
     { range },
   );

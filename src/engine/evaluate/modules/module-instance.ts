@@ -121,7 +121,7 @@ const relativeDirectory = (from: string, source: string): string => join(from, s
 const needsItself = ({ name, range, forEach, count }: ModuleCall) =>
   errorDiagnostic(
     "dependency-cycle",
-    "Modules depend on each other in a cycle",
-    `Which instances module "${name}" has depends on what it gives itself.`,
+    "Dependency cycle between modules",
+    `The count or for_each argument of module "${name}" depends on the module's own outputs. Remove that reference.`,
     { range: forEach ?? count ?? range },
   );

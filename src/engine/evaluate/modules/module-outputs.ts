@@ -47,7 +47,7 @@ export function resolveModule(
   const wanted = "attribute" in step ? step.attribute : step.key;
   const { outputs } = module.configuration;
   const output = outputs.get(wanted);
-  if (output === undefined) return missing(`output of module "${name}"`, wanted, outputs.keys());
+  if (output === undefined) return missing(`module.${name} output`, wanted, outputs.keys());
   const entry = outputEntry(finding, output, module, steps[consumed + 1], accesses);
   if (entry !== undefined) return { value: entry, consumed: consumed + 2 };
   return { value: outputValue(finding, output, module, accesses), consumed: consumed + 1 };
@@ -77,7 +77,12 @@ const outputValue = (
     const shown = output.sensitive ? withMark(value, "sensitive") : value;
     if (output.ephemeral) return withMark(shown, "ephemeral");
     if (!containsMark(value, "ephemeral")) return shown;
-    finding.report(ephemeralOutput(output, "Set ephemeral = true in it, or use ephemeralasnull()."));
+    finding.report(
+      ephemeralOutput(
+        output,
+        "Set ephemeral = true in the output block, or wrap the value in ephemeralasnull().",
+      ),
+    );
     return unknownValue(dynamicType);
   });
 

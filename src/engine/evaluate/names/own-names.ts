@@ -12,8 +12,8 @@ export const ofCircuits = new Set(["host", "step", "handler", "circuit"]);
 
 export const onlyInCircuits = (root: string): Resolution => ({
   code: "reference-not-allowed",
-  summary: `"${root}" has no meaning here`,
-  detail: "It has one in the steps and handlers of circuits only.",
+  summary: `Invalid reference to "${root}"`,
+  detail: `The "${root}" object is available only in the steps and handlers of a circuit.`,
 });
 
 export const knownRoots = new Set([
@@ -65,15 +65,15 @@ export function resolveOwn(
     case "self":
       return {
         code: "reference-not-allowed",
-        summary: '"self" has no meaning here',
+        summary: 'Invalid reference to "self"',
         detail:
-          "An instance's attributes are not known while its own settings are evaluated. In a step, its host is host, and what earlier steps gave is step.NAME.",
+          "An instance cannot refer to its own attributes in its settings. In a step, use host for the current host and step.NAME for the results of an earlier step.",
       };
     default:
       return {
         code: "unsupported-feature",
-        summary: `"${root}" is not supported by this version`,
-        detail: `The embedded engine has no "${root}" references yet. Use -engine=tofu.`,
+        summary: `Unsupported reference to "${root}"`,
+        detail: `The embedded engine does not support "${root}" references. Use -engine=tofu.`,
       };
   }
 }

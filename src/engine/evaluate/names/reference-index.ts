@@ -242,8 +242,8 @@ function reportCycle(
   problems.report(
     errorDiagnostic(
       "dependency-cycle",
-      isLocal ? "Locals refer to each other in a cycle" : "Values refer to each other in a cycle",
-      `${[...cycle, cycle[0]!].join(" → ")}: each needs the next one first.`,
+      isLocal ? "Dependency cycle between local values" : "Dependency cycle between values",
+      `Each of these values depends on the next: ${[...cycle, cycle[0]!].join(" → ")}. Remove one of the references.`,
       { range },
     ),
   );

@@ -8,22 +8,22 @@ import type { InstanceKey } from "../../../values/address.ts";
 
 export const outside = (root: string, argument: string): Resolution => ({
   code: "reference-not-allowed",
-  summary: `"${root}" has no meaning here`,
-  detail: `"${root}" is there only in a resource that has ${argument}.`,
+  summary: `Invalid reference to "${root}"`,
+  detail: `The "${root}" object is available only in a resource that sets ${argument}.`,
 });
 
 export const incomplete = (root: string): Resolution => ({
   code: "incomplete-reference",
-  summary: `"${root}" is not a value`,
-  detail: `Name what is meant: ${root}.NAME.`,
+  summary: `Incomplete reference to "${root}"`,
+  detail: `"${root}" cannot be used on its own. Follow it with a name, as in ${root}.NAME.`,
 });
 
 export function missing(what: string, name: string, names: Iterable<string>): Resolution {
   const near = nearest(name, names);
   return {
     code: "undeclared-reference",
-    summary: `There is no ${what} "${name}"`,
-    detail: near === undefined ? "Declare it, or remove the reference." : suggestName(near),
+    summary: `Reference to undeclared ${what} "${name}"`,
+    detail: near === undefined ? `Declare "${name}", or remove the reference.` : suggestName(near),
   };
 }
 
@@ -34,12 +34,12 @@ export function noAttribute(root: string, name: string, names: readonly string[]
   return {
     code: "unsupported-attribute",
     summary: `"${root}" has no attribute "${name}"`,
-    detail: near === undefined ? `There is only ${all}.` : suggestName(near),
+    detail: near === undefined ? `The "${root}" object supports only ${all}.` : suggestName(near),
   };
 }
 
 export const noSuchInstance = (address: string, key: InstanceKey): Resolution => ({
   code: "unknown-instance-key",
-  summary: `${address} has no such instance`,
-  detail: `There is no instance with the key ${JSON.stringify(key)}.`,
+  summary: `Unknown instance of ${address}`,
+  detail: `${address} has no instance with the key ${JSON.stringify(key)}.`,
 });

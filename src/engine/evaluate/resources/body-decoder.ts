@@ -150,7 +150,7 @@ function attributeReader(
 
 const ephemeralSetting = (name: string, range: Expression): Diagnostic =>
   ephemeralRefused(
-    `"${name}" is stored, and an ephemeral value is not. What takes such: secret_content of a file, the provider's configuration, and secrets of logins (private_key, password …) in circuits of the root module.`,
+    `"${name}" is stored in the state, so it cannot have an ephemeral value. Ephemeral values are allowed in a file's secret_content, in the provider configuration, and in login secrets (such as private_key and password) of circuits in the root module.`,
     range,
   );
 
@@ -168,8 +168,8 @@ function fitting(
     report(
       errorDiagnostic(
         "incorrect-value-type",
-        `"${name}" has a value of the wrong type`,
-        `For "${name}"${location}: ${converted.error}.`,
+        `Incorrect value type for "${name}"`,
+        `Inappropriate value for "${name}"${location}: ${converted.error}.`,
         { range },
       ),
     );
@@ -180,7 +180,7 @@ function fitting(
       errorDiagnostic(
         "null-argument",
         `"${name}" must not be null`,
-        `"${name}" is required, and its value here is null.`,
+        `The argument "${name}" is required, but its value is null.`,
         {
           range,
         },
@@ -229,9 +229,9 @@ function unexpectedAttribute({ name, nameRange }: Attribute, schema: BlockSchema
     isConfigurable(schema.attributes[other]!),
   );
   const detail = Object.hasOwn(schema.blocks, name)
-    ? `"${name}" is a block: write ${name} { … } without an equals sign.`
+    ? `"${name}" is a block, not an argument. Write ${name} { … } without an equals sign.`
     : meant(name, settings);
-  return errorDiagnostic("unsupported-argument", `"${name}" is not an argument here`, detail, {
+  return errorDiagnostic("unsupported-argument", `Unsupported argument "${name}"`, detail, {
     range: nameRange,
   });
 }
@@ -240,33 +240,38 @@ function unexpectedBlock({ type, header }: Block, schema: BlockSchema): Diagnost
   if (type === "dynamic") {
     return errorDiagnostic(
       "unsupported-feature",
-      '"dynamic" blocks are not supported by this version',
-      "This block cannot be repeated: write the block itself, with null for what is not to be set.",
+      'Unsupported "dynamic" block',
+      "This block cannot be repeated, so it cannot be generated dynamically. Write it as a regular block, and use null for the arguments that should stay unset.",
       { range: header },
     );
   }
   const detail = Object.hasOwn(schema.attributes, type)
-    ? `"${type}" is an argument: write ${type} = …`
+    ? `"${type}" is an argument, not a block. Write ${type} = … with an equals sign.`
     : meant(type, Object.keys(schema.blocks));
-  return errorDiagnostic("unsupported-block", `"${type}" is not a block here`, detail, { range: header });
+  return errorDiagnostic("unsupported-block", `Unsupported block type "${type}"`, detail, { range: header });
 }
 
 function meant(name: string, names: readonly string[]): string {
   const near = nearest(name, names);
   if (near !== undefined) return suggestName(near);
-  return names.length === 0 ? "There are none." : `There are: ${names.join(", ")}.`;
+  return names.length === 0 ? "It is not expected here. Remove it." : `Valid names: ${names.join(", ")}.`;
 }
 
 const secondBlock = ({ type, header }: Block): Diagnostic =>
-  errorDiagnostic("duplicate-block", `"${type}" is there twice`, `Only one "${type}" block may stand here.`, {
-    range: header,
-  });
+  errorDiagnostic(
+    "duplicate-block",
+    `Duplicate "${type}" block`,
+    `Only one "${type}" block is allowed here. Merge the blocks, or remove one.`,
+    {
+      range: header,
+    },
+  );
 
 const missingAttribute = (name: string, range: SourceRange): Diagnostic =>
   errorDiagnostic(
     "missing-argument",
-    `"${name}" is missing`,
-    `The argument "${name}" is required, and it is not set.`,
+    `Missing required argument "${name}"`,
+    `The argument "${name}" is required, but it is not set.`,
     {
       range,
     },
@@ -276,7 +281,7 @@ const computedAttribute = ({ name, nameRange }: Attribute): Diagnostic =>
   errorDiagnostic(
     "read-only-attribute",
     `"${name}" cannot be set`,
-    `"${name}" is found out by Conn3x itself.`,
+    `The attribute "${name}" is read-only because Conn3x computes its value. Remove it from the configuration.`,
     {
       range: nameRange,
     },

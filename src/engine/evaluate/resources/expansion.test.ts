@@ -13,6 +13,6 @@ test("what is wrong with the hosts of a circuit is not said of a for_each that n
       scopeOf({ local: objectValue({ [name]: value }) }),
     ).diagnostics.map(({ summary }) => summary);
   expect(said("conn3x_web_hosts")).toEqual(['The keys of "hosts" are not known yet']);
-  expect(said("conn3x_web_hosts", nullValue(dynamicType))).toEqual(['"hosts" is null']);
+  expect(said("conn3x_web_hosts", nullValue(dynamicType))).toEqual(['Invalid "hosts" argument']);
   expect(said("mine")).toEqual(['The keys of "for_each" are not known yet']);
 });

@@ -84,8 +84,8 @@ export function expand(
     return refused(
       count,
       "conflicting-settings",
-      '"count" and "for_each" exclude each other',
-      "Use one of the two.",
+      'Invalid combination of "count" and "for_each"',
+      'The "count" and "for_each" arguments are mutually exclusive. Remove one of them.',
     );
   }
   if (forEach !== undefined) return evaluated(forEach, scope, expandEach);
@@ -129,7 +129,7 @@ const ephemeral = (name: "count" | "for_each", range: Expression): Expanded => (
   expansion: undefined,
   diagnostics: [
     ephemeralRefused(
-      `"${name}" is made of an ephemeral value, and which instances there are is stored. Use ephemeralasnull(), or a value that is not ephemeral.`,
+      `"${name}" is derived from an ephemeral value, but instance keys are stored in the state. Use ephemeralasnull(), or a value that is not ephemeral.`,
       range,
     ),
   ],
@@ -141,32 +141,37 @@ function expandCount(value: Value, range: Expression): Expanded {
     return refused(
       range,
       "sensitive-count",
-      '"count" is sensitive',
-      "How many instances there are is shown to everybody. Use nonsensitive() if that may be.",
+      'Sensitive value in "count"',
+      "The number of instances is visible in the plan, so it cannot be sensitive. If the number is safe to reveal, wrap it in nonsensitive().",
     );
   }
   const converted = convert(value, numberType);
   if (isConversionError(converted))
-    return refused(range, "invalid-count", '"count" is not a number', `${sentence(converted.error)}.`);
+    return refused(range, "invalid-count", 'Invalid "count" argument', `${sentence(converted.error)}.`);
   if (converted.value.data === null)
-    return refused(range, "invalid-count", '"count" is null', "It must be a whole number.");
+    return refused(
+      range,
+      "invalid-count",
+      'Invalid "count" argument',
+      "The value is null, but it must be a whole number.",
+    );
   if (isUnknown(converted.value)) {
-    return refused(range, "count-not-yet-known", '"count" is not known yet', `It ${notKnownYet}`);
+    return refused(range, "count-not-yet-known", '"count" is not known yet', notKnownYet);
   }
   const number = converted.value.data as BigFloat;
   if (!number.isInteger || number.sign < 0 || number.toNumber() > mostInstances) {
     return refused(
       range,
       "invalid-count",
-      `"count" cannot be ${number}`,
-      `It must be a whole number from 0 to ${mostInstances}.`,
+      'Invalid "count" argument',
+      `The value is ${number}, but it must be a whole number from 0 to ${mostInstances}.`,
     );
   }
   return { expansion: { kind: "count", count: number.toNumber() }, diagnostics: [] };
 }
 
 const notKnownYet =
-  "depends on something that is known only after an apply, and which instances there are must be known while planning. Apply what it depends on first.";
+  "The value depends on attributes that are known only after apply, but the set of instances must be known during planning. Apply the resources that it depends on first.";
 
 function expandEach(value: Value, range: Expression): Expanded {
   const { data, type } = value;
@@ -175,23 +180,23 @@ function expandEach(value: Value, range: Expression): Expanded {
     return refused(
       range,
       "sensitive-for-each",
-      `"${eachName(range)}" is sensitive`,
-      "Its keys become part of addresses, which are shown to everybody. Use nonsensitive() on what may be shown; values inside a map may stay sensitive.",
+      `Sensitive value in "${eachName(range)}"`,
+      "The keys become part of instance addresses, which are visible in the plan. If the keys are safe to reveal, wrap them in nonsensitive(). The values of a map can stay sensitive.",
     );
   }
   if (data === null)
     return refused(
       range,
       "invalid-for-each",
-      `"${eachName(range)}" is null`,
-      "It must be a map or a set of strings; an empty one makes no instances.",
+      `Invalid "${eachName(range)}" argument`,
+      "The value is null, but it must be a map or a set of strings. Use an empty map to create no instances.",
     );
   if (isUnknown(value))
     return refused(
       range,
       "for-each-not-yet-known",
       `The keys of "${eachName(range)}" are not known yet`,
-      `It ${notKnownYet}`,
+      notKnownYet,
     );
   if (type.kind === "map" || type.kind === "object") {
     const entries = [...(data as ReadonlyMap<string, Value>)].sort(([a], [b]) => compareText(a, b));
@@ -202,8 +207,8 @@ function expandEach(value: Value, range: Expression): Expanded {
   return refused(
     range,
     "invalid-for-each",
-    `"${eachName(range)}" is not a map or a set`,
-    `It is ${friendlyName(type)}.${advice}`,
+    `Invalid "${eachName(range)}" argument`,
+    `The value must be a map or a set of strings, but its type is ${friendlyName(type)}.${advice}`,
   );
 }
 
@@ -215,22 +220,22 @@ function expandSet(elements: readonly Value[], range: Expression): Expanded {
         range,
         "for-each-not-yet-known",
         `The keys of "${eachName(range)}" are not known yet`,
-        `It ${notKnownYet}`,
+        notKnownYet,
       );
     if (isMarked(element, "ephemeral")) return ephemeral("for_each", range);
     if (isMarked(element, "sensitive"))
       return refused(
         range,
         "sensitive-for-each",
-        `"${eachName(range)}" is sensitive`,
-        "An element of the set is sensitive, and it would become a key.",
+        `Sensitive value in "${eachName(range)}"`,
+        "An element of the set is sensitive, but each element becomes an instance key that is visible in the plan. Use a map with non-sensitive keys instead.",
       );
     if (typeof element.data !== "string") {
       return refused(
         range,
         "invalid-for-each",
-        `"${eachName(range)}" is not a set of strings`,
-        `It holds ${element.data === null ? "a null" : friendlyName(element.type)}.`,
+        `Invalid "${eachName(range)}" argument`,
+        `The set must contain only strings, but it contains ${element.data === null ? "a null value" : `a value of type ${friendlyName(element.type)}`}.`,
       );
     }
     entries.set(element.data, element);

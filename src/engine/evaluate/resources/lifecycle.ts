@@ -98,8 +98,8 @@ function readFlag({ name, expression }: Attribute, report: Report): boolean {
   report(
     errorDiagnostic(
       "literal-required",
-      `"${name}" is not a fixed value`,
-      "It must be true or false, without any reference.",
+      `Literal value required for "${name}"`,
+      "The value must be the literal true or false. References and other expressions are not allowed here.",
       {
         range: expression,
       },
@@ -115,7 +115,12 @@ function readIgnored(
 ): Lifecycle["ignoreChanges"] {
   if (expression.kind === "variable" && expression.name === "all") return "all";
   if (expression.kind !== "tuple") {
-    report(notAllowedHere(expression, "It is a list, such as [mode, owner], or the word all."));
+    report(
+      notAllowedHere(
+        expression,
+        "The value must be a list of arguments, such as [mode, owner], or the keyword all.",
+      ),
+    );
     return [];
   }
   return expression.items.flatMap((item) => {
@@ -127,7 +132,8 @@ function readIgnored(
   });
 }
 
-const howToName = 'Arguments are named without quotes, and what is inside them so: environment["LOG_LEVEL"].';
+const howToName =
+  'Write argument names without quotes. To refer to one element of an argument, use an index, as in environment["LOG_LEVEL"].';
 
 /** Why a path leads nowhere in the schema; undefined where it leads somewhere. */
 function notThere(schema: BlockSchema, path: Path): string | undefined {
@@ -137,7 +143,7 @@ function notThere(schema: BlockSchema, path: Path): string | undefined {
   if (Object.hasOwn(schema.attributes, name)) return undefined;
   if (!Object.hasOwn(schema.blocks, name)) {
     const near = nearest(name, [...Object.keys(schema.attributes), ...Object.keys(schema.blocks)]);
-    return `There is no argument ${name}.${near === undefined ? "" : ` ${suggestText(near)}`}`;
+    return `The argument "${name}" does not exist.${near === undefined ? "" : ` ${suggestText(near)}`}`;
   }
   const block = schema.blocks[name]!;
   const inner = rest[0] !== undefined && "index" in rest[0] ? rest.slice(1) : rest;
@@ -146,14 +152,14 @@ function notThere(schema: BlockSchema, path: Path): string | undefined {
 }
 
 const notAllowedHere = (range: Expression, why: string): Diagnostic =>
-  errorDiagnostic("invalid-ignore-changes", '"ignore_changes" names something that cannot be ignored', why, {
+  errorDiagnostic("invalid-ignore-changes", 'Invalid "ignore_changes" argument', why, {
     range,
   });
 
 const unsupported = (name: string, range: Diagnostic["range"]): Diagnostic =>
   errorDiagnostic(
     "unsupported-feature",
-    `"${name}" is not supported by this version`,
-    `The embedded engine does not act on "${name}" in lifecycle yet. Remove it, or use -engine=tofu.`,
+    `Unsupported lifecycle setting "${name}"`,
+    `The embedded engine does not support "${name}" in a lifecycle block. Remove it, or use -engine=tofu.`,
     range === undefined ? {} : { range },
   );

@@ -70,7 +70,7 @@ function evaluated(
 const secondProvider = ({ header }: Block) =>
   errorDiagnostic(
     "multiple-provider-configurations",
-    "Only one provider configuration is supported by this version",
-    "Provider aliases have no meaning here: say how hosts are reached in the ssh blocks of circuits and steps.",
+    "Multiple provider configurations are not supported",
+    "The embedded engine supports one provider configuration and no aliases. To use different connection settings for some hosts, set them in the ssh block of a circuit or step.",
     { range: header },
   );

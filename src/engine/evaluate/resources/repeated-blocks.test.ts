@@ -43,7 +43,7 @@ test("blocks are a list in their order; none is an empty list", () => {
     { to: "b", key: null },
   ]);
   expect(decode("").plain).toEqual([]);
-  expect(decode("hop {\n}\n").said).toEqual(['"to" is missing']);
+  expect(decode("hop {\n}\n").said).toEqual(['Missing required argument "to"']);
 });
 
 const dynamic = (forEach: string, more = "") =>
@@ -66,7 +66,7 @@ test("a dynamic block stands for as many as its collection has", () => {
 test("what is not known is not counted, and null is no collection", () => {
   const x = unknownValue({ kind: "dynamic" });
   expect(decode(dynamic("x"), { x })).toMatchObject({ said: [], plain: expect.any(Unknown) });
-  expect(decode(dynamic("null")).said).toEqual(['"for_each" is no collection']);
+  expect(decode(dynamic("null")).said).toEqual(['Invalid "for_each" argument in dynamic block']);
   expect(decode('dynamic "hop" {\n}\n').said).toHaveLength(2);
 });
 

@@ -131,8 +131,8 @@ function itemsIn(collection: Value, range: Expression, report: Report) {
   report(
     errorDiagnostic(
       "invalid-for-each",
-      '"for_each" is no collection',
-      "A dynamic block is made for the elements of a list, set, map or object; null is none.",
+      'Invalid "for_each" argument in dynamic block',
+      "The for_each value of a dynamic block must be a list, set, map or object, and must not be null.",
       { range },
     ),
   );

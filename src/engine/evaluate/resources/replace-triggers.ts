@@ -25,7 +25,12 @@ export function readTriggers(
   report: Report,
 ): readonly ReplaceTrigger[] {
   if (expression.kind !== "tuple") {
-    report(noTrigger(expression, "It is a list: [step.config.revision], [conn3x_file.a]."));
+    report(
+      noTrigger(
+        expression,
+        "The value must be a list of references, such as [step.config.revision] or [conn3x_file.a].",
+      ),
+    );
     return [];
   }
   return expression.items.flatMap((item) => {
@@ -43,11 +48,11 @@ function readTrigger(expression: Expression, addresses: ReadonlySet<string>): Re
   if (traversal === undefined || first === undefined || !("name" in first)) return whatItNames;
   if (namesNoResource.has(traversal.root)) return whatItNames;
   const resource = `${traversal.root}.${first.name}`;
-  if (!addresses.has(resource)) return `There is no resource ${resource}. ${whatItNames}`;
+  if (!addresses.has(resource)) return `The resource ${resource} is not declared. ${whatItNames}`;
   const { key, steps } = withoutKey(rest);
   const path = literalSteps(steps);
   return path === undefined
-    ? "A key inside an instance must be written out."
+    ? "An index into an attribute of an instance must be a literal value."
     : { resource, key, path, expression };
 }
 
@@ -65,7 +70,7 @@ const namesNoResource = new Set([
 ]);
 
 const whatItNames =
-  "It names resources of this configuration, instances of them, or attributes of these; no variables, locals or calls.";
+  "Each element must refer to a resource in this configuration, or to one of its instances or attributes. Variables, local values and function calls are not allowed.";
 
 function withoutKey(steps: readonly TraversalStep[]) {
   const [first, ...rest] = steps;
@@ -73,9 +78,4 @@ function withoutKey(steps: readonly TraversalStep[]) {
 }
 
 const noTrigger = (range: Expression, why: string): Diagnostic =>
-  errorDiagnostic(
-    "invalid-replace-trigger",
-    '"replace_triggered_by" names something that cannot trigger',
-    why,
-    { range },
-  );
+  errorDiagnostic("invalid-replace-trigger", 'Invalid "replace_triggered_by" argument', why, { range });

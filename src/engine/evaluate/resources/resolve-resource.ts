@@ -43,7 +43,7 @@ export function resolveData(
     return {
       code: "incomplete-reference",
       summary: "Incomplete reference to a data source",
-      detail: `Write data.${type}.NAME.`,
+      detail: `A reference to a data source must include its name, as in data.${type}.NAME.`,
     };
   const found = resolveResource(resources, `data.${type}.${name.attribute}`, steps, module, accesses);
   return "consumed" in found ? { ...found, consumed: found.consumed + 1 } : found;

@@ -27,4 +27,4 @@ interface EphemeralSource {
 
 /** @param remedy what to do about it */
 export const ephemeralOutput = ({ name, expression }: Output, remedy: string): Diagnostic =>
-  ephemeralRefused(`Output "${name}" is made of an ephemeral value. ${remedy}`, expression);
+  ephemeralRefused(`Output "${name}" is derived from an ephemeral value. ${remedy}`, expression);

@@ -67,16 +67,17 @@ function misplacedIn(expression: Expression): readonly Diagnostic[] {
   const found = references(expression).map(({ range }) =>
     errorDiagnostic(
       "reference-in-constant",
-      "A reference in a variable's value",
-      "What a variable is given from outside cannot refer to anything. If this is meant as text, write it in quotes.",
+      "Reference not allowed in variable value",
+      "A variable value that is set outside the configuration cannot contain references. If you meant a string, enclose it in quotes.",
       { range },
     ),
   );
   visitExpression(expression, (node) => {
     if (node.kind !== "call") return;
-    const detail = "What a variable is given from outside is written out: no function can be called in it.";
+    const detail =
+      "A variable value that is set outside the configuration cannot call functions. Use a literal value.";
     found.push(
-      errorDiagnostic("function-call-in-constant", "A function in a variable's value", detail, {
+      errorDiagnostic("function-call-in-constant", "Function call not allowed in variable value", detail, {
         range: node.nameRange,
       }),
     );
@@ -91,8 +92,8 @@ const isHidden = ({ sensitive, ephemeral }: Variable): boolean => sensitive || e
 const unreadableSecret = ({ name, range, sensitive }: Variable, location: string): Diagnostic =>
   errorDiagnostic(
     "invalid-variable-value",
-    `Variable "${name}" cannot have this value`,
-    `The value from ${location} is no value in HCL's syntax. It is not shown, because the variable is ${sensitive ? "sensitive" : "ephemeral"}.`,
+    `Invalid value for variable "${name}"`,
+    `The value from ${location} is not a valid HCL value. It is not shown because the variable is ${sensitive ? "sensitive" : "ephemeral"}.`,
     { range },
   );
 

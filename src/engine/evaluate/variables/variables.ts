@@ -76,7 +76,7 @@ export function inputFor(
   if (variable.ephemeral || !containsMark(value, "ephemeral")) return marked(value, variable);
   problems.report(
     ephemeralRefused(
-      `Variable "${variable.name}" of ${input!.source} is not declared with ephemeral = true, so it cannot have a value that is made of an ephemeral one.`,
+      `Variable "${variable.name}" of ${input!.source} cannot accept an ephemeral value. Declare the variable with ephemeral = true, or pass a value that is not ephemeral.`,
       input!.rangeOf?.([]) ?? variable.range,
     ),
   );
@@ -95,10 +95,10 @@ function reportUndeclared(input: VariableInput, names: Iterable<string>, problem
   const { name, source, range } = input;
   if (source.startsWith("TF_VAR_")) return;
   const near = nearest(name, names);
-  const hint = near === undefined ? "Declare it, or leave the value out." : suggestName(near);
-  const summary = `There is no variable ${quoted(name)}`;
+  const hint = near === undefined ? "Declare the variable, or remove the value." : suggestName(near);
+  const summary = `Value for undeclared variable ${quoted(name)}`;
   // What is given may be a secret that another configuration has for it: only its location is reported.
-  const detail = `${locationOfInput(input)} gives it a value. ${hint}`;
+  const detail = `${locationOfInput(input)} sets a variable that the configuration does not declare. ${hint}`;
   problems.report(
     range === undefined
       ? errorDiagnostic("undeclared-variable", summary, detail)
@@ -140,7 +140,7 @@ function settled(
       errorDiagnostic(
         "missing-variable-value",
         `No value for variable "${variable.name}"`,
-        `It has no default. Give it with -var '${variable.name}=…', in a -var-file, or as TF_VAR_${variable.name}.`,
+        `The variable has no default value. Set it with -var '${variable.name}=…', in a -var-file, or with the environment variable TF_VAR_${variable.name}.`,
         { range: variable.range },
       ),
     );
@@ -164,7 +164,7 @@ function notNull(value: Value, { name, nullable, range }: Variable, problems: Pr
     errorDiagnostic(
       "null-variable-value",
       `Variable "${name}" must not be null`,
-      "It is declared with nullable = false.",
+      "The variable is declared with nullable = false. Set it to a value other than null.",
       {
         range,
       },
@@ -187,8 +187,8 @@ function fitting(
   problems.report(
     errorDiagnostic(
       "invalid-variable-value",
-      `Variable "${name}" cannot have this value`,
-      `The value from ${source}${location}: ${isSecret ? "it does not fit the declared type" : error}.`,
+      `Invalid value for variable "${name}"`,
+      `The value from ${source} is not valid${location}: ${isSecret ? "it does not match the declared type" : error}.`,
       { range: rangeOf?.(path) ?? range },
     ),
   );
@@ -210,7 +210,7 @@ export function checkVariable(
     problems.report(
       errorDiagnostic(
         "variable-validation-failed",
-        `Variable "${name}" has an invalid value`,
+        `Validation failed for variable "${name}"`,
         detail,
         range === undefined ? {} : { range },
       ),
@@ -225,7 +225,7 @@ export function checkVariable(
     if (value === undefined) continue;
     const answer = convert(value, boolType);
     if (isConversionError(answer) || answer.value.data === null) {
-      problem(condition, "The condition of its validation is neither true nor false.");
+      problem(condition, "The validation condition must evaluate to true or false.");
     } else if (answer.value.data === false) {
       const text = evaluated(message);
       const reported = text === undefined ? undefined : convert(text, stringType);
@@ -235,8 +235,8 @@ export function checkVariable(
         !containsHidden(reported.value) &&
         typeof reported.value.data === "string"
           ? reported.value.data
-          : "Its validation failed.";
-      problem(condition, location === undefined ? shown : `${shown}\n\nThe value is from ${location}.`);
+          : "The value does not satisfy the validation condition.";
+      problem(condition, location === undefined ? shown : `${shown}\n\nThe value was set by ${location}.`);
     }
   }
 }

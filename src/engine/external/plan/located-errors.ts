@@ -65,10 +65,10 @@ function whenErrors(ranges: readonly SourceRange[], own: readonly Diagnostic[]):
   const isInside = touching(ranges);
   const found = own.filter(({ range }) => isInside(range!));
   if (found.length > 0) return found;
-  const which = ranges.length === 1 ? "It" : "It, or that of a module around it,";
-  const detail = `${which} cannot be evaluated with the facts and results of some host. A plan without -engine says why.`;
+  const which = ranges.length === 1 ? "this module" : "this module, or of an enclosing module,";
+  const detail = `The "when" condition of ${which} cannot be evaluated with the facts and step results of at least one host. Run conn3x plan without -engine to see the cause.`;
   return [
-    errorDiagnostic("module-condition-failed", 'The "when" of a module fails', detail, {
+    errorDiagnostic("module-condition-failed", 'Failed to evaluate "when" of a module', detail, {
       range: ranges.at(-1)!,
     }),
   ];

@@ -35,7 +35,7 @@ test("an object that goes at one address and comes or stays at another is kept, 
       kept(change("old", "delete", file("/a"), none), change("young", action, none, file("/a"))),
     ).toEqual({
       keeps: ["shared", undefined],
-      said: [["Object on the host is not deleted", 'conn3x_file.web__old["web1"]']],
+      said: [["Object will not be deleted from the host", 'conn3x_file.web__old["web1"]']],
       toKeep: ["conn3x_file"],
     });
 });

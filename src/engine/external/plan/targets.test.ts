@@ -104,7 +104,7 @@ describe("targetsOf", () => {
     ["module.m.module.data.conn3x_file.web__a", false],
   ])("whether %s is a data source: %s", (target, isData) => {
     const summaries = chosen({ target: [target], limit: ["h1"] }).problems.map(({ summary }) => summary);
-    expect(summaries.includes("-target cannot be narrowed here")).toBe(isData);
+    expect(summaries.includes("Unsupported combination of -target and other filters")).toBe(isData);
   });
 
   test("a data source is the engine's to find, by itself only", () => {
@@ -114,9 +114,9 @@ describe("targetsOf", () => {
 
   test("names of nothing are errors", () => {
     const summaries = (names: SelectionNames) => chosen(names).problems.map(({ summary }) => summary);
-    expect(summaries({ target: ["conn3x_file.web__z"] })).toEqual(["There is no address conn3x_file.web__z"]);
-    expect(summaries({ target: ["module.n"] })).toEqual(["There is no address module.n"]);
-    expect(summaries({ limit: ["x*"] })).toEqual(["There is no host x*"]);
+    expect(summaries({ target: ["conn3x_file.web__z"] })).toEqual(["Unknown address conn3x_file.web__z"]);
+    expect(summaries({ target: ["module.n"] })).toEqual(["Unknown address module.n"]);
+    expect(summaries({ limit: ["x*"] })).toEqual(["Unknown host x*"]);
     expect(isSelective({})).toBe(false);
     expect(isSelective({ limit: ["x"] })).toBe(true);
   });
@@ -157,7 +157,7 @@ describe("beyondTargets", () => {
   test("circuits bring what is before them and steps do not; nothing else is ever destroyed", () => {
     expect(beyondTargets(made("normal", "create"), { circuit: ["db"] }, nothing)).toEqual([]);
     expect(beyondTargets(made("normal", "create"), { step: ["b"] }, nothing)[0]?.detail).toContain(
-      "would also change: a on h2. Give -with-earlier",
+      "would also change: a on h2. Add -with-earlier",
     );
     expect(beyondTargets(made("destroy", "delete"), { step: ["b"] }, nothing)).toHaveLength(1);
   });

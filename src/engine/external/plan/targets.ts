@@ -137,15 +137,15 @@ export function beyondTargets(
   if (plan.mode !== "destroy" && mayLeaveGaps(names)) return [stepsAlong(more, names)];
   const shown = more.slice(0, 5).map(({ address }) => address);
   const others = more.length > shown.length ? `, and ${more.length - shown.length} more` : "";
-  const why = plan.mode === "destroy" ? "what depends on it" : "what it depends on";
+  const why = plan.mode === "destroy" ? "dependents" : "dependencies";
   return [
     errorDiagnostic(
       "selection-too-broad",
-      "This engine would do more than was chosen",
-      `With what was chosen it takes ${why}, on every host: ${shown.join(", ")}${others}. ${
+      "External engine would exceed the selection",
+      `The external engine also includes the ${why} of the selected instances on every host: ${shown.join(", ")}${others}. ${
         plan.mode === "destroy"
-          ? "Take hosts or steps out of the configuration to remove what is on them, or leave -engine out."
-          : "Choose these as well, apply them first, or leave -engine out."
+          ? "To destroy only some hosts or steps, remove them from the configuration and apply, or run without -engine."
+          : "Add these instances to the selection, apply them first, or run without -engine."
       }`,
     ),
   ];
@@ -159,12 +159,12 @@ function stepsAlong(more: readonly PlannedChange[], names: SelectionNames): Diag
   });
   const advice =
     isExact(names) && names.withEarlier !== true
-      ? "Give -with-earlier to take these as well"
-      : "Leave out what comes after these as well, apply them first";
+      ? "Add -with-earlier to include these steps"
+      : "Exclude the steps that follow them too, apply them first";
   return errorDiagnostic(
     "selection-too-broad",
-    "This engine would do more than was chosen",
-    `With a step or handler it takes everything that comes before it, and would also change: ${steps.join("; ")}. ${advice}, or leave -engine out.`,
+    "External engine would exceed the selection",
+    `The external engine includes every step that precedes a selected step or handler, so it would also change: ${steps.join("; ")}. ${advice}, or run without -engine.`,
   );
 }
 
@@ -202,8 +202,8 @@ const isBelow = (address: string, target: string): boolean =>
 
 const cannotNarrow = errorDiagnostic(
   "unsupported-target-selection",
-  "-target cannot be narrowed here",
-  "A data source belongs to no circuit, step or host. Give -circuit, -step and -limit without it.",
+  "Unsupported combination of -target and other filters",
+  "A data source does not belong to a circuit, step or host, so it cannot be targeted together with -circuit, -step or -limit. Remove those options, or remove the data source from -target.",
 );
 
 /** No such step has this key: theirs are `HOST/KEY`. */

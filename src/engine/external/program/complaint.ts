@@ -20,7 +20,7 @@ const unlockedAdvice =
 
 /** A refresh joins the stored dependencies with the configured ones, which contradict each other after a change of order. */
 const reorderedAdvice =
-  "This happens when steps or handlers change places, as by depends_on = [handler.NAME], and are replaced in the same run. Apply once with -refresh=false.";
+  "This cycle occurs when steps or handlers are reordered, for example with depends_on = [handler.NAME], and replaced in the same run. To resolve it, apply once with -refresh=false.";
 
 /** An engine's own diagnostic in our form: it puts lists of problems into summaries, which are shown in one line. */
 export function complaintWords(summary: string, detail: string): Pick<Diagnostic, "summary" | "detail"> {

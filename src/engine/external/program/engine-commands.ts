@@ -130,7 +130,7 @@ export const ownWords = (
     stderr,
     errorDiagnostic(
       isStopped() ? "run-interrupted" : "engine-failed",
-      isStopped() ? "Stopped before it was done" : `${program.product} failed`,
-      `${program.path} ${command} ended with status ${status}.`,
+      isStopped() ? "Command interrupted" : `${program.product} failed`,
+      `${program.path} ${command} exited with status ${status}.`,
     ),
   );

@@ -82,8 +82,8 @@ export async function initialise(
   const { product, path } = engine.program;
   const failed = errorDiagnostic(
     "engine-init-failed",
-    `${product} could not be initialised`,
-    `"${path} init" prepares the directory: other providers, modules and the backend. It failed, and its errors follow.`,
+    `Failed to initialise ${product}`,
+    `Conn3x ran "${path} init" to set up providers, modules and the backend, but the command failed. Its errors follow.`,
   );
   return hasErrors(diagnostics) ? [failed, ...diagnostics] : [failed];
 }

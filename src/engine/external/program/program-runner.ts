@@ -92,7 +92,7 @@ function silentFailure(
     errorDiagnostic(
       "engine-failed",
       `${program.product} failed`,
-      `${program.path} ${command} ended with status ${status}.${words === "" ? "" : `\n\n${words}`}`,
+      `${program.path} ${command} exited with status ${status}.${words === "" ? "" : `\n\n${words}`}`,
     ),
   ];
 }

@@ -59,17 +59,17 @@ describe("findProgram", () => {
     const old = problemOf(program("e", 'echo "OpenTofu v1.11.9"'));
     expect(old?.summary).toBe("OpenTofu is too old");
     expect(old?.detail).toContain("1.11.9");
-    expect(old?.detail).toContain("OpenTofu 1.12 and newer");
+    expect(old?.detail).toContain("OpenTofu 1.12 or later");
     expect(problemOf(program("f", 'echo "Terraform v0.15.5"'))?.summary).toBe("Terraform is too old");
   });
 
   test("says what is missing and what is something else", () => {
     expect(problemOf("conn3x-no-such-engine")?.detail).toContain(
-      "no program conn3x-no-such-engine on the PATH",
+      "program conn3x-no-such-engine was not found on the PATH",
     );
-    expect(problemOf(join(directory, "none"))?.detail).toContain(`no program ${directory}/none.`);
-    expect(problemOf(program("g", "echo hello; exit 3"))?.detail).toContain('it said "hello"');
+    expect(problemOf(join(directory, "none"))?.detail).toContain(`program ${directory}/none was not found.`);
+    expect(problemOf(program("g", "echo hello; exit 3"))?.detail).toContain('version output was "hello"');
     writeFileSync(join(directory, "h"), "", { mode: 0o644 });
-    expect(problemOf(join(directory, "h"))?.summary).toBe("Engine cannot be started");
+    expect(problemOf(join(directory, "h"))?.summary).toBe("Failed to start engine");
   });
 });

@@ -54,11 +54,13 @@ const longestAnswer = 30_000;
 function cannotStart(engine: string, error: NodeJS.ErrnoException): Diagnostic {
   const missing = isNowhere(engine, error);
   const where = engine.includes("/") ? "" : " on the PATH";
-  const why = missing ? `There is no program ${engine}${where}.` : `${engine}: ${systemErrorSentence(error)}`;
+  const why = missing
+    ? `The program ${engine} was not found${where}.`
+    : `${engine}: ${systemErrorSentence(error)}`;
   return errorDiagnostic(
     missing ? "engine-not-found" : "engine-start-failed",
-    `Engine ${missing ? "not found" : "cannot be started"}`,
-    `${why} Install OpenTofu or Terraform, name its path with -engine=PATH, or leave -engine out for the engine that Conn3x has built in.`,
+    missing ? "Engine not found" : "Failed to start engine",
+    `${why} Install OpenTofu or Terraform, specify its path with -engine=PATH, or omit -engine to use the embedded engine.`,
   );
 }
 
@@ -72,14 +74,14 @@ const unknownProgram = (engine: string, output: string): Diagnostic =>
   errorDiagnostic(
     "unknown-engine",
     "Unknown engine",
-    `${engine} is neither OpenTofu nor Terraform: asked for its version, it said ${JSON.stringify(output.trim().slice(0, 200))}.`,
+    `${engine} is neither OpenTofu nor Terraform. Its version output was ${JSON.stringify(output.trim().slice(0, 200))}. Set -engine to tofu, terraform or the path of one of these programs.`,
   );
 
 const tooOld = (engine: string, product: Product, version: string): Diagnostic =>
   errorDiagnostic(
     "engine-too-old",
     `${product} is too old`,
-    `${engine} is version ${version}. Conn3x is tested with ${product} ${oldest[product].join(".")} and newer ones: install one of these.`,
+    `${engine} is version ${version}, but Conn3x requires ${product} ${oldest[product].join(".")} or later. Install a newer version.`,
   );
 
 /** The engine asks nothing, and gives no advice on its own commands. */

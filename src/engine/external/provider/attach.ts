@@ -119,7 +119,7 @@ const unansweredSessions = (): SessionPool =>
   createSessionPool({
     transport: {
       connect: async ({ host }) => {
-        throw new HostError("unreachable", host, "no host is asked now");
+        throw new HostError("unreachable", host, "this command does not connect to hosts");
       },
     },
   });

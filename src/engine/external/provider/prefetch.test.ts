@@ -114,7 +114,7 @@ describe("a configured login", () => {
   const login = (user: string): Value => fromPlain({ user }, objectOf({ user: stringType }));
   const configured: ReadLogins = () => (one) =>
     one.key === "a" ? { login: login("new") } : one.key === "b" ? { login: login("new"), moved } : undefined;
-  const moved = warningDiagnostic("host-address-changed", "Address of a host was edited", "b was elsewhere.");
+  const moved = warningDiagnostic("host-address-changed", "Host address changed", "b was elsewhere.");
 
   test("is read with, and hosts are told apart by it", async () => {
     const stored = Promise.resolve([...all, storedAt("c", "/1")]);

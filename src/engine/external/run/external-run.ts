@@ -139,6 +139,6 @@ const noEffectIn = (configuration: Configuration): readonly Diagnostic[] =>
 
 const noFileForRollout = errorDiagnostic(
   "rollout-plan-not-savable",
-  "A rollout cannot be saved",
-  "Under this engine each batch of hosts is planned by itself, when its turn comes. Apply without a plan file.",
+  "Cannot save a plan with a rollout",
+  "With an external engine, each host batch is planned separately just before it is applied, so a rollout cannot be saved as one plan. Run conn3x apply without a plan file.",
 );

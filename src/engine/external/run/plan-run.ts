@@ -87,8 +87,8 @@ const notStarted = 127;
 const perhapsTooMany = ({ product }: ProgramRunner["program"], targets: readonly string[]): Diagnostic =>
   errorDiagnostic(
     "too-many-targets",
-    "Perhaps too much was chosen at once",
-    `${product} takes what is chosen on its command line only, and ${targets.length} addresses may be more than the system allows there. Make batches smaller, choose less, or use OpenTofu, which takes them from a file.`,
+    "Too many targets for the command line",
+    `${product} accepts targets only on its command line, and ${targets.length} addresses may exceed the operating system's length limit. Use smaller batches, select fewer instances, or use OpenTofu, which reads targets from a file.`,
   );
 
 /**
@@ -145,12 +145,12 @@ export async function planJsonOf(engine: ProgramRunner, file: string, mode: Plan
   const json = status === 0 ? parsedPart(stdout, planParts(mode)) : undefined;
   if (isPlan(json)) return { json };
   const { product, path } = engine.program;
-  const how = status === 0 ? "printed no plan in the form that Conn3x knows" : `ended with status ${status}`;
+  const how = status === 0 ? "did not print a plan in a supported format" : `exited with status ${status}`;
   return {
     problems: [
       errorDiagnostic(
         "engine-show-failed",
-        `${product} cannot show the plan`,
+        `Failed to read the plan from ${product}`,
         `"${path} show -json" ${how}.\n\n${plainComplaint(stderr)}`.trim(),
       ),
     ],

@@ -48,7 +48,7 @@ export async function endedRun(
   return {
     plan: undefined,
     diagnostics,
-    apply: () => Promise.reject(new Error("there is no plan")),
+    apply: () => Promise.reject(new Error("Cannot apply because planning did not produce a plan")),
     close: async () => [],
   };
 }

@@ -35,7 +35,7 @@ test("a state that the engine could store nowhere is kept in the first place tha
     expect(readFileSync(path, "utf8")).toContain(":12345678901234567890");
     expect(statSync(path).mode & 0o777).toBe(0o600);
     expect([summary, detail]).toEqual([
-      "State was saved to another file",
+      "State saved to a fallback file",
       expect.stringContaining(`push ${path}`),
     ]);
   } finally {
@@ -46,7 +46,7 @@ test("a state that the engine could store nowhere is kept in the first place tha
 test("where none does, what it has is named", async () => {
   expect(await rescueState(parseJson(state), ["/nowhere"])).toMatchObject({
     severity: "error",
-    summary: "Something was done and is recorded nowhere",
+    summary: "Failed to record applied changes",
     detail: expect.stringContaining('\n    conn3x_command.web__run["h1"] on 10.0.0.1'),
   });
 });

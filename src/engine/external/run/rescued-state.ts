@@ -36,8 +36,8 @@ export async function rescueState(
       await replaceFile(path, text, { mode: 0o600 });
       return errorDiagnostic(
         "state-saved-to-fallback-file",
-        "State was saved to another file",
-        `What this run did is in ${path} and nowhere else. Make room, and store it before anything else is done: conn3x state push ${path}, with the same -engine. Where half a state file was left, it goes into its place instead. Remove it then: it may hold secrets.`,
+        "State saved to a fallback file",
+        `The changes of this run are recorded only in ${path}. Before you run any other command, free up disk space and run conn3x state push ${path} with the same -engine option. If a partially written state file was left behind, replace it with this file instead. Then delete the fallback file, because it may contain secrets.`,
       );
     } catch {
       // The next may have room.
@@ -45,8 +45,8 @@ export async function rescueState(
   }
   return errorDiagnostic(
     "changes-not-recorded",
-    "Something was done and is recorded nowhere",
-    `The state could be written nowhere, so that the next run does not know of what this one did, and does it again, commands as well. The state would have had:\n${instancesIn(state).join("\n")}`,
+    "Failed to record applied changes",
+    `The state could not be written to any location. The next run will repeat the changes of this run, including commands. The lost state contained these instances:\n${instancesIn(state).join("\n")}`,
   );
 }
 

@@ -122,7 +122,7 @@ describe("whyNot", () => {
     expect(whyNot(first, first.changes[0]!, { failedHosts: new Map(), stopped: new Map() })).toBeUndefined();
     expect(whyNot(second, second.changes[0]!, failures("h1"))).toBeUndefined();
     expect(whyNot(second, second.changes[0]!, failures("h1", "h9"))).toBe(
-      "the rollout stopped before batch 2: 2 hosts failed",
+      "the rollout stopped before batch 2 because 2 hosts failed",
     );
   });
 
@@ -130,7 +130,7 @@ describe("whyNot", () => {
     const change = changeOf("db", "a", "d1", "create");
     const last: Stage = { ...first, circuit: undefined };
     expect(whyNot(last, change, failures("h1"))).toBe(
-      "circuit web, which comes before, is not done on every host",
+      "the preceding circuit web did not complete on every host",
     );
   });
 });
@@ -149,7 +149,7 @@ describe("deviation", () => {
     ["something that was not shown", changeOf("web", "c", "h1", "create")],
   ])("%s is refused", (_, change) => {
     expect(deviation(planOf([change]), shownPlan, new Set())).toMatchObject({
-      summary: "The plan is another by now",
+      summary: "Plan changed during the rollout",
       address: change.address,
     });
   });
@@ -157,7 +157,7 @@ describe("deviation", () => {
   test("and so is what failed before", () => {
     const change = changeOf("web", "a", "h1", "update");
     expect(deviation(planOf([change]), shownPlan, new Set([change.address]))?.summary).toBe(
-      "The rest of the rollout needs what failed",
+      "Rollout blocked by an earlier failure",
     );
   });
 });

@@ -144,11 +144,9 @@ export function whyNot(
   if (earlier !== undefined) return earlier;
   const failed = circuit === undefined ? 0 : (failedHosts.get(circuit)?.size ?? 0);
   if (failed > maxFailures)
-    return `the rollout stopped before batch ${batch + 1}: ${failed === 1 ? "1 host" : `${failed} hosts`} failed`;
+    return `the rollout stopped before batch ${batch + 1} because ${failed === 1 ? "1 host" : `${failed} hosts`} failed`;
   const before = [...after(change.circuit)].find((other) => failedHosts.has(other) || stopped.has(other));
-  return before === undefined
-    ? undefined
-    : `circuit ${before}, which comes before, is not done on every host`;
+  return before === undefined ? undefined : `the preceding circuit ${before} did not complete on every host`;
 }
 
 /** Waits as long as the rollout wants, or until the signal. */
@@ -165,15 +163,15 @@ export function deviation(batch: Plan, shown: Plan, failed: ReadonlySet<string>)
     if (failed.has(address))
       return errorDiagnostic(
         "rollout-blocked-by-failure",
-        "The rest of the rollout needs what failed",
-        `${address} failed in an earlier batch, and the next one would begin by doing it again. Plan again once that is mended.`,
+        "Rollout blocked by an earlier failure",
+        `${address} failed in an earlier batch, and the next batch would retry it because it depends on it. Fix the failure, then apply again.`,
         { address },
       );
     if (actions.get(address) === decision.action) continue;
     return errorDiagnostic(
       "rollout-plan-changed",
-      "The plan is another by now",
-      `${address} would be ${doing[decision.action]}, which the plan that was approved did not say: something has changed since. The hosts of this batch and the later ones stay as they are. Plan again.`,
+      "Plan changed during the rollout",
+      `${address} would now be ${doing[decision.action]}, but the approved plan did not include this action. The hosts in this batch and in later batches were not changed. Create a new plan and apply it.`,
       { address },
     );
   }
@@ -194,8 +192,8 @@ export function outOfTurn(batch: Plan, { circuit, changes }: Stage): Diagnostic 
     early &&
     errorDiagnostic(
       "rollout-order-unsupported",
-      "This engine cannot keep the order of the rollout",
-      `With this batch it would take ${early.address}, which is on another host. Apply that host first, with -limit=${early.host}. The hosts of this batch and the later ones stay as they are.`,
+      "External engine cannot preserve the rollout order",
+      `This batch would also apply ${early.address}, which is on a host outside the batch. The hosts in this batch and in later batches were not changed. Apply that host first with -limit=${early.host}.`,
       { address: early.address },
     )
   );

@@ -63,7 +63,7 @@ test("the engine's own plan has no facts, and neither has one that another versi
 
 test("what is no plan of an engine's is told", async () => {
   expect((await readEnginePlan(put("ours", gzipSync("{}")))).problem?.summary).toContain(
-    "is no plan of this engine",
+    "Plan file was created by a different engine",
   );
   expect((await readEnginePlan(path("missing"))).problem?.detail).toContain("missing");
   expect(await readEnginePlan(put("empty", ""))).toEqual({ facts: undefined });
@@ -71,6 +71,6 @@ test("what is no plan of an engine's is told", async () => {
 
 test("a place that cannot be written to is told, and nothing is left there", async () => {
   const [problem] = await saveEnginePlan(put("plan", archive), path("no/where"), facts);
-  expect(problem).toMatchObject({ severity: "error", summary: "Plan cannot be saved" });
+  expect(problem).toMatchObject({ severity: "error", summary: "Failed to write plan file" });
   expect(existsSync(path("no"))).toBe(false);
 });

@@ -46,7 +46,11 @@ export async function saveEnginePlan(
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === undefined) throw error;
     return [
-      errorDiagnostic("plan-write-failed", "Plan cannot be saved", `${path}: ${systemErrorSentence(error)}`),
+      errorDiagnostic(
+        "plan-write-failed",
+        "Failed to write plan file",
+        `${path}: ${systemErrorSentence(error)}`,
+      ),
     ];
   }
 }
@@ -62,8 +66,8 @@ export async function readEnginePlan(path: string): Promise<ReadEnginePlan> {
     return {
       problem: errorDiagnostic(
         "plan-read-failed",
-        "Plan cannot be read",
-        `${path}: ${systemErrorText(error)}. conn3x plan -out=FILE saves one.`,
+        "Failed to read plan file",
+        `${path}: ${systemErrorText(error)}. To create a plan file, run conn3x plan -out=FILE.`,
       ),
     };
   }
@@ -92,6 +96,6 @@ const isMode = (mode: unknown): mode is Plan["mode"] =>
 const ofEmbedded = (path: string): Diagnostic =>
   errorDiagnostic(
     "plan-engine-mismatch",
-    `${path} is no plan of this engine`,
-    "The engine that Conn3x has built in made it. Leave -engine out, or plan again with it.",
+    "Plan file was created by a different engine",
+    `${path} was created by the embedded engine. Apply it without -engine, or create a new plan with the same -engine option.`,
   );

@@ -130,7 +130,7 @@ describe("a failure", () => {
     expect(calls).toEqual([`plan ${a1} ${b1}`, "apply"]);
     expect(outcome).toMatchObject({ created: 1, failed: [{ address: b1 }] });
     expect(outcome.notDone).toHaveLength(4);
-    expect(skipped).toContain(`${a2}: the rollout stopped before batch 2: 1 host failed`);
+    expect(skipped).toContain(`${a2}: the rollout stopped before batch 2 because 1 host failed`);
   });
 
   test("that is allowed does not, but what failed is not tried again", async () => {
@@ -153,7 +153,9 @@ test("a batch that would do what was not shown is not applied, and nothing after
   const other = changeOf("web", "a", "h1", "delete");
   const { calls, outcome } = await lived({ stages: batches, planned: () => planOf([other]) });
   expect(calls).toEqual([`plan ${a1} ${b1}`]);
-  expect(outcome.diagnostics).toMatchObject([{ severity: "error", summary: "The plan is another by now" }]);
+  expect(outcome.diagnostics).toMatchObject([
+    { severity: "error", summary: "Plan changed during the rollout" },
+  ]);
 });
 
 test("what turns out to be done already is not missing", async () => {

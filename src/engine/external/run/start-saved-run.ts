@@ -19,7 +19,7 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
   const { facts, problem } = await readEnginePlan(path);
   if (problem !== undefined) return endedRun([problem]);
   if (facts?.plugins !== undefined && facts.plugins !== pluginChecksums())
-    return endedRun([stale("The plug-ins have been changed since it was made.")]);
+    return endedRun([stale("The plug-ins have changed since the plan was created.")]);
   const log = createProviderLog(facts?.log);
   const { session, problems } = await openSession(options, { reads: false, log });
   if (session === undefined) return endedRun(problems);
@@ -27,7 +27,7 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     const known: PlanFacts = facts ?? { mode: "normal", isPartial: false, refresh: true, diagnostics: [] };
     const { json, problems } = await planJsonOf(session.engine, path, known.mode);
     if (problems !== undefined) {
-      const summary = `${path} is no plan to apply`;
+      const summary = `Invalid plan file ${path}`;
       return endedRun(
         problems.map((problem) => ({ ...problem, summary })),
         session,

@@ -90,6 +90,6 @@ function listening() {
 const nothingImported = ({ product, path }: EngineProgram): Diagnostic =>
   errorDiagnostic(
     "engine-import-failed",
-    `${product} imported nothing`,
-    `${path} import ended without an error, and without asking for what is to be imported.`,
+    `${product} did not import the object`,
+    `${path} import exited successfully, but it never sent an import request to the Conn3x provider.`,
   );

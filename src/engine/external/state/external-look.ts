@@ -115,7 +115,7 @@ async function storedOf(
 ): Promise<Stored> {
   const { text, problem: unread } = await stateText({ program, statePath, signal, hurry });
   if (unread !== undefined) return { problem: unread };
-  const { problem } = readState(text, statePath ?? `what ${program.path} state pull prints`);
+  const { problem } = readState(text, statePath ?? `Output of ${program.path} state pull`);
   return problem === undefined ? { stored: storedForReads(text) } : { problem };
 }
 
@@ -188,6 +188,6 @@ function refreshedInstance(
 const interrupted = ({ journal }: StateBackend): Diagnostic =>
   errorDiagnostic(
     "run-in-progress",
-    "A run goes on, or was interrupted",
-    `${journal} holds what it did, and other engines do not know of such files. Wait for it to end; after an interruption conn3x plan with this engine takes it into the state.`,
+    "Another run is in progress or was interrupted",
+    `The journal ${journal} contains that run's changes, and external engines cannot read it. Wait for the run to finish. If it was interrupted, run conn3x plan with this engine to merge the journal into the state.`,
   );

@@ -45,7 +45,7 @@ async function fileText(path: string): Promise<StateText> {
     return {
       problem: errorDiagnostic(
         "state-read-failed",
-        "State cannot be read",
+        "Failed to read state",
         `${path}: ${systemErrorSentence(error)}`,
       ),
     };
@@ -63,7 +63,7 @@ export async function pullState(engine: string): Promise<Peeked> {
   const { program } = found;
   const { text, problem: unread } = await stateText({ program });
   if (unread !== undefined) return { problem: unread };
-  const { state, problem } = readState(text, `what ${program.path} state pull prints`);
+  const { state, problem } = readState(text, `Output of ${program.path} state pull`);
   return state === undefined ? { problem } : { file: state };
 }
 
@@ -86,7 +86,7 @@ export async function backendWithJournal({
 }
 
 const cannotPull = (path: string, complaint: string): Diagnostic =>
-  errorDiagnostic("state-read-failed", "State cannot be read", `${path} state pull failed:\n\n${complaint}`);
+  errorDiagnostic("state-read-failed", "Failed to read state", `${path} state pull failed:\n\n${complaint}`);
 
 /**
  * Takes what a killed run of the embedded engine left in its journal into the state file: other engines do not know of

@@ -34,7 +34,7 @@ function gone(onHostGone: Circuit["onHostGone"], ...changes: readonly PlannedCha
 test("what was made on a host that is gone is forgotten where the circuit says so", () => {
   expect(gone("forget", going("a", "web2"), going("b", "web2"))).toEqual({
     keeps: ["host_gone", "host_gone"],
-    said: [["warning", "Host is forgotten", "web2"]],
+    said: [["warning", "Unreachable host will be removed from the state", "web2"]],
     kept: ["host_gone", "host_gone"],
   });
 });
@@ -43,8 +43,8 @@ test("elsewhere the apply will fail, and that is said", () => {
   expect(gone("fail", going("a", "web2"), going("a", "web3"))).toEqual({
     keeps: [undefined, undefined],
     said: [
-      ["warning", "Host is gone", "web2"],
-      ["warning", "Host is gone", "web3"],
+      ["warning", "Removed host is unreachable", "web2"],
+      ["warning", "Removed host is unreachable", "web3"],
     ],
     kept: [undefined, undefined],
   });

@@ -78,7 +78,7 @@ test("a block's id is imported with the login of its step", async () => {
 test("an id that names a host is imported with its login; that it is another host is said", async () => {
   const { users, addresses, said } = await imported("web/web2:/srv/note");
   expect([users, addresses]).toEqual([["deploy"], ["10.0.1.6"]]);
-  expect(said[0]).toMatchObject([{ severity: "warning", summary: "Imported from another host" }]);
+  expect(said[0]).toMatchObject([{ severity: "warning", summary: "Object imported from a different host" }]);
 });
 
 test("what no block says is imported with what the id says alone", async () => {

@@ -107,7 +107,7 @@ describe("a host is logged in to", () => {
 
   test("at the address that it has now, which is told of", () => {
     const stored = { ...web1, address: "10.0.1.4" };
-    const moved = "Address of a host was edited";
+    const moved = "Host address changed";
     expect(loginTo('conn3x_file.web__note["web1"]', stored)).toEqual({ ...web1, moved });
     // Handlers have nothing on the host.
     expect(loginTo('conn3x_command_action.web__again["web1"]', stored)).toEqual(web1);

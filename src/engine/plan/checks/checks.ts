@@ -17,8 +17,8 @@ export interface MadeCheck extends CheckResult {
 
 const assertionWords: ConditionWords = {
   failed: { code: "check-assertion-failed", summary: "Check block assertion failed" },
-  unclear: { code: "invalid-condition-result", summary: "A check cannot be made" },
-  later: { code: "condition-deferred", summary: "A check is made at apply" },
+  unclear: { code: "invalid-condition-result", summary: "Invalid check assertion result" },
+  later: { code: "condition-deferred", summary: "Check assertion deferred until apply" },
 };
 
 /** Makes all checks of all modules. */

@@ -44,7 +44,7 @@ function unmetOne({ condition, message }: Condition, scope: Scope, words: Condit
   if (problem !== undefined) return { status: "error", diagnostic: problem };
   const answer = convert(value, boolType);
   if (isConversionError(answer) || answer.value.data === null) {
-    const detail = "Its condition is neither true nor false.";
+    const detail = "The condition must evaluate to true or false.";
     return {
       status: "error",
       diagnostic: errorDiagnostic(words.unclear.code, words.unclear.summary, detail, { range }),
@@ -52,7 +52,7 @@ function unmetOne({ condition, message }: Condition, scope: Scope, words: Condit
   }
   if (isUnknown(answer.value)) {
     const detail =
-      "What it is about is not known before: whether it holds is said when this plan is applied.";
+      "The condition depends on values that are not known yet. It will be checked when this plan is applied.";
     return {
       status: "unknown",
       diagnostic: errorDiagnostic(words.later.code, words.later.summary, detail, { range }),
@@ -72,7 +72,7 @@ function textOf(message: Condition["message"], scope: Scope): string {
   const isShown = !hasErrors(diagnostics) && !isConversionError(text) && !containsHidden(text.value);
   return isShown && typeof text.value.data === "string"
     ? text.value.data
-    : "Its condition does not hold. Its message is sensitive, not known, or no text.";
+    : "The condition is false. Its error message cannot be shown because it is sensitive, unknown or not a string.";
 }
 
 /** The result of conditions in the form that the state keeps. */

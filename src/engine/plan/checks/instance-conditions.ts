@@ -11,13 +11,13 @@ import type { CheckResult } from "../../state/check-results.ts";
 import { type ConditionWords, resultOf, type Unmet, unmet } from "./conditions.ts";
 
 const wordsFor = (what: string): ConditionWords => ({
-  failed: { code: "condition-failed", summary: `${what} does not hold` },
-  unclear: { code: "invalid-condition-result", summary: `${what} is no condition` },
-  later: { code: "condition-deferred", summary: `${what} is looked at while applying` },
+  failed: { code: "condition-failed", summary: `Resource ${what} failed` },
+  unclear: { code: "invalid-condition-result", summary: `Invalid ${what} result` },
+  later: { code: "condition-deferred", summary: `Resource ${what} deferred until apply` },
 });
 
-const preconditionWords = wordsFor("A precondition");
-const postconditionWords = wordsFor("A postcondition");
+const preconditionWords = wordsFor("precondition");
+const postconditionWords = wordsFor("postcondition");
 
 /** Errors of failed preconditions. */
 export const failedPreconditions = (

@@ -9,9 +9,9 @@ import type { CheckResult } from "../../state/check-results.ts";
 import { type ConditionWords, resultOf, unmet } from "./conditions.ts";
 
 const words: ConditionWords = {
-  failed: { code: "output-precondition-failed", summary: "A precondition of an output does not hold" },
-  unclear: { code: "invalid-condition-result", summary: "A precondition of an output is no condition" },
-  later: { code: "condition-deferred", summary: "A precondition of an output is looked at while applying" },
+  failed: { code: "output-precondition-failed", summary: "Output precondition failed" },
+  unclear: { code: "invalid-condition-result", summary: "Invalid output precondition result" },
+  later: { code: "condition-deferred", summary: "Output precondition deferred until apply" },
 };
 
 export interface OutputConditions extends CheckResult {

@@ -40,8 +40,8 @@ function twice({
   const [host] = names;
   return warningDiagnostic(
     "duplicate-machine",
-    "Two hosts are one machine",
-    `${[...names].join(" and ")} of circuit ${circuit} are all at ${endpointText(endpoint)}. Each step is done once for each name there, and handlers run once for each. Give it one name.`,
+    "Two hosts are the same machine",
+    `The hosts ${[...names].join(" and ")} in circuit ${circuit} have the same address, ${endpointText(endpoint)}. Every step and handler will run on that machine once per host name. List the machine under only one name.`,
     { host: host! },
   );
 }

@@ -12,9 +12,9 @@ test("all objects of a host that has got another name are one warning, with what
     pair('module.m["k"].conn3x_file.web__a["web1"]', 'module.m["k"].conn3x_file.web__a["www1"]'),
   );
   expect(found).toHaveLength(2);
-  expect(found[0]).toContain("In circuit web, 2 objects of host web1 end");
+  expect(found[0]).toContain("In circuit web, 2 instances of host web1 are being removed");
   expect(found[0]).toContain("from = host.web1 and to = host.www1");
-  expect(found[1]).toContain('module.m["k"].conn3x_file.web__a["web1"] ends');
+  expect(found[1]).toContain('module.m["k"].conn3x_file.web__a["web1"] is being removed');
 });
 
 test("a name that is no identifier is written in brackets", () => {
@@ -23,7 +23,7 @@ test("a name that is no identifier is written in brackets", () => {
 });
 
 test.each([
-  ["a renamed step", 'conn3x_file.web__new["web1"]', " If step old is called new now,"],
+  ["a renamed step", 'conn3x_file.web__new["web1"]', " If you renamed step old to new,"],
   ["another circuit's step", 'conn3x_file.app__old["web1"]', undefined],
   ["another kind", 'conn3x_line.web__new["web1"]', undefined],
   ["another key of the step's own", 'conn3x_file.web__old["web1/k"]', undefined],
@@ -31,7 +31,7 @@ test.each([
   ["a resource outside of circuits", "conn3x_file.plain", undefined],
 ])("%s", (_, holder, advice) => {
   const [found] = texts(pair('conn3x_file.web__old["web1"]', holder));
-  if (advice === undefined) expect(found).not.toContain("moved");
+  if (advice === undefined) expect(found).not.toContain("moved block");
   else expect(found).toContain(advice);
 });
 
@@ -42,6 +42,8 @@ test.each([
 ])("a renamed %s of %s is one warning for all hosts", (what, circuit, resource) => {
   const on = (host: string, name: string) => `${resource.replace("NAME", name)}["${host}"]`;
   const found = texts(...["a", "b"].map((host) => pair(on(host, "old"), on(host, "new"))));
-  expect(found).toEqual([expect.stringContaining(`In circuit ${circuit}, 2 objects of ${what} old end`)]);
+  expect(found).toEqual([
+    expect.stringContaining(`In circuit ${circuit}, 2 instances of ${what} old are being removed`),
+  ]);
   expect(found[0]).toContain(`from = ${what}.old and to = ${what}.new`);
 });

@@ -29,7 +29,7 @@ export function staysOnHost(staying: readonly StayingObject[]): readonly Diagnos
 const keptForContents = ({ address, holder }: StayingObject): Diagnostic =>
   warningDiagnostic(
     "directory-not-deleted",
-    "Directory is not deleted",
+    "Directory will not be deleted",
     `The directory of ${address} stays on the host with all of its contents, because ${holder} manages a path in it. To delete the directory, remove both steps in the same run.`,
     { address },
   );
@@ -58,24 +58,26 @@ function staysFor({ address, holder }: StayingObject): Diagnostic {
   const rename = renameOf({ address, holder });
   const detail =
     address === holder
-      ? `The old object of ${address} and the new one of ${holder} are the same on the host: it is written, and not deleted afterwards.`
-      : `${address} ends, and ${holder} is the same object on the same host: it is left to the latter and only forgotten at the former.${rename === undefined ? "" : advice(rename)}`;
-  return warningDiagnostic("object-not-deleted", "Object on the host is not deleted", detail, { address });
+      ? `The old object of ${address} and its replacement, ${holder}, are the same object on the host. It will be updated and will not be deleted afterwards.`
+      : `${address} is being removed, but ${holder} manages the same object on the same host. The old instance is removed from the state only, and the object stays on the host.${rename === undefined ? "" : advice(rename)}`;
+  return warningDiagnostic("object-not-deleted", "Object will not be deleted from the host", detail, {
+    address,
+  });
 }
 
 function staysForRenamed(rename: Rename, objects: readonly StayingObject[]): Diagnostic {
   const { what, circuit, from, to } = rename;
   return warningDiagnostic(
     "object-not-deleted",
-    "Objects on the host are not deleted",
-    `In circuit ${circuit}, ${objects.length} objects of ${what} ${from} end, and are the same as those of ${what} ${to}: they are left to the latter, and only forgotten at the former.${advice(rename)}`,
+    "Objects will not be deleted from the host",
+    `In circuit ${circuit}, ${objects.length} instances of ${what} ${from} are being removed, but ${what} ${to} manages the same objects. The old instances are removed from the state only, and the objects stay on the host.${advice(rename)}`,
     { address: objects[0]!.address },
   );
 }
 
 /** What keeps the state of what only has another name. */
 const advice = ({ what, from, to }: Rename): string =>
-  ` If ${what} ${from} is called ${to} now, a moved block in the circuit keeps its state, with from = ${named(what, from)} and to = ${named(what, to)}. Without one it counts as taken over, and by default stays on the host when it is removed later.`;
+  ` If you renamed ${what} ${from} to ${to}, keep its state by adding a moved block to the circuit with from = ${named(what, from)} and to = ${named(what, to)}. Otherwise the objects are treated as adopted, and by default they stay on the host when you remove them from the configuration later.`;
 
 const named = (what: string, name: string): string =>
   isIdentifier(name) ? `${what}.${name}` : `${what}[${JSON.stringify(name)}]`;

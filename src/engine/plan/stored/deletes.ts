@@ -114,21 +114,21 @@ export const aboutGoneHost = (subject: Subject, forgets: boolean): Diagnostic =>
 
 /** What can be done about a host that is not there any more. */
 export const goneHostAdvice = ({ host, circuit }: Subject): string =>
-  `Bring ${host} back for one apply; or forget what was made there, with conn3x state rm, with a removed block that has destroy = false, or with on_host_gone = "forget" in circuit ${circuit}.`;
+  `Make ${host} reachable for one more apply. If the host no longer exists, remove its objects from the state with conn3x state rm, with a removed block that sets destroy = false, or with on_host_gone = "forget" in circuit ${circuit}.`;
 
 const hostGone = (subject: Subject): Diagnostic =>
   warningDiagnostic(
     "removed-host-unreachable",
-    "Host is gone",
-    `${subject.host} is not configured any more and does not answer, so that what was made there cannot be removed: apply will fail. ${goneHostAdvice(subject)}`,
+    "Removed host is unreachable",
+    `${subject.host} is no longer in the configuration and is unreachable. Its objects cannot be destroyed, so the apply will fail. ${goneHostAdvice(subject)}`,
     { host: subject.host! },
   );
 
 const hostForgotten = (subject: Subject): Diagnostic =>
   warningDiagnostic(
     "host-forgotten",
-    "Host is forgotten",
-    `${subject.host} is not configured any more and does not answer. What was made there is forgotten, as on_host_gone = "forget" asks.`,
+    "Unreachable host will be removed from the state",
+    `${subject.host} is no longer in the configuration and is unreachable. Because on_host_gone = "forget" is set, its objects will be removed from the state without being destroyed.`,
     { host: subject.host! },
   );
 
@@ -145,8 +145,8 @@ export const lostHosts = (
     .map(({ name, range }) =>
       errorDiagnostic(
         "circuit-hosts-missing",
-        `Circuit "${name}" has lost its hosts`,
-        "The state has what it made on them, all of which would be removed. Put hosts back; to remove it all, write hosts = {}.",
+        `Missing hosts in circuit "${name}"`,
+        "The circuit no longer sets hosts, but the state still contains its objects, which would all be destroyed. Restore the hosts argument, or set hosts = {} if you intend to destroy them.",
         { range },
       ),
     );

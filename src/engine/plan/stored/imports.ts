@@ -118,16 +118,14 @@ function targetOf({ to, id, range }: Import, scope: Scope, problems: Problems): 
   const { value, diagnostics } = evaluate(id, scope);
   if (!problems.reportAll(diagnostics)) return undefined;
   const wrong = containsHidden(value)
-    ? `It is ${containsMark(value, "sensitive") ? "sensitive" : "ephemeral"}, and ids are shown.`
+    ? `The import ID cannot be ${containsMark(value, "sensitive") ? "sensitive" : "ephemeral"}, because it is shown in the plan.`
     : isUnknown(value)
-      ? "It is not known before an apply. Apply what it comes from first."
+      ? "The import ID depends on values that are known only after apply. Apply the resources that it depends on first."
       : typeof value.data !== "string" || value.data === ""
-        ? "It must be text."
+        ? "The import ID must be a non-empty string."
         : undefined;
   if (wrong !== undefined) {
-    problems.report(
-      errorDiagnostic("invalid-import-id", "This cannot be the id of an import", wrong, { range: id }),
-    );
+    problems.report(errorDiagnostic("invalid-import-id", "Invalid import ID", wrong, { range: id }));
     return undefined;
   }
   return { ...instanceAt(address, address.resource), id: value.data as string, range };
@@ -217,8 +215,8 @@ export function fromElsewhere(
 const anotherHost = (address: string, from: string, to: string): Diagnostic =>
   warningDiagnostic(
     "import-host-mismatch",
-    "Imported from another host",
-    `The id of ${address} leads to ${from}, and the configuration to ${to}: the next plan makes it there, and no longer knows the one on ${from}.`,
+    "Object imported from a different host",
+    `The import ID of ${address} refers to ${from}, but the configuration connects to ${to}. The next plan will create the object on ${to} and stop managing the object on ${from}.`,
   );
 
 function asStored(
@@ -244,8 +242,8 @@ export function notConfigured({ resource, key, range }: ImportTarget): Diagnosti
   const address = instanceAddress(resource, key);
   return errorDiagnostic(
     "import-target-not-configured",
-    "There is no configuration for what is imported",
-    `${address} is not configured: write the resource, or the step, first. Its settings say what becomes of the object.`,
+    "Import target is not in the configuration",
+    `${address} is not in the configuration. Add the resource or step before you import it, because its settings define the desired state of the imported object.`,
     range === undefined ? { address } : { address, range },
   );
 }
@@ -253,23 +251,23 @@ export function notConfigured({ resource, key, range }: ImportTarget): Diagnosti
 const inModules = ({ range }: Import): Diagnostic =>
   errorDiagnostic(
     "import-block-in-module",
-    "An import block in a module",
-    "Only the root module may have these: put it there, with the module in its address (module.NAME.…).",
+    "Import block not allowed in a child module",
+    'Import blocks are allowed only in the root module. Move this block there, and prefix its "to" address with module.NAME.',
     { range },
   );
 
 const twice = (address: string, range: SourceRange): Diagnostic =>
   errorDiagnostic(
     "duplicate-import",
-    "Two import blocks for one instance",
-    `Another block imports ${address} too.`,
+    "Duplicate import block",
+    `Another import block already targets ${address}. Remove one of the blocks.`,
     { range },
   );
 
 const notAnInstance = (range: SourceRange): Diagnostic =>
   errorDiagnostic(
     "invalid-resource-address",
-    "This is not the address of an instance",
-    'Write where the object goes: conn3x_file.motd, conn3x_file.web__config["web1"]. Keys are known before an apply.',
+    "Invalid resource address",
+    'The "to" argument must be the address of a resource instance, such as conn3x_file.motd or conn3x_file.web__config["web1"]. Instance keys must be known during planning.',
     { range },
   );

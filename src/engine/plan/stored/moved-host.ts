@@ -33,8 +33,8 @@ export function leftBehind({ subject, login, movedFrom }: MovedInstance): Diagno
   const before = secretParts([now]).length > 0 ? "another address" : endpointText(movedFrom);
   return warningDiagnostic(
     "host-address-changed",
-    "Address of a host was edited",
-    `${host ?? subject.address} was at ${before} and is at ${endpointText(now)} now. Unless that is the same machine, what was made at ${before} stays there, and nothing looks after it any more. To have it removed first, put the old address back, destroy, and edit then.`,
+    "Host address changed",
+    `The address of ${host ?? subject.address} changed from ${before} to ${endpointText(now)}. If this is a different machine, the objects at ${before} stay there and are no longer managed. To remove them, restore the old address, destroy them, and then change the address.`,
     host === undefined ? { address: subject.address } : { host },
   );
 }

@@ -246,15 +246,17 @@ function carryOut(state: State, moves: Map<string, MovedInstance>, { from, to }:
 function notAlike(from: Address, to: Address, range: Moved["range"]): Diagnostic {
   if (from.resource === undefined || to.resource === undefined) {
     const detail =
-      "One of the two is a module, the other is not. Name two modules, two resources or two instances.";
-    return errorDiagnostic("move-kind-mismatch", "A module cannot become a resource", detail, { range });
+      "One address refers to a module and the other to a resource. Both addresses must refer to modules, to resources or to resource instances.";
+    return errorDiagnostic("move-kind-mismatch", "Cannot move between a module and a resource", detail, {
+      range,
+    });
   }
   const text = ({ modules, resource }: Address): string =>
     formatAddress({ modules, ...resource!, key: undefined });
   return errorDiagnostic(
     "resource-type-change",
-    "Resources of different types",
-    `${text(from)} cannot become ${text(to)}.`,
+    "Resource type mismatch",
+    `${text(from)} cannot be moved to ${text(to)} because the resource types differ.`,
     {
       range,
     },
@@ -264,8 +266,8 @@ function notAlike(from: Address, to: Address, range: Moved["range"]): Diagnostic
 const blocked = (from: string, to: string, range: Moved["range"]): Diagnostic =>
   warningDiagnostic(
     "instance-move-blocked",
-    "An instance cannot move",
-    `${from} stays what it is, since there is ${to} already.`,
+    "Cannot move instance",
+    `${from} was not moved because ${to} already exists in the state.`,
     {
       range,
     },

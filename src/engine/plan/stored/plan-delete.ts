@@ -68,6 +68,6 @@ export async function planDelete(
 export const destroyPrevented = ({ address }: Subject, what: string): Diagnostic =>
   errorDiagnostic(
     "destroy-prevented",
-    "Instance must not be destroyed",
-    `${address} would be ${what}, and its lifecycle has prevent_destroy set. Nothing was done.`,
+    "Instance cannot be destroyed",
+    `${address} would be ${what}, but its lifecycle block sets prevent_destroy. No changes were made. To allow this change, remove prevent_destroy.`,
   );

@@ -239,8 +239,8 @@ const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b
 const nothingThere = ({ address }: Subject, id: string): Diagnostic =>
   errorDiagnostic(
     "import-object-not-found",
-    "There is nothing to be imported",
-    `${id} is not there: ${address} can only be created.`,
+    "Cannot import non-existent object",
+    `No object with the ID ${id} exists. Check the ID, or apply without importing to create ${address}.`,
     {
       address,
     },
@@ -249,8 +249,8 @@ const nothingThere = ({ address }: Subject, id: string): Diagnostic =>
 const unknownType = (address: string): Diagnostic => ({
   severity: "error",
   code: "unknown-resource-type-in-state",
-  summary: "State holds a resource of an unknown type",
-  detail: `${address} is not of a type that this version of Conn3x has. Use the version that made it.`,
+  summary: "Unknown resource type in state",
+  detail: `This version of Conn3x does not provide the resource type of ${address}. Use the version that created the resource.`,
   address,
 });
 

@@ -48,13 +48,13 @@ const withAddress = (instance: PlannedInstance) => ({
 
 const movedWords = {
   code: "moved-object-still-declared",
-  summary: "What is moved is still configured",
-  meaning: "the moved block says that it has another address now",
+  summary: "Moved object is still in the configuration",
+  meaning: "the moved block declares that it has a new address",
 };
 const removedWords = {
   code: "removed-object-still-declared",
-  summary: "What is removed is still configured",
-  meaning: "the removed block says that it was taken out",
+  summary: "Removed object is still in the configuration",
+  meaning: "the removed block declares that it was removed",
 };
 
 function stillThere(
@@ -62,11 +62,11 @@ function stillThere(
   { subject, loaded }: PlannedInstance,
   range: SourceRange,
 ): Diagnostic {
-  const location = loaded === undefined ? "" : `, at ${fileAndLine(loaded.resource.range)}`;
+  const location = loaded === undefined ? "" : ` at ${fileAndLine(loaded.resource.range)}`;
   return errorDiagnostic(
     code,
     summary,
-    `${subject.address} is still there${location}, and ${meaning}. Remove one of the two.`,
+    `${subject.address} is still declared${location}, but ${meaning}. Delete either the declaration or this block.`,
     { range },
   );
 }

@@ -103,7 +103,7 @@ const trustedCopy =
 const untrustedBackend = errorDiagnostic(
   "untrusted-remote-backend",
   "Remote backend not allowed with -untrusted",
-  `The checkout chooses the backend's address, which would receive the credentials in the environment. ${trustedCopy}`,
+  `The untrusted checkout controls the backend address, so it could send the credentials in your environment to any server. ${trustedCopy}`,
 );
 
 const untrustedState = (path: string): Diagnostic =>
@@ -135,12 +135,12 @@ const notReady = (change: BackendChange, { type }: WrittenBackend): Diagnostic =
     ? errorDiagnostic(
         "backend-init-required",
         "Backend initialization required",
-        `The configuration has its state in a backend ${quoted(type)} that was not looked at here yet. Run conn3x init, with -backend-config for what is not in the block.`,
+        `The ${quoted(type)} backend has not been initialised in this directory. Run conn3x init, and use -backend-config for any settings that are not in the backend block.`,
       )
     : errorDiagnostic(
         "backend-configuration-changed",
         "Backend configuration has changed",
-        "The configuration has its state elsewhere than conn3x init has seen. conn3x init -migrate-state copies the state there; conn3x init -reconfigure goes on with what is there.",
+        "The backend configuration has changed since conn3x init was last run. Run conn3x init -migrate-state to copy the state to the new backend, or conn3x init -reconfigure to use the new backend without copying.",
       );
 
 /** Stands for a backend that cannot be used: every use of it fails with the reason. */

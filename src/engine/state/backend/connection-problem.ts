@@ -4,31 +4,31 @@
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 
 const words: Readonly<Record<string, string>> = {
-  ECONNREFUSED: "it refuses connections",
-  ECONNRESET: "it closed the connection",
-  EHOSTUNREACH: "it cannot be reached",
-  ENETUNREACH: "its network cannot be reached",
-  ENOTFOUND: "there is no machine of that name",
-  EAI_AGAIN: "its name cannot be looked up",
-  EPIPE: "it closed the connection",
-  ETIMEDOUT: "it does not answer",
-  CERT_HAS_EXPIRED: "its certificate has expired",
-  DEPTH_ZERO_SELF_SIGNED_CERT: "its certificate is signed by nobody but itself",
-  SELF_SIGNED_CERT_IN_CHAIN: "its certificate comes from an authority that is not trusted here",
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: "its certificate comes from an authority that is not trusted here",
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "its certificate comes from an authority that is not trusted here",
-  ERR_TLS_CERT_ALTNAME_INVALID: "its certificate is for another name",
-  EPROTO: "it does not speak TLS there, or asks for a certificate of ours",
+  ECONNREFUSED: "the server refused the connection",
+  ECONNRESET: "the server closed the connection",
+  EHOSTUNREACH: "the server is unreachable",
+  ENETUNREACH: "the network is unreachable",
+  ENOTFOUND: "the host name was not found",
+  EAI_AGAIN: "the DNS lookup failed",
+  EPIPE: "the server closed the connection",
+  ETIMEDOUT: "the server did not respond in time",
+  CERT_HAS_EXPIRED: "the server's certificate has expired",
+  DEPTH_ZERO_SELF_SIGNED_CERT: "the server's certificate is self-signed",
+  SELF_SIGNED_CERT_IN_CHAIN: "the server's certificate is signed by an untrusted authority",
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: "the server's certificate is signed by an untrusted authority",
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "the server's certificate is signed by an untrusted authority",
+  ERR_TLS_CERT_ALTNAME_INVALID: "the server's certificate does not match its host name",
+  EPROTO: "the server does not support TLS on this port, or requires a client certificate",
 };
 
-/** The end of a sentence that starts with what it happened to: `it refuses connections`. */
+/** Returns a clause that follows the server's name and a colon, such as `the server refused the connection`. */
 export function connectionProblem(error: unknown): string {
   // Of a name with several addresses, each of which was tried.
   const [first] = error instanceof AggregateError ? (error.errors as readonly unknown[]) : [];
   const { code, message } = (first ?? error) as Partial<NodeJS.ErrnoException>;
-  if (/^ERR_SSL_.*CERT/.test(code ?? "")) return "it wants a certificate of ours, or another one";
+  if (/^ERR_SSL_.*CERT/.test(code ?? "")) return "the server requires a valid client certificate";
   if (code?.startsWith("ERR_SSL_")) return words.EPROTO!;
-  return words[code ?? ""] ?? (message || code || "it cannot be talked to");
+  return words[code ?? ""] ?? (message || code || "the connection failed");
 }
 
 /** What leads to no other machine: names and addresses of this one, directories of sockets. */
@@ -46,6 +46,6 @@ export const unprotected = (host: string, why: string | undefined, advice: strin
     ? undefined
     : warningDiagnostic(
         "insecure-backend-connection",
-        "Others could read or change the state on its way",
-        `${why}, and the state holds secrets. ${advice}`,
+        "Insecure backend connection",
+        `${why}, so an attacker on the network could read or modify the state, which contains secrets. ${advice}`,
       );

@@ -18,17 +18,17 @@ export function badCertificates({ ca, certificate, privateKey }: HttpCertificate
   const certificates = { client_ca_certificate_pem: ca, client_certificate_pem: certificate };
   const bad = Object.entries(certificates)
     .filter(([, text]) => text !== undefined && read(() => new X509Certificate(text)) === undefined)
-    .map(([name]) => `"${name}" must be a certificate itself (PEM), not the name of its file.`);
+    .map(([name]) => `"${name}" must contain a PEM-encoded certificate, not a file name.`);
   if (privateKey === undefined) return bad;
   const key = read(() => createPrivateKey(privateKey));
   if (key === undefined)
     return [
       ...bad,
-      '"client_private_key_pem" must be a private key itself (PEM, without a passphrase), not the name of its file.',
+      '"client_private_key_pem" must contain a PEM-encoded private key without a passphrase, not a file name.',
     ];
   if (certificate === undefined || bad.length > 0 || new X509Certificate(certificate).checkPrivateKey(key))
     return bad;
-  return ['"client_private_key_pem" is not the key of "client_certificate_pem".'];
+  return ['"client_private_key_pem" does not match the certificate in "client_certificate_pem".'];
 }
 
 function read<T>(text: () => T): T | undefined {

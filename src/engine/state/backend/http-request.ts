@@ -83,10 +83,10 @@ async function redirected(
     const isSame = new URL(location, url).origin === request.url.origin;
     if (request.method !== "GET" && !isSame) return answer;
     if (count === mostRedirections)
-      throw Object.assign(new Error("it redirects for ever"), { code: "TOO_MANY" });
+      throw Object.assign(new Error("the server redirected too many times"), { code: "TOO_MANY" });
     const next = new URL(location, url);
     if (url.protocol === "https:" && next.protocol !== "https:")
-      throw Object.assign(new Error(`it redirects to a ${next.protocol} address, which is not encrypted`), {
+      throw Object.assign(new Error(`the server redirected to an unencrypted ${next.protocol} address`), {
         code: "ERR_INVALID_REDIRECT",
       });
     url = next;
@@ -145,7 +145,7 @@ function sendOnce(
       answer.on("data", (part: Buffer) => {
         length += part.length;
         if (length <= longest) parts.push(part);
-        else fail(`its answer is longer than ${longest / 2 ** 20} MiB`, "TOO_LONG");
+        else fail(`the response is larger than ${longest / 2 ** 20} MiB`, "TOO_LONG");
       });
       answer.on("error", reject);
       answer.on("end", () =>

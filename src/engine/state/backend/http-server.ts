@@ -34,11 +34,11 @@ function httpServer(settings: HttpSettings): StateServer {
     caution: unprotected(
       address.hostname,
       address.protocol === "http:"
-        ? "It is reached without encryption"
+        ? "The connection to the backend is not encrypted"
         : settings.transport.skipCertVerification
-          ? "Its certificate is not looked at (skip_cert_verification)"
+          ? "The backend's certificate is not verified (skip_cert_verification)"
           : undefined,
-      "Give an https:// address whose certificate can be verified.",
+      "Use an https:// address with a certificate that can be verified.",
     ),
     async read() {
       const answer = await send(settings, { method: "GET", url: address }, requestFailures.read);
@@ -88,7 +88,7 @@ function httpServer(settings: HttpSettings): StateServer {
       throw new BackendError(
         title.code,
         title.summary,
-        `${detail} Look whether it is still locked: conn3x force-unlock ${info.ID}.`,
+        `${detail} If the state is still locked, run conn3x force-unlock ${info.ID}.`,
       );
     }
   }
@@ -102,8 +102,8 @@ function httpServer(settings: HttpSettings): StateServer {
 
 const noLocks: Diagnostic = errorDiagnostic(
   "state-unlock-failed",
-  "The state cannot be unlocked",
-  'The backend has no "unlock_address", so that it never locks the state.',
+  "Failed to unlock state",
+  'The backend does not set "unlock_address", so it does not support state locking.',
 );
 
 /** Without a login and without a query, either of which may be secret. */
@@ -135,48 +135,49 @@ function stateIn({ headers, body }: HttpAnswer, address: URL): string | undefine
   if (typeof sum === "string" && sum !== createHash("md5").update(body).digest("base64"))
     throw new BackendError(
       "state-read-failed",
-      "State cannot be read",
-      `${nameOf(address)}: what arrived is not what the server has (its Content-MD5 is another). Try again.`,
+      "Failed to read state",
+      `The response from ${nameOf(address)} does not match its Content-MD5 header, so it may have been corrupted in transit. Try again.`,
     );
   const text = body.toString("utf8");
   if (/^\s*</.test(text))
     throw new BackendError(
       "state-read-failed",
-      "State cannot be read",
-      `${nameOf(address)} answered with a web page and not with a state. A page to log in at, or a proxy in between, answers so: look at the address, and at "username" and "password".`,
+      "Failed to read state",
+      `${nameOf(address)} returned a web page instead of a state. The page may come from a login form or a proxy. Check "address", "username" and "password".`,
     );
   return text.trim() === "" ? undefined : text;
 }
 
 const heldBy = (info: Partial<LockInfo> | undefined, address: URL) => ({
-  lines: lockLines(info, `${nameOf(address)} does not say who holds the lock.`),
-  remedy: `When you are certain that it does not run any more: conn3x force-unlock ${info?.ID ?? "LOCK_ID"}.`,
+  lines: lockLines(info, `The state is locked, but ${nameOf(address)} did not report the lock holder.`),
+  remedy: `If you are sure that the process is no longer running, run conn3x force-unlock ${info?.ID ?? "LOCK_ID"}.`,
 });
 
 /** What a server's refusal means. Its text may hold anything and is not shown. */
 function refusal(title: DiagnosticTitle, address: URL, { status, headers }: HttpAnswer): BackendError {
   const why = (): string => {
-    if (status === 401) return 'it wants a login, or another one: "username" and "password", or a header';
-    if (status === 403) return "it does not allow that with this login";
-    if (status === 409 || status === 423) return "the state is locked there by somebody else";
+    if (status === 401)
+      return 'The credentials are missing or invalid. Check "username" and "password", or "headers"';
+    if (status === 403) return "The credentials do not permit this request";
+    if (status === 409 || status === 423) return "The state is locked by another process";
     if (status >= 300 && status < 400)
-      return `it redirects to ${redirectTarget(headers.location, address)}. What is written goes to no other server than the one that is configured: give that address, if it is the right one`;
+      return `The server redirects to ${redirectTarget(headers.location, address)}, but Conn3x only writes to the configured server. If the new address is correct, set it in the backend configuration`;
     const pause = pauseIn({ headers });
     if (pause !== undefined && (status === 429 || status >= 500))
-      return `it wants to be left alone for ${pause} s`;
-    if (status >= 500) return "it has failed itself";
+      return `The server is temporarily unavailable. Retry after ${pause} s`;
+    if (status >= 500) return "The server reported an internal error";
     if (status === 404 || status === 405)
-      return "it does not know this request: look at the address and the method";
-    return "it refuses this request";
+      return "The server does not support this request. Check the configured address and HTTP method";
+    return "The server rejected the request";
   };
   return new BackendError(
     title.code,
     title.summary,
-    `${nameOf(address)} answers with status ${status}: ${why()}.`,
+    `${nameOf(address)} returned HTTP status ${status}. ${why()}.`,
   );
 }
 
 const redirectTarget = (location: string | undefined, base: URL): string =>
   location !== undefined && URL.canParse(location, base.href)
     ? nameOf(new URL(location, base))
-    : "somewhere else";
+    : "an unknown location";

@@ -60,13 +60,15 @@ export function httpSettings(settings: Settings, report: Report): HttpSettings |
   const problems: Diagnostic[] = [];
   const wrong = (detail: string): void => {
     problems.push(
-      errorDiagnostic("invalid-backend-configuration", 'The backend "http" cannot be used', detail),
+      errorDiagnostic("invalid-backend-configuration", 'Invalid "http" backend configuration', detail),
     );
   };
   const text = (name: string) => textOf(settings, name);
   const address = text("address");
   if (address === undefined)
-    wrong('It needs "address", in its block, with -backend-config=address=… or in TF_HTTP_ADDRESS.');
+    wrong(
+      'The setting "address" is required. Set it in the backend block, with -backend-config=address=…, or with TF_HTTP_ADDRESS.',
+    );
   const endpoint = (name: string, method: string): HttpSettings["lock"] => {
     const given = text(`${name}_address`);
     const url = given === undefined ? undefined : urlOf(`${name}_address`, given, wrong);
@@ -88,7 +90,9 @@ function urlOf(name: string, text: string, wrong: (detail: string) => void): URL
     return undefined;
   }
   if (isDecodable(url.username + url.password)) return url;
-  wrong(`"${name}" has a login in which a % is not followed by two hexadecimal digits: % itself is %25.`);
+  wrong(
+    `The credentials in "${name}" contain a % that is not followed by two hexadecimal digits. Write a literal % as %25.`,
+  );
   return undefined;
 }
 
@@ -106,7 +110,7 @@ function transportOf(settings: Settings, wrong: (detail: string) => void): HttpT
   const ca = text("client_ca_certificate_pem");
   const [certificate, privateKey] = [text("client_certificate_pem"), text("client_private_key_pem")];
   if ((certificate === undefined) !== (privateKey === undefined))
-    wrong('"client_certificate_pem" and "client_private_key_pem" need each other.');
+    wrong('"client_certificate_pem" and "client_private_key_pem" must be set together.');
   else badCertificates({ ca, certificate, privateKey }).forEach(wrong);
   const count = (name: string, usual: number): number => {
     const value = settings[name] ?? usual;
@@ -135,13 +139,13 @@ function headersOf(settings: Settings, wrong: (detail: string) => void): Readonl
   const username = (settings.username as string | undefined) ?? "";
   for (const [name, value] of given) {
     if (!/^[A-Za-z0-9_-]+$/.test(name))
-      wrong(`"headers" has a name with other characters than letters, digits, - and _.`);
+      wrong(`Header names in "headers" may contain only letters, digits, - and _.`);
     if (/^content-(?:type|md5)$/i.test(name))
-      wrong(`"headers" cannot have ${name}: each request has its own.`);
+      wrong(`"headers" must not include ${name}, because Conn3x sets this header for each request.`);
     if (/^authorization$/i.test(name) && settings.username)
-      wrong(`"headers" cannot have ${name} beside "username".`);
+      wrong(`"headers" must not include ${name} when "username" is set.`);
     if (value.trim() === "" || !/^[\x20-\x7e\t]*$/.test(value))
-      wrong(`"headers" has a value for ${name} that is empty or not plain ASCII text.`);
+      wrong(`The value of ${name} in "headers" must be a non-empty string of printable ASCII characters.`);
   }
   const login = username === "" ? {} : basicLogin(username, String(settings.password ?? ""));
   return { ...Object.fromEntries(given), ...login };

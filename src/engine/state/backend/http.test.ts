@@ -180,11 +180,15 @@ describe("the lock", () => {
 
 describe("an answer that is no state", () => {
   test.each([
-    ["a login page", { status: 200, body: "<!doctype html><p>Log in" }, /with a web page/],
-    ["something else", { status: 200, body: "hello" }, /not a JSON object/],
-    ["no login", { status: 401 }, /status 401: it wants a login/],
-    ["a forbidden one", { status: 403 }, /status 403: it does not allow/],
-    ["a failure", { status: 500, body: "secret trace" }, /status 500: it has failed itself/],
+    ["a login page", { status: 200, body: "<!doctype html><p>Log in" }, /returned a web page/],
+    ["something else", { status: 200, body: "hello" }, /does not contain a JSON object/],
+    ["no login", { status: 401 }, /status 401\. The credentials are missing or invalid/],
+    ["a forbidden one", { status: 403 }, /status 403\. The credentials do not permit/],
+    [
+      "a failure",
+      { status: 500, body: "secret trace" },
+      /status 500\. The server reported an internal error/,
+    ],
     ["another sum", { status: 200, body: "{}", headers: { "content-md5": "AAAA" } }, /Content-MD5/],
     ["nothing", { status: 200, body: "" }, undefined],
   ])("%s", async (_, answer, expected) => {
@@ -200,15 +204,15 @@ describe("an answer that is no state", () => {
     server.answer = () => ({ silent: true });
     const { problem } = await peekState(backend({ retry_max: 0 }, 200));
     expect(problem).toMatchObject({
-      summary: "State cannot be read",
-      detail: `${server.address}: it does not answer.`,
+      summary: "Failed to read state",
+      detail: `${server.address}: the server did not respond in time.`,
     });
   });
 
   test("nobody there", async () => {
     await server.close();
     const { problem } = await peekState(backend({ retry_max: 0 }));
-    expect(problem?.detail).toBe(`${server.address}: it refuses connections.`);
+    expect(problem?.detail).toBe(`${server.address}: the server refused the connection.`);
   });
 
   test("a failure that passes is no failure, after as long as the server wants", async () => {
@@ -243,7 +247,7 @@ describe("what cannot be stored", () => {
     await store("x");
     server.answer = ({ method }) => (method === "POST" ? failing : undefined);
     const said = await store("y");
-    expect(said.map(({ summary }) => summary)).toEqual(["State cannot be saved"]);
+    expect(said.map(({ summary }) => summary)).toEqual(["Failed to save state"]);
     expect(said[0]!.detail).toMatch(/errored\.tfstate.*state push errored\.tfstate/s);
     expect(keysIn(readFileSync("errored.tfstate", "utf8"))).toEqual(["x", "y"]);
     expect(statSync("errored.tfstate").mode & 0o777).toBe(0o600);
@@ -256,7 +260,7 @@ describe("what cannot be stored", () => {
     expect(warnings).toMatchObject([
       {
         severity: "warning",
-        detail: expect.stringContaining("errored.tfstate is not needed any more: remove it."),
+        detail: expect.stringContaining("Delete errored.tfstate, which is no longer needed."),
       },
     ]);
     expect(keysIn(server.state)).toEqual(["x", "y"]);
@@ -328,12 +332,12 @@ describe("what cannot be stored", () => {
     });
     server.state = theirs;
     expect((await mine!.close()).map(({ detail }) => detail)).toEqual([
-      expect.stringContaining("another program has written the state meanwhile"),
+      expect.stringContaining("another program modified the state during this run"),
     ]);
     await lock!.release();
     expect(server.state).toBe(theirs);
     // Nor by the next run.
-    expect((await store())[0]?.summary).toBe("State journal does not fit the state");
+    expect((await store())[0]?.summary).toBe("State journal does not match the state");
     expect(server.state).toBe(theirs);
   });
 });

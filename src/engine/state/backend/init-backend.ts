@@ -96,7 +96,7 @@ async function givenSettings(
       errorDiagnostic(
         "backend-config-ignored",
         "-backend-config has no effect",
-        `The configuration has no backend that takes settings: terraform { backend "http" {} } would be such a block (there are ${[...remoteBackends.keys()].join(" and ")}).`,
+        `The configuration has no backend that accepts -backend-config (supported: ${[...remoteBackends.keys()].join(" and ")}). Add a block such as terraform { backend "http" {} }, or remove the option.`,
       ),
     );
     return {};
@@ -125,8 +125,8 @@ async function fileSettings(
     diagnostics.forEach(report);
     return diagnostics.length > 0 ? {} : bodySettings(body, { type, spec, scope: scopeOf({}) }, report);
   } catch (error) {
-    const detail = `${path}: ${systemErrorText(error)}. Give NAME=VALUE, or a file with NAME = "VALUE" lines.`;
-    report(errorDiagnostic("invalid-backend-config-option", "-backend-config cannot be used", detail));
+    const detail = `${path}: ${systemErrorText(error)}. The option must be NAME=VALUE, or the path of a file with NAME = "VALUE" lines.`;
+    report(errorDiagnostic("invalid-backend-config-option", "Invalid -backend-config option", detail));
     return {};
   }
 }
@@ -174,7 +174,7 @@ async function putAside(before: StateBackend): Promise<readonly Diagnostic[]> {
     return [
       errorDiagnostic(
         "migrated-state-remains",
-        "The copied state is still there",
+        "Failed to remove the old state after migration",
         `${before.name}: ${systemErrorSentence(error)}`,
       ),
     ];
@@ -187,13 +187,13 @@ const countOf = ({ resources, foreign }: StateFile): number =>
 const undecided = (before: StateBackend, state: StateFile, usable: StateBackend): Diagnostic =>
   errorDiagnostic(
     "state-migration-required",
-    "There is a state elsewhere",
-    `${before.name} holds a state with ${countOf(state)} instances, and the configuration has its state at ${usable.name} now. conn3x init -migrate-state copies it there; conn3x init -reconfigure goes on with what is there.`,
+    "State migration required",
+    `${before.name} contains a state with ${countOf(state)} instances, but the configuration now stores its state at ${usable.name}. Run conn3x init -migrate-state to copy the state, or conn3x init -reconfigure to use the new location without copying.`,
   );
 
 const bothHold = (before: StateBackend, usable: StateBackend): Diagnostic =>
   errorDiagnostic(
     "state-migration-conflict",
-    "Both places hold a state",
-    `${before.name} and ${usable.name} hold different states. Nothing was copied. conn3x init -reconfigure goes on with the one at ${usable.name}; conn3x state push -force FILE replaces it.`,
+    "Both backends already contain a state",
+    `${before.name} and ${usable.name} contain different states, so nothing was copied. Run conn3x init -reconfigure to use the state at ${usable.name}. To overwrite that state, run conn3x state push -force FILE afterwards.`,
   );

@@ -55,19 +55,19 @@ export function pgConnection(
   report: Report,
 ): PgConnection | undefined {
   const wrong = (detail: string): undefined => {
-    report(errorDiagnostic("invalid-backend-configuration", 'The backend "pg" cannot be used', detail));
+    report(errorDiagnostic("invalid-backend-configuration", 'Invalid "pg" backend configuration', detail));
     return undefined;
   };
   const given = /^postgres(?:ql)?:\/\//.test(text) ? urlParameters(text) : wordParameters(text);
   if (given === undefined)
     return wrong(
-      '"conn_str" is no connection string: postgres://USER@HOST:PORT/DATABASE, or host=… user=… dbname=….',
+      '"conn_str" is not a valid connection string. Use the form postgres://USER@HOST:PORT/DATABASE or host=… user=… dbname=….',
     );
   const parameter = (name: string): string | undefined =>
     given.get(name) || (variables[name] && environment[variables[name]]) || undefined;
   const port = Number(parameter("port") ?? 5432);
   if (!Number.isInteger(port) || port < 1 || port > 65535)
-    return wrong("Its port is not a number from 1 to 65535.");
+    return wrong("The database port must be a number from 1 to 65535.");
   const host = parameter("host") ?? "localhost";
   const ssl = sslOptions(host, parameter, wrong);
   if (ssl === undefined) return undefined;
@@ -132,7 +132,7 @@ function sslOptions(
   const mode = parameter("sslmode") ?? "require";
   if (mode === "disable" || host.startsWith("/")) return false;
   if (!/^(?:require|verify-ca|verify-full)$/.test(mode))
-    return wrong("Its sslmode must be disable, require, verify-ca or verify-full.");
+    return wrong("The sslmode parameter must be disable, require, verify-ca or verify-full.");
   const files = { ca: parameter("sslrootcert"), cert: parameter("sslcert"), key: parameter("sslkey") };
   const texts: { ca?: string; cert?: string; key?: string } = {};
   for (const [name, path] of Object.entries(files)) {

@@ -30,15 +30,15 @@ export async function sessionHolding({ ask }: PgSession, id: string): Promise<Qu
 export function heldBy(session: QueryResultRow | undefined, name: string): HeldElsewhere {
   if (session === undefined)
     return {
-      lines: [`Another session of the database has locked the state: ${name}.`],
-      remedy: "When you are certain that it does not run any more, end its session in the database.",
+      lines: [`The state at ${name} is locked by another database session.`],
+      remedy: "If you are sure that the process is no longer running, terminate its database session.",
     };
   const reported = Object.entries(session).filter(([, value]) => typeof value === "string" && value !== "");
   return {
     lines: [
-      "Somebody else is working with this state, in a session of the database:",
+      "The state is locked by another database session:",
       ...reported.map(([member, value]) => `  ${`${member}:`.padEnd(13)} ${value}`),
     ],
-    remedy: `When you are certain that it does not run any more, end its session: SELECT pg_terminate_backend(${session.pid}).`,
+    remedy: `If you are sure that the process is no longer running, terminate its session with SELECT pg_terminate_backend(${session.pid}).`,
   };
 }

@@ -27,11 +27,11 @@ const cautionOf = ({ connection: { host, ssl } }: PgSettings): Diagnostic | unde
   unprotected(
     host,
     ssl === false
-      ? "The database is reached without encryption (sslmode=disable)"
+      ? "The connection to the database is not encrypted (sslmode=disable)"
       : ssl.rejectUnauthorized === false
-        ? "The database's certificate is not looked at (sslmode=require)"
+        ? "The database's certificate is not verified (sslmode=require)"
         : undefined,
-    "Say sslmode=verify-full in the connection string, with sslrootcert for an authority of your own.",
+    "Set sslmode=verify-full in the connection string, and add sslrootcert if you use a private certificate authority.",
   );
 
 function pgServer(settings: PgSettings, name: string): StateServer {
@@ -99,11 +99,11 @@ function pgServer(settings: PgSettings, name: string): StateServer {
     const [row] = await ask(`SELECT id FROM ${table} WHERE name = $1`, [workspace], title);
     const holder = await sessionHolding(session, row === undefined ? creation : String(row.id));
     return holder === undefined
-      ? errorDiagnostic("state-not-locked", "The state is not locked", `Nobody holds the lock of ${name}.`)
+      ? errorDiagnostic("state-not-locked", "The state is not locked", `${name} has no lock to release.`)
       : errorDiagnostic(
           title.code,
           title.summary,
-          `A lock in PostgreSQL belongs to a session and ends with it. End that one in the database: SELECT pg_terminate_backend(${holder.pid}).`,
+          `A PostgreSQL lock is released only when the session that holds it ends. Terminate that session with SELECT pg_terminate_backend(${holder.pid}).`,
         );
   }
 }

@@ -50,7 +50,7 @@ export function pgSession(connection: PgSettings["connection"], name: string): P
       throw new BackendError(
         title.code,
         title.summary,
-        `${name}: the connection was lost, and the lock with it.`,
+        `The connection to ${name} was lost, which released the state lock.`,
       );
     try {
       before = socket?.bytesRead ?? 0;
@@ -95,7 +95,7 @@ export function pgSession(connection: PgSettings["connection"], name: string): P
     before = 0;
     const timer = setInterval(() => {
       if (opened.bytesRead - before > longestAnswer)
-        opened.destroy(new Error(`its answer is longer than ${longestAnswer / 2 ** 20} MiB`));
+        opened.destroy(new Error(`the response is larger than ${longestAnswer / 2 ** 20} MiB`));
     }, 50);
     timer.unref();
     return opened.on("close", () => clearInterval(timer));
@@ -113,7 +113,9 @@ export function pgSession(connection: PgSettings["connection"], name: string): P
 function problemText(error: unknown): string {
   const { message, code } = error as { readonly message?: string; readonly code?: string };
   if (message === "The server does not support SSL connections")
-    return "it speaks no TLS. Where that is wanted, say sslmode=disable in the connection string";
+    return "the server does not support TLS. To connect without encryption, set sslmode=disable in the connection string";
   // PostgreSQL's codes have five characters, the system's are longer.
-  return code?.length === 5 && message !== undefined ? `it says "${message}"` : connectionProblem(error);
+  return code?.length === 5 && message !== undefined
+    ? `PostgreSQL reported "${message}"`
+    : connectionProblem(error);
 }

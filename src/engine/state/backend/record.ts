@@ -33,9 +33,11 @@ export async function readRecord(): Promise<ReadRecord> {
     if (text === undefined) return { record: undefined };
     const { version: written, type, block, given } = JSON.parse(text);
     if (written === version && typeof type === "string") return { record: { type, block, given } };
-    return { problem: unreadable("another version of Conn3x wrote it") };
+    return { problem: unreadable("the file was written by a different version of Conn3x") };
   } catch (error) {
-    return { problem: unreadable(error instanceof SyntaxError ? "it is damaged" : systemErrorText(error)) };
+    return {
+      problem: unreadable(error instanceof SyntaxError ? "the file is corrupt" : systemErrorText(error)),
+    };
   }
 }
 
@@ -52,7 +54,7 @@ export async function writeRecord(record: BackendRecord | undefined): Promise<re
     return [
       errorDiagnostic(
         "backend-record-write-failed",
-        "The backend cannot be remembered",
+        "Failed to save backend settings",
         `${path}: ${systemErrorSentence(error)}`,
       ),
     ];
@@ -62,6 +64,6 @@ export async function writeRecord(record: BackendRecord | undefined): Promise<re
 const unreadable = (why: string): Diagnostic =>
   errorDiagnostic(
     "backend-record-read-failed",
-    "What is remembered of the backend cannot be read",
-    `${path}: ${why}. conn3x init -reconfigure writes it anew.`,
+    "Failed to read saved backend settings",
+    `${path}: ${why}. Run conn3x init -reconfigure to recreate the file.`,
   );

@@ -35,9 +35,9 @@ test("a block has texts, numbers, maps; null is nothing", () => {
 
 test.each([
   ['adress = "x"', /no setting "adress"\. Did you mean "address"\?/],
-  ["address = var.x", /must be written out/],
-  ["retry_max = []", /It must be a number/],
-  ["headers {\n}", /no setting of this backend/],
+  ["address = var.x", /must be literal values/],
+  ["retry_max = []", /The value must be a number/],
+  ["headers {\n}", /Unsupported backend setting/],
 ])("%s", (text, expected) => {
   expect(read(`${text}\n`).said).toEqual([expect.stringMatching(expected)]);
 });
@@ -54,15 +54,15 @@ test("what is given weighs more than the block, and that more than the environme
 });
 
 test.each<[Settings, RegExp]>([
-  [{}, /needs "address".*TF_HTTP_ADDRESS/],
+  [{}, /"address" is required.*TF_HTTP_ADDRESS/],
   [{ address: "ftp://a" }, /begins with http:\/\/ or https:\/\//],
-  [{ address: "http://u%zz:p@a" }, /"address" has a login in which a %/],
-  [{ address: "http://a", lock_address: "http://u:%ff@a" }, /"lock_address" has a login in which a %/],
-  [{ address: "http://a", client_certificate_pem: "x" }, /need each other/],
+  [{ address: "http://u%zz:p@a" }, /credentials in "address" contain a %/],
+  [{ address: "http://a", lock_address: "http://u:%ff@a" }, /credentials in "lock_address" contain a %/],
+  [{ address: "http://a", client_certificate_pem: "x" }, /must be set together/],
   [{ address: "http://a", retry_max: -1 }, /at least 0/],
-  [{ address: "http://a", headers: { "Content-Type": "x" } }, /each request has its own/],
-  [{ address: "http://a", headers: { "a b": "x" } }, /other characters/],
-  [{ address: "http://a", username: "u", headers: { Authorization: "x" } }, /beside "username"/],
+  [{ address: "http://a", headers: { "Content-Type": "x" } }, /sets this header for each request/],
+  [{ address: "http://a", headers: { "a b": "x" } }, /may contain only letters/],
+  [{ address: "http://a", username: "u", headers: { Authorization: "x" } }, /when "username" is set/],
   [{ address: "http://a", headers: { a: " " } }, /empty/],
 ])("%j is refused", (settings, expected) => {
   const { made, said } = http(settings);
@@ -137,9 +137,9 @@ test("encryption is asked for unless it is refused, and certificates are looked 
 });
 
 test.each([
-  ["host", /no connection string/],
+  ["host", /not a valid connection string/],
   ["host=a port=x", /port/],
-  ["host=a sslmode=prefer", /sslmode must be/],
+  ["host=a sslmode=prefer", /sslmode parameter must be/],
   ["host=a sslrootcert=/none", /no such file/],
 ])("%s is refused", (text, expected) => {
   expect(connection(text)).toEqual([expect.stringMatching(expected)]);

@@ -56,7 +56,7 @@ export function bodySettings(body: Body, { type, spec, scope }: Reading, report:
       report(
         errorDiagnostic(
           "unsupported-argument",
-          `${quoted(name)} is no setting of this backend`,
+          `Unsupported backend setting ${quoted(name)}`,
           noSuch(type, name, spec),
           { range },
         ),
@@ -66,17 +66,22 @@ export function bodySettings(body: Body, { type, spec, scope }: Reading, report:
     const { value, diagnostics } = evaluate(item.expression, scope);
     if (diagnostics.length > 0 || !isWhollyKnown(value)) {
       const detail =
-        "The settings of a backend must be written out: the state is looked for before anything else is known. What differs between installations can be given to init with -backend-config=NAME=VALUE, or in the environment.";
+        "Backend settings must be literal values, because the state is loaded before the rest of the configuration is evaluated. To vary a setting between environments, use conn3x init -backend-config=NAME=VALUE or an environment variable.";
       report(
-        errorDiagnostic("backend-setting-not-constant", `${quoted(name)} cannot be known`, detail, {
-          range: item.expression,
-        }),
+        errorDiagnostic(
+          "backend-setting-not-constant",
+          `Literal value required for ${quoted(name)}`,
+          detail,
+          {
+            range: item.expression,
+          },
+        ),
       );
       continue;
     }
     const plain = plainOf(value, known, (detail) =>
       report(
-        errorDiagnostic("incorrect-value-type", `${quoted(name)} has a value of the wrong type`, detail, {
+        errorDiagnostic("incorrect-value-type", `Incorrect value type for ${quoted(name)}`, detail, {
           range: item.expression,
         }),
       ),
@@ -96,7 +101,7 @@ export function textSettings(
   for (const [name, text] of texts) {
     const known = ownSpec(spec, name);
     const wrong = (detail: string): void =>
-      report(errorDiagnostic("invalid-backend-config-option", "-backend-config cannot be used", detail));
+      report(errorDiagnostic("invalid-backend-config-option", "Invalid -backend-config option", detail));
     if (known === undefined) wrong(noSuch(type, name, spec));
     else {
       const plain = plainOf(stringValue(text), known, (detail) => wrong(`${quoted(name)}: ${detail}`));
@@ -118,7 +123,9 @@ export function withEnvironment(
     const text = variable === undefined ? undefined : environment[variable];
     if (name in settings || text === undefined || text === "") continue;
     const plain = plainOf(stringValue(text), { type }, (detail) =>
-      report(errorDiagnostic("invalid-backend-environment-variable", `${variable} cannot be used`, detail)),
+      report(
+        errorDiagnostic("invalid-backend-environment-variable", `Invalid value for ${variable}`, detail),
+      ),
     );
     if (plain !== undefined) filled[name] = plain;
   }
@@ -128,17 +135,17 @@ export function withEnvironment(
 function plainOf(value: Value, { type }: SettingSpec, wrong: (detail: string) => void): Plain | undefined {
   const converted = convert(unmarkDeep(value).value, type);
   if (isConversionError(converted)) {
-    wrong(`It must be ${typeWords[type.kind] ?? type.kind}.`);
+    wrong(`The value must be ${typeWords[type.kind] ?? type.kind}.`);
     return undefined;
   }
   return isNull(converted.value) ? null : toPlain(converted.value);
 }
 
 const typeWords: Readonly<Partial<Record<Type["kind"], string>>> = {
-  string: "a text",
+  string: "a string",
   number: "a number",
   bool: "true or false",
-  map: "a map of texts, in the block or in a file that -backend-config names",
+  map: "a map of strings, set in the backend block or in a -backend-config file",
 };
 
 const ownSpec = (spec: BackendSpec, name: string): SettingSpec | undefined =>

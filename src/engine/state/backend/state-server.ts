@@ -72,7 +72,7 @@ export function remoteBackend(type: string, identity: string, server: StateServe
       try {
         return (await forceUnlockFile(here, id)) === undefined ? undefined : await server.forceUnlock(id);
       } catch (error) {
-        return backendProblem(error, "state-unlock-failed", "The state cannot be unlocked", name);
+        return backendProblem(error, "state-unlock-failed", "Failed to unlock state", name);
       }
     },
     async read() {
@@ -95,7 +95,7 @@ async function lockBoth(here: string, server: StateServer, terms: LockTerms): Pr
   try {
     makeDirectory(dirname(here));
   } catch (error) {
-    return { problem: backendProblem(error, "state-lock-failed", "Cannot lock the state", dirname(here)) };
+    return { problem: backendProblem(error, "state-lock-failed", "Failed to lock state", dirname(here)) };
   }
   const own = await lockState({ ...terms, statePath: here });
   if (own.lock === undefined) return own;
@@ -115,7 +115,7 @@ async function lockThere(server: StateServer, terms: LockTerms, own: Lock): Prom
       await delay(Math.min(retryInterval, Math.max(1, until - Date.now())));
     }
   } catch (error) {
-    return { problem: backendProblem(error, "state-lock-failed", "Cannot lock the state", server.name) };
+    return { problem: backendProblem(error, "state-lock-failed", "Failed to lock state", server.name) };
   }
 }
 

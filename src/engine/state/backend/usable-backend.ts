@@ -39,10 +39,10 @@ function backendOfOthers({
   const isCloud = hasSettingsBlock({ foreign }, "cloud");
   const isElsewhere = backend !== undefined && !isOwnBackend(backend.type);
   if (!isCloud && !isElsewhere) return undefined;
-  const name = isElsewhere ? `backend ${quoted(backend.type)}` : "cloud";
+  const name = isElsewhere ? `the ${quoted(backend.type)} backend` : "the cloud block";
   return errorDiagnostic(
     "external-engine-required",
-    "Not for the embedded engine",
-    `The state is in ${name}, where the embedded engine cannot look at it in this version. Use -engine=tofu. -state=PATH takes a state in a file.`,
+    "External engine required",
+    `The embedded engine does not support ${name}, so it cannot read the state. Use -engine=tofu, or use a local state file with -state=PATH.`,
   );
 }

@@ -25,7 +25,7 @@ test("TF_WORKSPACE chooses, before what was chosen in the directory", () => {
   choose("staging");
   expect(otherWorkspace({ TF_WORKSPACE: "default" }, directory)).toBe(undefined);
   expect(otherWorkspace({ TF_WORKSPACE: "prod" }, directory)).toMatchObject({
-    summary: 'Workspace "prod" is not for the embedded engine',
+    summary: 'Workspace "prod" requires an external engine',
     detail: expect.stringContaining("-state=terraform.tfstate.d/prod/terraform.tfstate"),
   });
 });

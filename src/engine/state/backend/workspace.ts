@@ -18,8 +18,8 @@ export function otherWorkspace(environment: NodeJS.ProcessEnv, directory = "."):
   const chosen = fromEnvironment === "" ? file : "TF_WORKSPACE";
   return errorDiagnostic(
     "workspace-requires-external-engine",
-    `Workspace "${name}" is not for the embedded engine`,
-    `${chosen} chooses it, and the embedded engine has the workspace default only. Use -engine=tofu; or, where its state is a file of this directory, -state=terraform.tfstate.d/${name}/terraform.tfstate. Nothing was done.`,
+    `Workspace "${name}" requires an external engine`,
+    `${chosen} selects this workspace, but the embedded engine supports only the default workspace. No changes were made. Use -engine=tofu or, if the workspace has a local state file, -state=terraform.tfstate.d/${name}/terraform.tfstate.`,
   );
 }
 

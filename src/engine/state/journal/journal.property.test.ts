@@ -102,7 +102,7 @@ test("a file that is no state is left as it is", async () => {
   const folder = mkdtempSync(join(tmpdir(), "conn3x-journal-"));
   const path = join(folder, "terraform.tfstate");
   writeFileSync(path, "not a state");
-  expect((await openStore(path)).problem?.summary).toBe("Not a state file");
+  expect((await openStore(path)).problem?.summary).toBe("Invalid state file");
   expect(readFileSync(path, "utf8")).toBe("not a state");
   rmSync(folder, { recursive: true });
 });

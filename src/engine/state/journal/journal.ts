@@ -103,14 +103,12 @@ export function readJournal(text: string, hash: string): ReadJournal {
   if (first === undefined)
     return { kind: "fits", base: { lineage: "", serial: 0, hash }, entries: [], begun };
   const base = readHeader(first);
-  if (base === undefined)
-    return { kind: "damaged", why: "its first line is not that of a journal", whole: 0 };
+  if (base === undefined) return { kind: "damaged", why: "its first line is not a journal header", whole: 0 };
   const start = startFor(hash, base, rest);
   const entries: JournalEntry[] = [];
   for (const [i, text] of rest.entries()) {
     const entry = tryEntry(text);
-    if (entry === undefined)
-      return { kind: "damaged", why: `its line ${i + 2} cannot be read`, whole: i + 1 };
+    if (entry === undefined) return { kind: "damaged", why: `line ${i + 2} cannot be parsed`, whole: i + 1 };
     if (entry === "folded") continue;
     begun.note(entry);
     if (i >= (start ?? 0) && changesState(entry)) entries.push(entry);
@@ -219,12 +217,10 @@ export function damagedJournal(
 ): Diagnostic {
   const aside = `${journal}.damaged`;
   const part =
-    whole > 1
-      ? ` What is before that line can be kept: head -n ${whole} ${aside} >${journal}, after the move.`
-      : "";
+    whole > 1 ? ` To keep the entries before that line, then run head -n ${whole} ${aside} >${journal}.` : "";
   return errorDiagnostic(
     "state-journal-corrupt",
-    "State journal is damaged",
-    `${journal} holds what an interrupted run did, and ${why}. Nothing was touched. To go on without it: mv ${journal} ${aside}.${part} The next plan then finds out from the hosts what it can; what is made anew although it is there is taken over.`,
+    "State journal is corrupt",
+    `${journal} records the changes of an interrupted run, but ${why}. No files were changed. To continue without the journal, run mv ${journal} ${aside}.${part} The next plan reads the hosts again and adopts any objects that exist but are missing from the state.`,
   );
 }

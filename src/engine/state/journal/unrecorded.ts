@@ -51,11 +51,13 @@ export class Unrecorded {
   problem({ name, journal }: Pick<StateBackend, "name" | "journal">): Diagnostic | undefined {
     const all = [...this.#changes.values()];
     if (all.length === 0) return undefined;
-    const lines = all.map(({ address, instance, what }) => `    ${address}${on(instance)}: ${what}`);
+    const lines = all.map(
+      ({ address, instance, what }) => `    ${address}${on(instance)}: ${what === "made" ? "applied" : what}`,
+    );
     return errorDiagnostic(
       "changes-not-recorded",
-      "Something was done and is recorded nowhere",
-      `Neither ${name} nor ${journal} could be written. The next run does not know of this, and does it again, commands as well:\n${lines.join("\n")}\nMake room first. What is a file, a package or a service is found as it is wanted; where a command must not run a second time, see to that before the next apply.`,
+      "Failed to record applied changes",
+      `Neither ${name} nor ${journal} could be written. The next run will repeat the following changes, including commands:\n${lines.join("\n")}\nFree up disk space first. Files, packages and services will be found to be up to date. If a command must not run twice, guard or remove it before the next apply.`,
     );
   }
 }
