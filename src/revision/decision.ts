@@ -65,6 +65,8 @@ export interface Reason {
   readonly rebuilt?: true;
   /** For `config`: whether the difference comes from an import, and not from an edit. */
   readonly imported?: true;
+  /** For `removed`: set if the step remains, but the instance's key is no longer in its `for_each`. */
+  readonly keyRemoved?: true;
 }
 
 /**

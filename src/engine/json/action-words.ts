@@ -42,7 +42,8 @@ export function actionReason({ decision, key, repetition }: PlannedChange): stri
     return has("requested") ? "replace_by_request" : "replace_because_cannot_update";
   }
   if (decision.action !== "delete" || has("destroy") || has("deposed")) return undefined;
-  if (repetition === undefined && !has("host_removed")) return "delete_because_no_resource_config";
+  const isStillConfigured = has("host_removed") || decision.reasons.some(({ keyRemoved }) => keyRemoved);
+  if (repetition === undefined && !isStillConfigured) return "delete_because_no_resource_config";
   if (repetition !== undefined && repetition !== repetitionOf(key)) return "delete_because_wrong_repetition";
   return typeof key === "number" ? "delete_because_count_index" : "delete_because_each_key";
 }

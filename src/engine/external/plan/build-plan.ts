@@ -26,9 +26,11 @@ import { withFollowing } from "../../../values/schema/sensitive-parts.ts";
 import { dynamicType, type Type } from "../../../values/type.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
+import type { Loaded } from "../../evaluate/load.ts";
 import { dependencyOrder } from "../../graph/order.ts";
 import { type PlanValue, planValue, storedResources, unknownSchema } from "../../json/plan-values.ts";
 import { movedFrom } from "../../plan/stored/moved-host.ts";
+import { instanceRemovalReason } from "../../plan/stored/removal-reason.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { decisionAbout, nothing, type PlannedAction } from "./decision.ts";
@@ -38,8 +40,7 @@ import { actionFrom, actionsOf, isForgotten } from "./planned-action.ts";
 import { isOurType, resourceOf, type Subjects } from "./subjects.ts";
 
 export interface PlanSource {
-  /** Configured resources by address, dependencies first. */
-  readonly configured: ConfiguredOrder;
+  readonly configured: Loaded;
   readonly schema: ProviderSchema;
   readonly log: ProviderLog;
   readonly subjects: Subjects;
@@ -141,7 +142,12 @@ function plannedChange(json: Json, action: PlannedAction, found: Found): Planned
             log: found.log,
             destroys: found.mode === "destroy",
             gone: absence(found.gone.get(parts.address), after, parts.type, found),
-            hostGoes: subject.host !== undefined && !found.kept.has(`${resourceOf(parts)} ${subject.host}`),
+            removalReason: () =>
+              instanceRemovalReason(
+                found.configured,
+                subject,
+                found.kept.has(`${resourceOf(parts)} ${subject.host}`),
+              ),
           },
         ),
         [before, after],

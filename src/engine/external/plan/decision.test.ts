@@ -12,7 +12,12 @@ const type = objectOf({ path: stringType, content: stringType });
 const object = (content: string) => fromPlain({ path: "/a", content }, type);
 const none = nullValue(type);
 const [before, after] = [object("a"), object("b")];
-const calm: Circumstances = { log: createProviderLog(), destroys: false, gone: undefined, hostGoes: false };
+const calm: Circumstances = {
+  log: createProviderLog(),
+  destroys: false,
+  gone: undefined,
+  removalReason: () => ({ kind: "removed" }),
+};
 const decided: Decision = {
   action: "update",
   reasons: [{ kind: "drift" }],
@@ -69,7 +74,7 @@ describe("without one, as far as the engine tells", () => {
     [
       "a host that goes",
       { action: "delete", after: none, reason: "delete_because_each_key" },
-      { hostGoes: true },
+      { removalReason: () => ({ kind: "host_removed" }) },
       ["host_removed"],
     ],
     [
@@ -81,7 +86,7 @@ describe("without one, as far as the engine tells", () => {
     [
       "a step that goes from its last host",
       { action: "delete", after: none, reason: "delete_because_no_resource_config" },
-      { hostGoes: true },
+      { removalReason: () => ({ kind: "host_removed" }) },
       ["removed"],
     ],
     ["a replacement", { action: "replace", reason: "replace_because_cannot_update" }, {}, ["cannot_update"]],

@@ -29,8 +29,8 @@ export interface Circumstances {
   readonly destroys: boolean;
   /** Why it was not there any more when it was read; undefined where it was. */
   readonly gone: Reason | undefined;
-  /** Whether nothing of its resource stays on its host. */
-  readonly hostGoes: boolean;
+  /** Returns the reason for deleting the instance if its resource is still configured. */
+  readonly removalReason: () => Reason;
 }
 
 export function decisionAbout(change: ChangeToExplain, circumstances: Circumstances): Decision {
@@ -66,7 +66,7 @@ function derived(prior: Value, planned: Value): Decision {
 function reasonsFor(
   { action, reason }: ChangeToExplain,
   { reasons, edits }: Decision,
-  { destroys, gone, hostGoes }: Circumstances,
+  { destroys, gone, removalReason }: Circumstances,
   requiresReplace: readonly Path[],
 ): readonly Reason[] {
   switch (action) {
@@ -76,7 +76,7 @@ function reasonsFor(
     case "delete":
       if (reason === "deposed") return [{ kind: "deposed" }];
       if (destroys) return [{ kind: "destroy" }];
-      return [{ kind: hostGoes && reason === "delete_because_each_key" ? "host_removed" : "removed" }];
+      return [reason === "delete_because_each_key" ? removalReason() : { kind: "removed" }];
     case "replace":
       return reasons.length > 0 ? reasons : [{ kind: "cannot_update", paths: requiresReplace }];
     default:

@@ -16,6 +16,7 @@ import { type DeclaredRemoval, isRemoved, removalsOf } from "./declared-removals
 import { destroyOrder } from "./destroy-order.ts";
 import { planDelete } from "./plan-delete.ts";
 import type { Refreshed } from "./refresh.ts";
+import { instanceRemovalReason } from "./removal-reason.ts";
 
 export async function planDeletes(
   planning: Planning,
@@ -63,9 +64,9 @@ function reasonOf(planning: Planning, instance: Refreshed, mode: Planning["mode"
 
 /** A step's instance goes because its host left the circuit, or because the step or its key did. */
 function removalReason({ loaded, planned }: Planning, { resource, subject }: Refreshed): Reason {
-  const stays = loaded.resources.has(resource);
+  if (!loaded.resources.has(resource)) return { kind: "removed" };
   const hostStays = planned.get(resource)?.some((other) => other.subject.host === subject.host) ?? false;
-  return { kind: stays && subject.host !== undefined && !hostStays ? "host_removed" : "removed" };
+  return instanceRemovalReason(loaded, subject, hostStays);
 }
 
 /** What is only forgotten: because a `removed` block says so, or because its host is gone and that may be. */
