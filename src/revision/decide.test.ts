@@ -298,7 +298,7 @@ describe("X1: answers", () => {
   test("X1: an answer that is none of the three is an error which names the kind", () => {
     const kind: DecidingKind = { ...step, changed: () => "perhaps" as "none" };
     expect(() => decided(configured, stored, stored, kind)).toThrow(
-      'conn3x_test answered "perhaps": it is none, update or replace',
+      'The "changed" hook of conn3x_test returned "perhaps", but it must return "none", "update" or "replace".',
     );
   });
 

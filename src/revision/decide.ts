@@ -268,7 +268,9 @@ function answerOf(
     proposed: standard,
   });
   if (!answers.has(answer)) {
-    throw new RangeError(`${kind.type} answered ${JSON.stringify(answer)}: it is none, update or replace`);
+    throw new RangeError(
+      `The "changed" hook of ${kind.type} returned ${JSON.stringify(answer)}, but it must return "none", "update" or "replace".`,
+    );
   }
   // With an unknown input something may have to be done, whatever the kind answers (X2).
   const unknownInput = comparison.edits.some(({ after }) => after !== undefined && !isWhollyKnown(after));

@@ -129,8 +129,8 @@ export function settingsOfOthers(
 const driftWarning = (name: string): Diagnostic =>
   warningDiagnostic(
     "setting-changed-on-host",
-    "Setting changed on the host",
-    `${name} differs from what was applied and is left as it is, as drift { mode = "warn" } asks. Edit the configuration, or name it in ignore, or remove the mode to have it put back.`,
+    "Setting changed outside Conn3x",
+    `The setting "${name}" differs from the last applied value. Conn3x does not revert it because the drift mode is "warn". To accept the change, update the configuration or add the setting to drift.ignore. To revert it, remove mode = "warn".`,
     { attribute: at(name) },
   );
 
@@ -170,13 +170,13 @@ export function checkIgnored(schema: BlockSchema, drift: Value | undefined): rea
         {
           ...errorDiagnostic(
             "setting-cannot-be-ignored",
-            "Setting cannot be left to somebody else",
+            "Invalid setting in drift.ignore",
             `"${name}" ${reason}`,
             {
               attribute: location,
             },
           ),
-          withoutValues: `One of the names ${reason}`,
+          withoutValues: `One of the names in drift.ignore ${reason}`,
         },
       ];
     });
@@ -187,7 +187,10 @@ function notOwnable(schema: BlockSchema, name: string): string | undefined {
   if (reason === undefined) return undefined;
   const able = ownableSettings(schema);
   const near = Object.hasOwn(schema.attributes, name) ? undefined : nearest(name, able);
-  const choice = able.length === 0 ? "This kind has none that can." : `These can: ${able.join(", ")}.`;
+  const choice =
+    able.length === 0
+      ? "This kind has no settings that can be ignored."
+      : `The following settings can be ignored: ${able.join(", ")}.`;
   return `${reason}${near === undefined ? "" : ` ${suggestName(near)}`} ${choice}`;
 }
 

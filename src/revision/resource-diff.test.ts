@@ -98,37 +98,41 @@ describe("plan logic", () => {
     [
       "a value for what is configured only",
       (diff) => diff.setNew("content", "mine"),
-      "content cannot be set: it is not computed",
+      "content cannot be set because it is not computed",
     ],
     [
       "a value for what is configured here",
       (diff) => diff.setNew("owner", "mine"),
-      "owner cannot be set: the configuration sets it",
+      "owner cannot be set because the configuration sets it",
     ],
     [
       "unknown for what is configured here",
       (diff) => diff.setNewComputed("owner"),
-      "owner cannot be set: the configuration sets it",
+      "owner cannot be set because the configuration sets it",
     ],
     [
       "to take back what it did not set",
       (diff) => diff.clear("path"),
-      "path cannot be set: it is not computed",
+      "path cannot be set because it is not computed",
     ],
     [
       "a value for what does not exist",
       (diff) => diff.setNew("nothing", "x"),
-      "nothing cannot be set: it is not computed",
+      "nothing cannot be set because it is not computed",
     ],
-    ["to read what does not exist", (diff) => void diff.get("nothing"), "nothing is no attribute of it"],
+    [
+      "to read what does not exist",
+      (diff) => void diff.get("nothing"),
+      "nothing is not an attribute of this kind",
+    ],
     [
       "a replacement for what stays",
       (diff) => diff.forceReplace("path"),
-      "path cannot force a replacement: it does not change",
+      "path cannot force a replacement because it does not change",
     ],
   ])("P3: that wants %s is stopped: its type and the rule are named", (_, plan, rule) => {
     expect(() => planned(plan, { content: "new", owner: "me" })).toThrow(
-      `plan logic of conn3x_test: ${rule}`,
+      `Invalid plan logic in conn3x_test: ${rule}`,
     );
   });
 

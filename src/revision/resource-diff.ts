@@ -158,7 +158,8 @@ export class ResourceDiff<S = AnyAttributes> {
   /** Makes the change at `target` one that needs a new object. */
   forceReplace(target: AttributePath<S>): void {
     const path = toPath(target);
-    if (!this.hasChange(path)) throw this.#misuse(path, "cannot force a replacement: it does not change");
+    if (!this.hasChange(path))
+      throw this.#misuse(path, "cannot force a replacement because it does not change");
     if (!this.creating) this.#forced.push(path);
   }
 
@@ -186,7 +187,7 @@ export class ResourceDiff<S = AnyAttributes> {
     const [first, ...rest] = path;
     const name = first !== undefined && "attribute" in first ? first.attribute : undefined;
     const value = name === undefined ? undefined : fields.get(name);
-    if (value === undefined) throw this.#misuse(path, "is no attribute of it");
+    if (value === undefined) throw this.#misuse(path, "is not an attribute of this kind");
     return getPath(value, rest);
   }
 
@@ -194,16 +195,16 @@ export class ResourceDiff<S = AnyAttributes> {
     const attribute = Object.hasOwn(this.#schema.attributes, name)
       ? this.#schema.attributes[name]
       : undefined;
-    if (!attribute?.computed) throw this.#misuse(at(name), "cannot be set: it is not computed");
+    if (!attribute?.computed) throw this.#misuse(at(name), "cannot be set because it is not computed");
     const configured = this.#config.get(name)!;
     if (isConfigurable(attribute) && !isNull(configured) && !isUnknown(configured)) {
-      throw this.#misuse(at(name), "cannot be set: the configuration sets it");
+      throw this.#misuse(at(name), "cannot be set because the configuration sets it");
     }
     return attribute;
   }
 
   #misuse(path: Path, problem: string): PlanLogicError {
-    return new PlanLogicError(`plan logic of ${this.#type}: ${formatPath(path)} ${problem}`);
+    return new PlanLogicError(`Invalid plan logic in ${this.#type}: ${formatPath(path)} ${problem}.`);
   }
 }
 

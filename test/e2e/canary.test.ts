@@ -107,15 +107,17 @@ circuit "web" {
       write(circuit(""));
       const output = await apply(1, "one");
       expect(await logs()).toEqual(["", "base migrate"]);
-      expect(output).toContain("Rollout of web: web2, then web1.");
-      expect(output).toContain("HOSTS DONE web2 1 new; 2 commands ran; then failed web1 not started");
-      expect(output).toContain("if step check needs it, say depends_on = [handler.reload].");
+      expect(output).toContain("Rollout order for web: web2, then web1.");
+      expect(output).toContain("HOSTS RESULT web2 1 created; 2 commands ran; then failed web1 not started");
+      expect(output).toContain(
+        'Step "check" failed before handler "reload" had run. If the step needs the handler, add depends_on = [handler.reload] to the step.',
+      );
     });
 
     test("a run that ends between handler and check is continued with the check", async () => {
       write(circuit(waits));
       await lab.hosts[1]!.must("touch /srv/sick");
-      expect(await apply(1, "one")).not.toContain("had not run yet");
+      expect(await apply(1, "one")).not.toContain("failed before handler");
       expect(await logs()).toEqual(["", "reload"]);
       await lab.hosts[1]!.must("rm /srv/sick");
       await apply(0, "one");
@@ -126,13 +128,13 @@ circuit "web" {
       const chosen = ["-tags=app", "-limit=canary"];
       if (engine.length === 0) {
         const output = await apply(0, "two", ...chosen);
-        expect(output).toContain("1 of 5 steps looked at, on 1 of 2 hosts.");
-        expect(output).not.toMatch(/not read|read in part/);
+        expect(output).toContain("Selected 1 of 5 steps on 1 of 2 hosts.");
+        expect(output).not.toMatch(/not read|partly read/);
         expect(await logs()).toEqual(["", "reload"]);
         return;
       }
       expect(await apply(1, "two", ...chosen)).toContain("also change: base on web2. Add -with-earlier");
-      expect(await apply(0, "two", ...chosen, "-with-earlier")).toContain("3 of 5 steps looked at");
+      expect(await apply(0, "two", ...chosen, "-with-earlier")).toContain("Selected 3 of 5 steps");
       expect(await logs()).toEqual(["", "base reload"]);
     });
 

@@ -153,7 +153,7 @@ ${hostsText()}
     const leftover = `/srv/drift/.conn3x-${family}-00000000-00000000-999999`;
     await lab.hosts[0].must(`echo partial > ${leftover}`);
     const { status, output } = await drift();
-    expect([status, output]).toEqual([0, expect.stringContaining("No drift in what was read")]);
+    expect([status, output]).toEqual([0, expect.stringContaining("No drift found in")]);
     const planned = await program.run(directory, ["plan", "-detailed-exitcode"]);
     expect(planned.status, planned.output).toBe(0);
     await lab.hosts[0].must(`test -e ${leftover} && rm ${leftover}`);

@@ -120,7 +120,7 @@ export function mainJob(
     await write(greetings("hello", "hello"));
     const before = await both();
     const { status, output } = await driver.plan(directory);
-    expect(output).toMatch(/\d (?:new|to add)\b/);
+    expect(output).toMatch(/\d to (?:create|add)\b/);
     expect(status, output).toBe(2);
     expect(await both()).toEqual(before);
     expect((await lab().hosts[0].exec("test -e /srv/pages")).status).not.toBe(0);

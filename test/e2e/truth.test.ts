@@ -75,10 +75,10 @@ describeLab("the truth about hosts", () => {
     for (const engine of engines) {
       const shown = await exits(0, "plan", `-engine=${engine}`);
       expect(shown).toMatch(/~ version 2\.0 -> 1\.0\n.*~ names \[cron\] -> \[cron, tree\]\n/s);
-      expect(shown).toContain("2 new, 2 taken over, 1 taken over as it is.");
+      expect(shown).toContain("2 to create, 2 to adopt and update, 1 to adopt.");
     }
     expect(await exits(0, "apply", "-auto-approve")).toContain(
-      "changed. 2 new, 2 taken over, 1 taken over as it is.",
+      "changed. 2 created, 2 adopted and updated, 1 adopted.",
     );
     await host.must(
       "mount -t tmpfs none /srv/data; chmod 600 /etc/note; echo '#' >>/etc/default/cron; systemctl start lab-worker",
@@ -114,14 +114,14 @@ describeLab("the truth about hosts", () => {
     });
 
     const skipping = (content: string) => write(5, `on_unreachable = "skip"\n${note(content)}`);
-    const skipped = "1 host did not answer and was skipped: h2.";
+    const skipped = "Skipped 1 unreachable host: h2.";
 
     test("on_unreachable accepts the first alone", async () => {
       skipping("a");
       const shown = await exits(3, "drift");
       expect(shown).toContain("not read: h3, h4 and h5.");
       expect(shown).toContain(skipped);
-      expect(await exits(0, "run", "-limit=h1,h2", "--", "true")).toContain("h2: does not answer, skipped");
+      expect(await exits(0, "run", "-limit=h1,h2", "--", "true")).toContain("h2: unreachable, skipped");
     });
 
     test.each(engines)(

@@ -63,8 +63,8 @@ describe.each(titled(findEngines()))(
       main(call(), `import {\nto = ${address("two")}\nid = "web/a:ROOT/host/two"\n}\n`);
       await exits(0, "import", address("one"), `web/a:${root}/host/one`);
       const shown = await exits(0, "apply", "-auto-approve");
-      expect(shown).toMatch(/~ m \/ one .*not as imported\n +- old one\n/);
-      expect(shown).toMatch(/\* m \/ two .*imported by .*\n +- old two\n/);
+      expect(shown).toMatch(/~ m \/ one .*from the imported object\n +- old one\n/);
+      expect(shown).toMatch(/\* m \/ two .*imported from .*\n +- old two\n/);
       expect(shown).toMatch(/\* m \/ copy .*\n +- old copy\n +\+ new\n/);
       expect(shown).toMatch(/\* m \/ site .*\n +- stray\n/);
       expect(shown).toContain("Warning: Files are removed from a directory");

@@ -73,6 +73,6 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
       ["plan", here, "-target=urn:conn3x:staging::.::conn3x_directory::web__site@web1"],
       "staging",
     );
-    expect(named).toContain(" 1 taken over as it is.");
+    expect(named).toContain(" 1 to adopt.");
   });
 });

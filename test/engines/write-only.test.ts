@@ -149,13 +149,13 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
       const drift = await run("drift", other);
       expect([drift.status, drift.stdout]).toEqual([
         2,
-        expect.stringContaining("secret_content (sensitive), differs on the host"),
+        expect.stringContaining("secret_content (sensitive) differs on the host"),
       ]);
       await run("apply", "-auto-approve", other);
       expect(onHost()).toBe(secrets[0]);
       expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
       const edited = await run("plan", "-var", "secret=x", other);
-      expect(edited.stdout).toContain("secret_content edited");
+      expect(edited.stdout).toContain("its secret_content changed in the configuration");
     },
   );
 });

@@ -32,14 +32,14 @@ test("in the rows of a plan, expected and found; hosts that drifted alike share 
   expect(renderDrift(drifted, { colors, width: 80, expand: false })).toBe(`
 web    3 of 4 hosts drifted
 
-  ~ config  file /a  web1 web5  changed on the host
+  ~ config  file /a  web1 web5  changed outside Conn3x
       ~ mode: expected "0644", found "0600"
       ~ owner: expected nothing, found "root\\u001b[31m"
       ~ content  (- expected, + found)
           a
         - b
         + c
-  - site    file /b  web2       is gone from the host
+  - site    file /b  web2       deleted outside Conn3x
 
 Drift: 3 instances on 3 of 4 hosts.
 `);
@@ -52,7 +52,7 @@ test("the summary counts what was read, and names what was not", () => {
   );
   const handler = { ...same, host: "web4", role: "handler" } as const;
   expect(driftSummary(plan([same, away, handler]), [], colors)).toBe(
-    "No drift in what was read: 1 instance on 1 host. 1 of 2 hosts was not read: web4.",
+    "No drift found in 1 instance on 1 host. 1 of 2 hosts was not read: web4.",
   );
   const [read, other] = [true, false].map((known) =>
     change({
@@ -63,6 +63,6 @@ test("the summary counts what was read, and names what was not", () => {
     }),
   );
   expect(driftSummary(plan([read!, other!]), [], colors)).toBe(
-    "No drift in what was read: 1 instance on 1 host. 1 of 1 host was read in part: web1.",
+    "No drift found in 1 instance on 1 host. 1 of 1 host was only partly read: web1.",
   );
 });

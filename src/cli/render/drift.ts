@@ -52,16 +52,21 @@ export function renderDrift(plan: Plan, options: SectionOptions): string {
 export const driftListing = (changes: readonly PlannedChange[]): Listing => ({
   changes,
   describe: describeDrift,
-  verb: ["drifted", "drifted"],
+  verb: "drifted",
 });
 
 function describeDrift(change: PlannedChange, whole: boolean): Description {
   const [drifted] = driftedOf([change]);
   if (drifted === undefined) return unremarkable(change);
   if (drifted.missing)
-    return { state: "new", why: "not in the state: new, or gone before a refresh", body: [], besides: [] };
-  if (drifted.gone) return { state: "gone", why: "is gone from the host", body: [], besides: [] };
-  const why = drifted.mode === "warn" ? "changed on the host, is left as it is" : "changed on the host";
+    return {
+      state: "new",
+      why: "not in the state (never applied, or deleted before the last refresh)",
+      body: [],
+      besides: [],
+    };
+  if (drifted.gone) return { state: "gone", why: "deleted outside Conn3x", body: [], besides: [] };
+  const why = `changed outside Conn3x${drifted.mode === "warn" ? ' (not reverted because the drift mode is "warn")' : ""}`;
   return { state: "drifted", why, body: driftBody(change, whole), besides: [] };
 }
 
@@ -72,7 +77,7 @@ export function driftSummary(plan: Plan, drifted: readonly Drifted[], colors: Co
   const all = hostsOf(changes).size;
   const text =
     drifted.length === 0
-      ? `${colors.bold(colors.green("No drift"))} in what was read: ${count(read.length, "instance")}${onHosts(hostsOf(read).size)}.`
+      ? `${colors.bold(colors.green("No drift"))} found in ${count(read.length, "instance")}${onHosts(hostsOf(read).size)}.`
       : `${colors.bold("Drift:")} ${count(drifted.length, "instance")}${all === 0 ? "" : ` on ${hostsOf(drifted.map(({ change }) => change)).size} of ${hostCount(all)}`}.`;
   return text + unreadText(unreadHosts(changes), all) + coverageText(plan);
 }

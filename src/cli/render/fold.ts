@@ -94,13 +94,13 @@ function wordsFor(change: PlannedChange, names: ReasonNames): Pick<Entry, "reaso
   const { decision, movedFrom, importing } = change;
   const origins = [
     ...(movedFrom === undefined ? [] : [`moved from ${names.name(movedFrom)}`]),
-    ...(importing === undefined ? [] : [`imported by ${JSON.stringify(importing)}`]),
+    ...(importing === undefined ? [] : [`imported from ${JSON.stringify(importing)}`]),
   ];
   if (decision.action === "none") return { reason: `will be ${origins.join(" and ")}`, notes: [] };
   const { besides = [] } = decision;
   const shown = besides.slice(0, besidesShown).map((text) => `  also ${text}`);
   const more =
-    besides.length > besidesShown ? [`  also does so with ${besides.length - besidesShown} more`] : [];
+    besides.length > besidesShown ? [`  and ${besides.length - besidesShown} more side effects`] : [];
   const dataLoss = describeDataLoss(change);
   return {
     reason: describeChange(change, names),

@@ -24,8 +24,8 @@ export interface HostOutput {
 export function hostOutputText(output: HostOutput, colors: Colors): string {
   const { host, status, stdout, stderr } = output;
   const { bold, green, red } = colors;
-  if (output.skipped) return `${bold(`${visible(host)}:`)} does not answer, skipped\n`;
-  const without = output.mayHaveBegun ? "begun, and nobody knows how it ended" : "not run";
+  if (output.skipped) return `${bold(`${visible(host)}:`)} unreachable, skipped\n`;
+  const without = output.mayHaveBegun ? "may have started, exit status unknown" : "not run";
   const outcome =
     status === undefined ? red(without) : status === 0 ? green("done") : red(`exit status ${status}`);
   return `${bold(`${visible(host)}:`)} ${outcome}\n${indented(stdout)}${indented(stderr)}`;

@@ -32,11 +32,11 @@ const shown = (...changes: readonly PlannedChange[]): string => renderPlan(plan(
 
 test("what only moved", () => {
   expect(shown(moved(file, "web1"))).toBe(`
-Conn3x will do the following:
+Conn3x will perform the following actions:
 
   # conn3x_file.web__config["web1"] will be moved from module.old["x"].conn3x_file.web__conf["web1"]
 
-Plan: 0 to create, 0 to update, 0 to replace, 0 to delete, 1 unchanged. Hosts: 0 of 1 change.
+Plan: 0 to create, 0 to update, 0 to replace, 0 to delete, 1 unchanged. 0 of 1 host will change.
 `);
 });
 
@@ -49,23 +49,23 @@ test("on many hosts", () => {
 
 test("what is taken over", () => {
   expect(shown(imported(file, "web1"), imported(edited, "web2"))).toBe(`
-Conn3x will do the following. What the marks mean:
+Conn3x will perform the following actions, indicated with these symbols:
     ~ update in place
 
-  # conn3x_file.web__config["web1"] will be imported by "ssh://web1/etc/a"
+  # conn3x_file.web__config["web1"] will be imported from "ssh://web1/etc/a"
     resource "conn3x_file" "web__config" {
         mode = "0600"
         path = "/etc/a"
     }
 
-  # conn3x_file.web__config["web2"] will be updated because its configuration differs from what is imported
-  # (imported by "ssh://web2/etc/a")
+  # conn3x_file.web__config["web2"] will be updated because its configuration differs from the imported object
+  # (imported from "ssh://web2/etc/a")
   ~ resource "conn3x_file" "web__config" {
       ~ mode = "0600" -> "0644"
         path = "/etc/a"
     }
 
-Plan: 2 to import, 0 to create, 1 to update, 0 to replace, 0 to delete, 1 unchanged. Hosts: 1 of 2 change.
+Plan: 2 to import, 0 to create, 1 to update, 0 to replace, 0 to delete, 1 unchanged. 1 of 2 hosts will change.
 `);
 });
 

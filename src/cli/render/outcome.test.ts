@@ -2,6 +2,7 @@ import pico from "picocolors";
 import { describe, expect, it } from "vitest";
 import type { ApplyOutcome } from "../../engine/apply-outcome.ts";
 import type { PlannedChange } from "../../engine/plan.ts";
+import { memberText } from "../../values/step-name.ts";
 import { dueHandlersText, outcomeSummary, renderOutcome } from "./outcome.ts";
 import { change, type Given, plan } from "./testing/planned.ts";
 
@@ -31,11 +32,11 @@ describe("renderOutcome", () => {
       "\nApply complete! 2 created, 1 updated, 0 replaced, 0 deleted.\n",
     );
     expect(renderOutcome(plan([]), { ...nothing, deleted: 1, kept: 2 }, { colors, width: 78 })).toContain(
-      "1 deleted, 2 kept on the hosts.\n",
+      "1 deleted, 2 left on the host.\n",
     );
     const ran = change({ before: {}, decision: { action: "delete", keeps: "no_object" } });
     expect(renderOutcome(plan([ran]), { ...nothing, kept: 2 }, { colors, width: 78 })).toContain(
-      "0 deleted, 1 kept on the hosts, 1 forgotten.\n",
+      "0 deleted, 1 left on the host, 1 forgotten.\n",
     );
     expect(renderOutcome(plan([], { mode: "destroy" }), nothing, { colors, width: 78 })).toContain(
       "Destroy complete!",
@@ -43,7 +44,7 @@ describe("renderOutcome", () => {
   });
 
   it("says that handlers which did not run are due", () => {
-    const due = "Handlers that did not run are still due: the next apply runs them.";
+    const due = "Handlers that did not run remain pending and will run during the next apply.";
     const notDone = (address: string) => ({ ...nothing, notDone: [address] });
     const of = (outcome: ApplyOutcome) => renderOutcome(plan(changes), outcome, { colors, width: 78 });
     expect(of(notDone('conn3x_service_action.web__reload["web1"]'))).toContain(due);
@@ -114,13 +115,13 @@ describe("renderOutcome", () => {
 
   it("lists failed hosts with what was not done on them", () => {
     expect(renderOutcome(plan(changes), failed, { colors, width: 78 })).toBe(`
-  HOST  STEP    REASON             NOT DONE
+  HOST  STEP    REASON             NOT APPLIED
   web1  config  the disk is full   site and reload
   web2  site    permission denied  reload
 
-Handlers that did not run are still due: the next apply runs them.
+Handlers that did not run remain pending and will run during the next apply.
 
-Apply incomplete: 2 failed, 3 not done. 5 created, 0 updated, 0 replaced, 0 deleted.
+Apply incomplete: 2 failed, 3 not applied. 5 created, 0 updated, 0 replaced, 0 deleted.
 `);
   });
 
@@ -144,44 +145,44 @@ Apply incomplete: 2 failed, 3 not done. 5 created, 0 updated, 0 replaced, 0 dele
       ],
     };
     expect(renderOutcome(plan([...changes, ...notReached]), left, { colors, width: 78 })).toContain(
-      "\n\nAlso not done on web3: config and site.\nAlso not done on web4 and web5: config.\n\nHandlers that did not run are still due: the next apply runs them.\n\nApply incomplete",
+      "\n\nAlso not applied on web3: config and site.\nAlso not applied on web4 and web5: config.\n\nHandlers that did not run remain pending and will run during the next apply.\n\nApply incomplete",
     );
   });
 
   it("puts a long reason below", () => {
     expect(renderOutcome(plan(changes), failed, { colors, width: 40 })).toBe(`
-  HOST  STEP    NOT DONE
+  HOST  STEP    NOT APPLIED
   web1  config  site and reload
     the disk is full
   web2  site    reload
     permission denied
 
-Handlers that did not run are still due:
-the next apply runs them.
+Handlers that did not run remain pending
+and will run during the next apply.
 
-Apply incomplete: 2 failed, 3 not done. 5 created, 0 updated, 0 replaced, 0 deleted.
+Apply incomplete: 2 failed, 3 not applied. 5 created, 0 updated, 0 replaced, 0 deleted.
 `);
   });
 
   it("says what a stopped run left", () => {
     const stopped = { ...nothing, notDone: ['conn3x_file.web__config["web3"]'] };
     expect(renderOutcome(plan(changes), stopped, { colors, width: 78 })).toBe(
-      "\nApply stopped: 1 not done. 0 created, 0 updated, 0 replaced, 0 deleted.\n",
+      "\nApply stopped: 1 not applied. 0 created, 0 updated, 0 replaced, 0 deleted.\n",
     );
   });
 });
 
 it.each([
-  ["check", "reload", "[handler.reload]."],
-  ["app/check", "app/reload", "[handler.reload]."],
-  ["health/check", "reload", '[handler.reload] in module "health".'],
-  ['app["a/b"]/site["c"]/page/check', 'app["a/b"]/reload', '[handler.reload] in module "site".'],
+  ["check", "reload", "[handler.reload] to the step."],
+  ["app/check", "app/reload", "[handler.reload] to the step."],
+  ["health/check", "reload", '[handler.reload] to module "health".'],
+  ['app["a/b"]/site["c"]/page/check', 'app["a/b"]/reload', '[handler.reload] to module "site".'],
 ])("step %s is told where to wait for handler %s", (failed, due, advice) => {
   const step = change({ member: failed, decision: { action: "create" } });
   const handler = change({ member: due, kind: "service_action", decision: { action: "create" } });
   const dueHandlers = [{ step: step.address, handler: handler.address }];
   expect(dueHandlersText(plan([step, handler]), { ...nothing, dueHandlers }, 200)).toBe(
-    `\nHandler reload had not run yet; if step ${failed} needs it, say depends_on = ${advice}\n`,
+    `\nStep "${memberText(failed)}" failed before handler "reload" had run. If the step needs the handler, add depends_on = ${advice}\n`,
   );
 });
 

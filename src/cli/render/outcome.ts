@@ -57,7 +57,7 @@ export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: Outcom
 }
 
 interface OutcomeSummary {
-  /** `Apply complete!`, `Apply incomplete: 1 failed, 2 not done.` */
+  /** `Apply complete!`, `Apply incomplete: 1 failed, 2 not applied.` */
   readonly verdict: string;
   readonly isSuccess: boolean;
   /** What was done, which failures were ignored, and which hosts were not read. */
@@ -80,9 +80,10 @@ export function outcomeSummary(
   const counts = changed + skippedText(plan.coverage);
   const unread = leftUnreadText(plan, outcome);
   const failure = (why: string) => ({ verdict: `${verb} ${why}`, isSuccess: false, counts: counts + unread });
-  if (failed.length > 0) return failure(`incomplete: ${failed.length} failed, ${notDone.length} not done.`);
-  if (notDone.length > 0) return failure(`stopped: ${notDone.length} not done.`);
-  if (hasErrors(diagnostics)) return failure("incomplete: see the errors.");
+  if (failed.length > 0)
+    return failure(`incomplete: ${failed.length} failed, ${notDone.length} not applied.`);
+  if (notDone.length > 0) return failure(`stopped: ${notDone.length} not applied.`);
+  if (hasErrors(diagnostics)) return failure("incomplete because of errors.");
   if (unread !== "") return { ...failure("incomplete:"), counts: `${unread.trim()} ${counts}` };
   return { verdict: `${verb} complete!`, isSuccess: true, counts };
 }
@@ -94,7 +95,7 @@ function resourceCounts(plan: Plan, outcome: ApplyOutcome): string {
   const counts = [
     ...(imported === 0 ? [] : [`${imported} imported`]),
     `${created} created, ${updated} updated, ${replaced} replaced, ${deleted} deleted`,
-    ...(kept <= 0 ? [] : [`${kept} kept on the hosts`]),
+    ...(kept <= 0 ? [] : [`${kept} left on the host`]),
     ...(forgotten === 0 ? [] : [`${forgotten} forgotten`]),
   ];
   return `${counts.join(", ")}.`;
@@ -123,8 +124,8 @@ export function dueHandlersText(
     const { name } = ofHandler.at(-1)!;
     // A step cannot name a handler of its caller: the module block that stands beside the handler does.
     const where =
-      ofStep.length > ofHandler.length ? ` in module "${ofStep[ofHandler.length - 1]!.name}"` : "";
-    return `Handler ${name} had not run yet; if step ${members.get(step)} needs it, say depends_on = [handler.${name}]${where}.`;
+      ofStep.length > ofHandler.length ? `module "${ofStep[ofHandler.length - 1]!.name}"` : "the step";
+    return `Step "${memberText(members.get(step)!)}" failed before handler "${name}" had run. If the step needs the handler, add depends_on = [handler.${name}] to ${where}.`;
   });
   return `\n${[...new Set(advice)].flatMap((text) => wrap(text, width)).join("\n")}\n`;
 }
@@ -143,7 +144,7 @@ function pendingHandlers(
       !notStarted.has(host) &&
       (action === "create" || action === "replace"),
   );
-  return pending ? "\nHandlers that did not run are still due: the next apply runs them.\n" : "";
+  return pending ? "\nHandlers that did not run remain pending and will run during the next apply.\n" : "";
 }
 
 interface Row {
@@ -153,7 +154,7 @@ interface Row {
   readonly notDone: string;
 }
 
-const heading: Row = { host: "HOST", step: "STEP", reason: "REASON", notDone: "NOT DONE" };
+const heading: Row = { host: "HOST", step: "STEP", reason: "REASON", notDone: "NOT APPLIED" };
 
 function failureTable(
   plan: Plan,
@@ -179,7 +180,10 @@ function failureTable(
     );
   });
   const elsewhere = alsoNotDone(missed.filter(({ host }) => !reported.has(host) && !notStarted.has(host)));
-  return layOut([heading, ...rows], width) + (elsewhere.length === 0 ? "" : `\n${elsewhere.join("")}`);
+  return (
+    layOut([heading, ...rows], width) +
+    (elsewhere.length === 0 ? "" : `\n${wrapped(elsewhere.join(""), width)}`)
+  );
 }
 
 /** The position of each host's first change in the plan: hosts fail in any order. */
@@ -198,9 +202,9 @@ function alsoNotDone(missed: readonly PlannedChange[]): readonly string[] {
   const hostless = (ofHosts.get(undefined) ?? []).map(({ address }) => visible(address));
   return [
     ...[...groupBy(lacking, ({ members }) => members)].map(
-      ([members, hosts]) => `Also not done on ${listed(hosts.map(({ host }) => host))}: ${members}.\n`,
+      ([members, hosts]) => `Also not applied on ${listed(hosts.map(({ host }) => host))}: ${members}.\n`,
     ),
-    ...(hostless.length === 0 ? [] : [`Also not done: ${listed(hostless)}.\n`]),
+    ...(hostless.length === 0 ? [] : [`Also not applied: ${listed(hostless)}.\n`]),
   ];
 }
 
@@ -230,7 +234,7 @@ const rowOf = (
 const withModule = (step: string, circuit = ""): string =>
   circuit.slice(0, circuit.lastIndexOf(".") + 1) + memberText(step);
 
-/** Columns two spaces apart. A reason that would make a line too wide goes below its row, whole. */
+/** Formats the rows as a table. If the reasons do not fit into a column, each reason is wrapped below its row. */
 function layOut(rows: readonly Row[], width: number): string {
   const widest = (column: keyof Row): number => Math.max(...rows.map((row) => displayWidth(row[column])));
   const [host, step, notDone] = [widest("host"), widest("step"), widest("notDone")];
@@ -241,7 +245,8 @@ function layOut(rows: readonly Row[], width: number): string {
     .map((row, i) => {
       const start = `  ${pad(row.host, host)}  ${pad(row.step, step)}  `;
       if (fits) return `${start}${pad(row.reason, widest("reason"))}  ${row.notDone}\n`;
-      return i === 0 ? `${start}${row.notDone}\n` : `${start}${row.notDone}\n    ${row.reason}\n`;
+      const reason = i === 0 ? [] : wrap(row.reason, Math.max(20, width - 4)).map((line) => `    ${line}\n`);
+      return `${start}${row.notDone}\n${reason.join("")}`;
     })
     .join("");
 }

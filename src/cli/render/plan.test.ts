@@ -55,28 +55,28 @@ const driftedFile = (host: string, revision: string): Given => ({
 describe("renderPlan", () => {
   it("X8, X9: shows a change on the host and the handler that follows", () => {
     expect(shown([driftedFile("web1", "9f86d081884c7d65"), handler("web1", "9f86d081884c7d65")])).toBe(
-      `  # conn3x_file.web__config["web1"] changed on the host and will be put back
+      `  # conn3x_file.web__config["web1"] changed outside Conn3x and will be reverted
   ~ resource "conn3x_file" "web__config" {
       ~ mode     = "0600" -> "0644"
         path     = "/etc/a"
       ~ revision = "9f86d081884c7d65" -> (known after apply)
     }
 
-  # conn3x_service_action.web__reload["web1"] will run because conn3x_file.web__config["web1"] is updated
+  # conn3x_service_action.web__reload["web1"] will run because conn3x_file.web__config["web1"] will be updated
 -/+ resource "conn3x_service_action" "web__reload" {
         name     = "nginx"
       ~ triggers = [ "9f86d081884c7d65" -> (known after apply) ]  # forces replacement
         # (1 unchanged attribute hidden)
     }
 
-Plan: 0 to create, 1 to update, 1 to replace, 0 to delete, 0 unchanged. Hosts: 1 of 1 change.
+Plan: 0 to create, 1 to update, 1 to replace, 0 to delete, 0 unchanged. 1 of 1 host will change.
 `,
     );
   });
 
   it("explains its marks", () => {
     expect(renderPlan(plan([change(driftedFile("web1", "a"))]), options)).toContain(`
-Conn3x will do the following. What the marks mean:
+Conn3x will perform the following actions, indicated with these symbols:
     ~ update in place
 
   # conn3x_file`);
@@ -90,7 +90,7 @@ Conn3x will do the following. What the marks mean:
       handler("web2", "2222222222222222"),
     ]);
     expect(text).toBe(
-      `  # conn3x_file.web__config on 2 hosts changed on the host and will be put back
+      `  # conn3x_file.web__config on 2 hosts changed outside Conn3x and will be reverted
   #   web1, web2
   ~ resource "conn3x_file" "web__config" {
       ~ mode     = "0600" -> "0644"
@@ -98,7 +98,7 @@ Conn3x will do the following. What the marks mean:
       ~ revision = (differs by host) -> (known after apply)
     }
 
-  # conn3x_service_action.web__reload on 2 hosts will run because conn3x_file.web__config is updated
+  # conn3x_service_action.web__reload on 2 hosts will run because conn3x_file.web__config will be updated
   #   web1, web2
 -/+ resource "conn3x_service_action" "web__reload" {
         name     = "nginx"
@@ -106,7 +106,7 @@ Conn3x will do the following. What the marks mean:
         # (1 unchanged attribute hidden)
     }
 
-Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. Hosts: 2 of 2 change.
+Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 hosts will change.
 `,
     );
   });
@@ -119,15 +119,15 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. Hosts: 2
       decision: { action: "update", reasons: [{ kind: "config", paths: [at("on_remove")] }] },
     };
     expect(shown([driftedFile("web1", "1111"), recorded])).toContain(
-      "2 to update, 0 to replace, 0 to delete, 0 unchanged. Hosts: 1 of 2 change.",
+      "2 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 2 hosts will change.",
     );
   });
 
   it("shows each host with -expand", () => {
     const text = shown([driftedFile("web1", "1111"), driftedFile("web2", "2222")], true);
     expect(text.match(/^ {2}# .*$/gm)).toEqual([
-      '  # conn3x_file.web__config["web1"] changed on the host and will be put back',
-      '  # conn3x_file.web__config["web2"] changed on the host and will be put back',
+      '  # conn3x_file.web__config["web1"] changed outside Conn3x and will be reverted',
+      '  # conn3x_file.web__config["web2"] changed outside Conn3x and will be reverted',
     ]);
     expect(text).toContain('~ revision = "2222" -> (known after apply)');
   });
@@ -178,7 +178,7 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. Hosts: 2
     const many = Array.from({ length: 25 }, (_, i) => driftedFile(`h${i}`, `r${i}`));
     expect(shown(many)).toContain(
       `  #   h0, h1, h2, h3, h4, h5, h6, h7, h8, h9, h10, h11, h12, h13, h14, h15,
-  #   h16, h17, h18, h19 and 5 more (-expand shows each)
+  #   h16, h17, h18, h19 and 5 more (use -expand to list them)
 `,
     );
   });
@@ -223,7 +223,7 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. Hosts: 2
         }
     }
 
-Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. Hosts: 1 of 1 change.
+Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 host will change.
 `,
     );
   });
@@ -236,7 +236,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. Hosts: 1
       },
     ]);
     expect(text).toContain(
-      `  # conn3x_file.web__config["web1"] will be deleted because it is not in the configuration any more
+      `  # conn3x_file.web__config["web1"] will be deleted because it is no longer in the configuration
   - resource "conn3x_file" "web__config" {
       - content = <<-EOT
             x
@@ -262,7 +262,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. Hosts: 1
       },
     ]);
     expect(text).toContain(
-      `  # conn3x_file.web__config["web1"] will be updated because its content was edited
+      `  # conn3x_file.web__config["web1"] will be updated because its content changed in the configuration
   ~ resource "conn3x_file" "web__config" {
       ~ content = <<-EOT
             @@ -7,7 +7,7 @@
@@ -363,10 +363,10 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. Hosts: 1
       },
     ]);
     expect(text).toContain(
-      `  # conn3x_file.web__config["web1"] will be updated because its content was edited and its mode changed on the host
+      `  # conn3x_file.web__config["web1"] will be updated because its content changed in the configuration and its mode changed outside Conn3x
   ~ resource "conn3x_file" "web__config" {
       ~ content = "a" -> "b"
-      ~ mode    = "0600" -> "0644"  # changed on the host
+      ~ mode    = "0600" -> "0644"  # changed outside Conn3x
     }
 `,
     );
@@ -442,7 +442,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. Hosts: 1
     expect(renderPlan(plan([change(same), change({ ...same, host: "web2" })]), options)).toBe(`
 No changes. The hosts match the configuration.
 
-2 instances on 2 hosts compared, nothing to do.
+Checked 2 instances on 2 hosts and found nothing to do.
 `);
   });
 
@@ -452,16 +452,16 @@ No changes. The hosts match the configuration.
     expect(renderPlan(plan([change(same), change(away)]), options)).toBe(`
 No changes. The hosts that were read match the configuration.
 
-1 instance on 1 host compared, nothing to do. 1 of 2 hosts was not read: web2.
+Checked 1 instance on 1 host and found nothing to do. 1 of 2 hosts was not read: web2.
 `);
     expect(renderPlan(plan([change(away)]), options)).toBe(
-      "\nNo changes. The state matches the configuration. No host was read: what is on them may differ.\n",
+      "\nNo changes. The state matches the configuration. No host was read, so drift was not checked.\n",
     );
     expect(renderPlan(plan([]), options)).toBe(
-      "\nNo changes. The configuration describes nothing on any host.\n",
+      "\nNo changes. The configuration does not manage any objects.\n",
     );
     expect(shown([away, driftedFile("web1", "a")])).toContain(
-      "1 unchanged. Hosts: 1 of 2 change. 1 of 2 hosts was not read: web2.\n",
+      "1 unchanged. 1 of 2 hosts will change. 1 of 2 hosts was not read: web2.\n",
     );
   });
 
@@ -469,10 +469,10 @@ No changes. The hosts that were read match the configuration.
     const same: Given = { before: { path: "/a" }, after: { path: "/a" }, decision: { action: "none" } };
     const alone = { ...change(same), host: undefined };
     expect(renderPlan(plan([alone]), options)).toBe(
-      "\nNo changes. The hosts match the configuration.\n\n1 instance compared, nothing to do.\n",
+      "\nNo changes. The hosts match the configuration.\n\nChecked 1 instance and found nothing to do.\n",
     );
     expect(renderPlan(plan([alone, { ...alone, unread: true }]), options)).toBe(
-      "\nNo changes. The hosts that were read match the configuration.\n\n1 instance compared, nothing to do.\n",
+      "\nNo changes. The hosts that were read match the configuration.\n\nChecked 1 instance and found nothing to do.\n",
     );
   });
 
@@ -482,7 +482,7 @@ No changes. The hosts that were read match the configuration.
     const away: Given = { ...same, host: "web2", unread: true };
     const changes = [change(same), change(handler), change(away), change({ ...handler, host: "web2" })];
     expect(renderPlan(plan(changes), options)).toContain(
-      "2 instances on 1 host compared, nothing to do. 1 of 2 hosts was not read: web2.\n",
+      "Checked 2 instances on 1 host and found nothing to do. 1 of 2 hosts was not read: web2.\n",
     );
   });
 
@@ -490,12 +490,12 @@ No changes. The hosts that were read match the configuration.
     const same: Given = { before: { path: "/a" }, after: { path: "/a" }, decision: { action: "none" } };
     const other: Given = { ...same, member: "other", unread: true };
     expect(renderPlan(plan([change(same), change(other)]), options)).toBe(`
-No changes. What was read matches the configuration.
+No changes. The objects that were read match the configuration.
 
-1 instance on 1 host compared, nothing to do. 1 of 1 host was read in part: web1.
+Checked 1 instance on 1 host and found nothing to do. 1 of 1 host was only partly read: web1.
 `);
     expect(shown([other, driftedFile("web1", "a"), { ...other, host: "web2" }])).toContain(
-      " 1 of 2 hosts was not read: web2. 1 of 2 hosts was read in part: web1.\n",
+      " 1 of 2 hosts was not read: web2. 1 of 2 hosts was only partly read: web1.\n",
     );
     // Neither a handler nor a command that was run says anything of what is on a host; what is to be made was looked for.
     const handler: Given = { ...same, kind: "service_action" };
@@ -504,7 +504,7 @@ No changes. What was read matches the configuration.
     expect(shown([other, handler, ran, driftedFile("web2", "a")])).toContain(
       " 1 of 2 hosts was not read: web1.\n",
     );
-    expect(shown([other, made])).toContain(" 1 of 1 host was read in part: web1.\n");
+    expect(shown([other, made])).toContain(" 1 of 1 host was only partly read: web1.\n");
     expect(shown([other, { ...made, unread: true }])).toContain(" 1 of 1 host was not read: web1.\n");
   });
 
@@ -514,9 +514,11 @@ No changes. What was read matches the configuration.
       decision: { action: "delete", reasons: [{ kind: "destroy" }], ...(keeps ? { keeps } : {}) },
     });
     const text = shown([goes("there_before"), { ...goes(), host: "web2" }]);
-    expect(text).toContain("will be forgotten and kept on the host (Conn3x did not make it)\n");
+    expect(text).toContain(
+      "will be removed from the state but left on the host (Conn3x did not create it)\n",
+    );
     expect(text).toContain('["web2"] will be destroyed\n');
-    expect(text).toContain("1 to delete, 1 to forget and keep, 0 unchanged.");
+    expect(text).toContain("1 to delete, 1 to leave on the host, 0 unchanged.");
     expect(shown([goes("no_object"), { ...goes(), host: "web2" }])).toContain(
       "1 to delete, 1 to forget, 0 unchanged.",
     );

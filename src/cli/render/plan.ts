@@ -62,7 +62,7 @@ export function renderReads({ deferredReads = [] }: Plan, { colors, expand }: Pl
   );
   const rows = [...sources].map(([source, [first, ...more]]) => {
     const name = more.length === 0 ? first! : `${source} (${instanceCount(more.length + 1)})`;
-    return ` ${colors.cyan("<=")} ${colors.bold(visible(name))}  is read during the apply\n`;
+    return ` ${colors.cyan("<=")} ${colors.bold(visible(name))}  will be read during apply\n`;
   });
   return rows.length === 0 ? "" : `${rows.join("")}\n`;
 }
@@ -88,12 +88,16 @@ const isQuiet = ({ decision, movedFrom, importing }: PlannedChange): boolean =>
 
 function renderRefreshOnly(plan: Plan, options: PlanOptions): string {
   const drift = renderDrift(plan, options);
+  const note = (text: string): string => `${wrapped(text, options.width)}\n`;
   if (driftedOf(plan.changes).length > 0)
-    return `${drift}A refresh writes that to the state and does nothing on any host.\n`;
+    return drift + note("A refresh records these changes in the state and does not modify any host.");
   // Else -detailed-exitcode would exit with 2 for no reason that is shown.
   return plan.stateChanged
-    ? `${drift}Values that the configuration leaves to the hosts have changed: a refresh writes them to the state.\n`
-    : `\nCompared with the state: conn3x drift also shows what a refresh has stored.${drift}`;
+    ? drift +
+        note(
+          "Values that Conn3x does not manage have changed on the hosts. A refresh records them in the state.",
+        )
+    : `\n${note('The hosts were compared with the state. Run "conn3x drift" to include changes that an earlier refresh recorded.')}${drift}`;
 }
 
 /** The text claims no more than what was read. */
@@ -104,40 +108,41 @@ function noChanges(plan: Plan, colors: Colors): string {
   if (changes.length === 0 && plan.coverage?.skipped !== undefined)
     return `\n${colors.bold("No host was read.")}${coverage}\n`;
   if (mode === "destroy") return `${heading} There is nothing to destroy.${coverage}\n`;
-  if (changes.length === 0 && isPartial) return `${heading} Nothing fits all that was chosen.${coverage}\n`;
-  if (changes.length === 0) return `${heading} The configuration describes nothing on any host.\n`;
+  if (changes.length === 0 && isPartial)
+    return `${heading} No step or resource matches the selection.${coverage}\n`;
+  if (changes.length === 0) return `${heading} The configuration does not manage any objects.\n`;
   const [all, missing] = [hostsOf(changes), unreadHosts(changes)];
   const read = comparedOf(changes);
-  const compared = `${instanceCount(read.length)}${onHosts(hostsOf(read).size)} compared, nothing to do.${coverage}`;
-  const what = isPartial ? "What was chosen matches" : "The hosts match";
+  const compared = `Checked ${instanceCount(read.length)}${onHosts(hostsOf(read).size)} and found nothing to do.${coverage}`;
+  const what = isPartial ? "The selected objects match" : "The hosts match";
   if (read.length === changes.length) return `${heading} ${what} the configuration.\n\n${compared}\n`;
   if (read.length === 0)
-    return `${heading} The state matches the configuration. No host was read: what is on them may differ.${coverage}\n`;
+    return `${heading} The state matches the configuration. No host was read, so drift was not checked.${coverage}\n`;
   const matching =
     missing.inPart.length === 0
       ? "The hosts that were read match the configuration."
-      : "What was read matches the configuration.";
+      : "The objects that were read match the configuration.";
   return `${heading} ${matching}\n\n${compared}${unreadText(missing, all.size)}\n`;
 }
 
 const instanceCount = (count: number): string => `${count} ${count === 1 ? "instance" : "instances"}`;
 
-/** `Conn3x will do the following (+ create, ~ update):` */
+/** Returns the introduction of the resource blocks, with a legend of the marks that they use. */
 function legend(entries: readonly Entry[], colors: Colors): string {
   const present = new Set(entries.map(({ changes }) => markOf(changes[0]!.decision)));
   const words: readonly [LineMark, string][] = [
     ["+", "create"],
     ["~", "update in place"],
-    ["-/+", "delete and create again"],
-    ["+/-", "create again and delete the old one"],
+    ["-/+", "delete and then create replacement"],
+    ["+/-", "create replacement and then delete"],
     ["-", "delete"],
   ];
   const marks = words
     .filter(([mark]) => present.has(mark))
     .map(([mark, word]) => `  ${markColor(mark, colors)(mark.padStart(3))} ${word}\n`);
   return marks.length === 0
-    ? "Conn3x will do the following:\n"
-    : `Conn3x will do the following. What the marks mean:\n${marks.join("")}`;
+    ? "Conn3x will perform the following actions:\n"
+    : `Conn3x will perform the following actions, indicated with these symbols:\n${marks.join("")}`;
 }
 
 function renderEntry(entry: Entry, { colors, width }: PlanOptions): string {
@@ -171,7 +176,7 @@ function hostLines(changes: readonly PlannedChange[], width: number): string[] {
   const words = hosts
     .slice(0, mostHosts)
     .map((host, i) => (i === Math.min(hosts.length, mostHosts) - 1 ? host : `${host},`));
-  if (more > 0) words.push(`and ${more} more (-expand shows each)`);
+  if (more > 0) words.push(`and ${more} more (use -expand to list them)`);
   const lines: string[] = [];
   for (const word of words) {
     const last = lines.at(-1);
@@ -181,7 +186,7 @@ function hostLines(changes: readonly PlannedChange[], width: number): string[] {
   return lines;
 }
 
-/** `Plan: 0 to create, 1 to update, 1 to replace, 0 to delete, 38 unchanged. Hosts: 1 of 20 change.` */
+/** Returns the summary of `-format=resources`: `Plan: 0 to create, 1 to update, ... 1 of 20 hosts will change.` */
 function summary(plan: Plan, colors: Colors): string {
   const { changes } = plan;
   const count = (action: Action): number =>
@@ -194,8 +199,8 @@ function summary(plan: Plan, colors: Colors): string {
   const imported = changes.filter(({ importing }) => importing !== undefined).length;
   return (
     `${colors.bold("Plan:")} ${imported === 0 ? "" : `${imported} to import, `}${count("create")} to create, ${count("update")} to update, ${count("replace")} to replace, ` +
-    `${ending.length - kept - nothing} to delete, ${kept === 0 ? "" : `${kept} to forget and keep, `}${nothing === 0 ? "" : `${nothing} to forget, `}${count("none")} unchanged.` +
-    (all === 0 ? "" : ` Hosts: ${changing} of ${all} change.`) +
+    `${ending.length - kept - nothing} to delete, ${kept === 0 ? "" : `${kept} to leave on the host, `}${nothing === 0 ? "" : `${nothing} to forget, `}${count("none")} unchanged.` +
+    (all === 0 ? "" : ` ${changing} of ${hostCount(all)} will change.`) +
     unreadText(unreadHosts(changes), all) +
     coverageText(plan)
   );

@@ -18,36 +18,36 @@ function handler(action: Action, ...reasons: Reason[]): string {
 test("what is imported, or was and is not applied since, was edited by nobody", () => {
   const since: Reason = { kind: "config", paths: [at("mode"), at("owner")], imported: true };
   expect(step("update", since)).toBe(
-    "will be updated because its mode and owner differ from what was imported",
+    "will be updated because its mode and owner differ from the imported object",
   );
   const reasons: Reason[] = [{ kind: "config", paths: [at("mode")] }];
   const one = change({ decision: { action: "update", reasons } });
   expect(describeChange({ ...one, importing: "ssh://web1/etc/a" }, names)).toBe(
-    "will be updated because its mode differs from what is imported",
+    "will be updated because its mode differs from the imported object",
   );
 });
 
 describe("X8: describeChange", () => {
   it.each<[string, string]>([
     [step("create", { kind: "create" }), "will be created"],
-    [step("create", { kind: "gone" }), "is gone from the host and will be created again"],
+    [step("create", { kind: "gone" }), "was deleted outside Conn3x and will be recreated"],
     [
       step("create", { kind: "gone", rebuilt: true }),
-      "will be created again because its host is another machine now",
+      "will be recreated because its host was replaced by another machine",
     ],
     [
       step("delete", { kind: "deposed" }),
-      "will be deleted because its replacement was made and it is still there",
+      "will be deleted because it is left over from an earlier replacement",
     ],
-    [step("update", { kind: "drift", paths: [at("mode")] }), "changed on the host and will be put back"],
+    [step("update", { kind: "drift", paths: [at("mode")] }), "changed outside Conn3x and will be reverted"],
     [
       step("update", { kind: "config", paths: [at("mode"), at("owner")] }),
-      "will be updated because its mode and owner were edited",
+      "will be updated because its mode and owner changed in the configuration",
     ],
-    [step("update", { kind: "config" }), "will be updated because its configuration was edited"],
+    [step("update", { kind: "config" }), "will be updated because its configuration changed"],
     [
       step("update", { kind: "dependency_updated", dependencies: ["a", "b"] }),
-      "will be updated because a and b are updated",
+      "will be updated because a and b will be updated",
     ],
     [
       step("update", { kind: "unknown_input", paths: [at("content")] }),
@@ -55,49 +55,54 @@ describe("X8: describeChange", () => {
     ],
     [
       step("replace", { kind: "identity", paths: [at("path")] }),
-      "must be replaced because its path was edited",
+      "must be replaced because its path changed in the configuration",
     ],
     [step("replace", { kind: "last_apply_failed" }), "must be replaced because its last apply failed"],
-    [step("replace", { kind: "requested" }), "must be replaced because that was asked for"],
+    [step("replace", { kind: "requested" }), "must be replaced because -replace was used"],
     [
       step("replace", { kind: "cannot_update", paths: [at("uid")] }),
       "must be replaced because its uid cannot be changed in place",
     ],
-    [step("delete", { kind: "removed" }), "will be deleted because it is not in the configuration any more"],
+    [step("delete", { kind: "removed" }), "will be deleted because it is no longer in the configuration"],
     [
       step("delete", { kind: "host_removed" }),
-      "will be deleted because its host is not in the configuration any more",
+      "will be deleted because its host is no longer in the circuit",
     ],
     [step("delete", { kind: "destroy" }), "will be destroyed"],
     [handler("create", { kind: "create" }), "will run for the first time"],
-    [handler("create", { kind: "pending" }), "will run because it has not run since its steps last changed"],
+    [handler("create", { kind: "pending" }), "will run because it is still pending from an earlier apply"],
     [
       handler("replace", { kind: "triggers", dependencies: ["made", "b"] }),
-      "will run because made is created and b is updated",
+      "will run because made will be created and b will be updated",
     ],
     [handler("replace", { kind: "last_apply_failed" }), "will run because its last apply failed"],
     [
       handler("update", { kind: "config", paths: [at("name")] }),
-      "will be updated, and not run, because its name was edited",
+      "will be updated without running because its name changed in the configuration",
     ],
-    [handler("delete", { kind: "destroy" }), "will be forgotten, and not run"],
+    [handler("delete", { kind: "destroy" }), "will be removed from the state without running"],
     [
       describeChange(
         change({ decision: { action: "replace", keeps: "there_before", reasons: [{ kind: "requested" }] } }),
         names,
       ),
-      "must be replaced because that was asked for; the old one is kept on the host (Conn3x did not make it)",
+      "must be replaced because -replace was used; the old object stays on the host (Conn3x did not create it)",
     ],
   ])("%s", (said, expected) => {
     expect(said).toBe(expected);
   });
 
   it.each<[string, Action, boolean | undefined, boolean]>([
-    ["is left out because its when is false", "create", undefined, true],
-    ["will be left out from now on, as if it were removed, because its when is false", "update", false, true],
-    ["will not be left out any more because its when is true", "update", true, false],
-    ["stays left out, and its host as it is, because its mode was edited", "update", true, true],
-    ["will be updated because its mode was edited", "update", false, false],
+    ['will be skipped because its "when" condition is false', "create", undefined, true],
+    ['will be treated as removed because its "when" condition is false', "update", false, true],
+    ['will no longer be skipped because its "when" condition is true', "update", true, false],
+    [
+      "is still skipped, but its state will be updated because its mode changed in the configuration",
+      "update",
+      true,
+      true,
+    ],
+    ["will be updated because its mode changed in the configuration", "update", false, false],
   ])("%s", (expected, action, before, after) => {
     const skipped = (value: boolean) => ({ skipped: boolValue(value) });
     const planned = change({
@@ -112,9 +117,11 @@ describe("X8: describeChange", () => {
     const after = { skipped: boolValue(true) };
     const handler = (decision: Pick<Decision, "action" | "reasons" | "runs">) =>
       describeChange(change({ kind: "service_action", after, decision }), names);
-    expect(handler({ action: "create", reasons: [] })).toBe("is left out because no step notifies it there");
+    expect(handler({ action: "create", reasons: [] })).toBe(
+      "will be skipped because no step notifies it on this host",
+    );
     expect(handler({ action: "update", reasons: [{ kind: "triggers" }], runs: true })).toBe(
-      "will run because what notified it is removed",
+      "will run because a step that notified it was removed",
     );
   });
 
@@ -125,9 +132,9 @@ describe("X8: describeChange", () => {
         names,
       );
     expect(described("delete")).toBe(
-      "will be forgotten (removing it does nothing on the host) because that was asked for",
+      "will be removed from the state (no effect on the host) because -replace was used",
     );
-    expect(described("replace")).toBe("must be replaced because that was asked for");
+    expect(described("replace")).toBe("must be replaced because -replace was used");
   });
 
   it("says that a removal leaves the object where on_remove does", () => {
@@ -135,7 +142,7 @@ describe("X8: describeChange", () => {
       decision: { action: "delete", keeps: "on_remove", reasons: [{ kind: "removed" }] },
     });
     expect(describeChange(kept, names)).toBe(
-      'will be forgotten and kept on the host (on_remove = "keep") because it is not in the configuration any more',
+      'will be removed from the state but left on the host (on_remove = "keep") because it is no longer in the configuration',
     );
   });
 });

@@ -22,7 +22,7 @@ interface Wording extends ReasonNames {
 /** More names than this are counted. */
 const mostNames = 3;
 
-/** `will be updated because its content was edited`, to follow the instance's address. */
+/** Returns the phrase that follows an instance's address, such as `will be created`. */
 export function describeChange(change: PlannedChange, names: ReasonNames): string {
   const { action, reasons } = change.decision;
   const has = (kind: Reason["kind"]): boolean => reasons.some((reason) => reason.kind === kind);
@@ -30,39 +30,39 @@ export function describeChange(change: PlannedChange, names: ReasonNames): strin
   if (skipping !== undefined) return skipping;
   if (change.role === "handler") return describeHandler(change, names);
   if (action === "update" && has("drift") && !edited(reasons))
-    return "changed on the host and will be put back";
+    return "changed outside Conn3x and will be reverted";
   if (action !== "delete" && has("gone"))
     return reasons.some(({ rebuilt }) => rebuilt)
-      ? "will be created again because its host is another machine now"
-      : "is gone from the host and will be created again";
+      ? "will be recreated because its host was replaced by another machine"
+      : "was deleted outside Conn3x and will be recreated";
   const outcome =
     action === "delete" ? removal(change) : action === "create" ? creation(change) : outcomes[action];
   const text = because(outcome, reasons, { ...names, isImport: change.importing !== undefined });
   return action === "replace" ? `${text}${keptOld(change)}` : text;
 }
 
-/** What a `when` leaves out, or has left out until now; undefined for everything else. */
+export const whenIsFalse = 'its "when" condition is false';
+
+/** Describes an instance that is skipped or was skipped until now. Returns undefined for any other instance. */
 function describeSkipping(
   { before, after, decision, role }: PlannedChange,
   names: ReasonNames,
 ): string | undefined {
   if (decision.action !== "create" && decision.action !== "update") return undefined;
   const [was, is] = [isSkipped(before), isSkipped(after)];
-  if (is && was) return because("stays left out, and its host as it is,", decision.reasons, names);
+  if (is && was) return because("is still skipped, but its state will be updated", decision.reasons, names);
   if (is && decision.action === "create")
-    return role === "handler"
-      ? "is left out because no step notifies it there"
-      : "is left out because its when is false";
+    return `will be skipped because ${role === "handler" ? "no step notifies it on this host" : whenIsFalse}`;
   const { keeps = "no_object" } = decision;
-  const kept = keeps === "no_object" ? "" : `; it is kept on the host (${keeping[keeps]})`;
-  if (is) return `will be left out from now on, as if it were removed, because its when is false${kept}`;
-  return was ? "will not be left out any more because its when is true" : undefined;
+  const kept = keeps === "no_object" ? "" : `; the object stays on the host (${keeping[keeps]})`;
+  if (is) return `will be treated as removed because ${whenIsFalse}${kept}`;
+  return was ? 'will no longer be skipped because its "when" condition is true' : undefined;
 }
 
 const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
 
 const outcomes = {
-  none: "does not change",
+  none: "will not change",
   create: "will be created",
   update: "will be updated",
   replace: "must be replaced",
@@ -73,9 +73,9 @@ const edited = (reasons: readonly Reason[]): boolean => reasons.some(({ kind }) 
 function creation({ decision }: PlannedChange): string {
   switch (decision.found) {
     case "as_wanted":
-      return "is on the host already and will be taken over as it is";
+      return "already exists and will be adopted";
     case "different":
-      return "is on the host already, differs, and will be changed";
+      return "already exists and will be adopted and updated";
     default:
       return outcomes.create;
   }
@@ -84,38 +84,40 @@ function creation({ decision }: PlannedChange): string {
 /** Why something stays on its host, in brackets. */
 export const keeping: Record<Exclude<KeptBecause, "no_object">, string> = {
   on_remove: 'on_remove = "keep"',
-  default: 'on_remove = "delete" would remove it',
-  there_before: "Conn3x did not make it",
-  shared: "another address holds it too",
-  same_object: "the new one is the same object",
-  managed_contents: "another step manages a path in it",
-  host_gone: 'the host does not answer, and on_host_gone = "forget"',
-  forgotten: "a removed block says so",
+  default: 'set on_remove = "delete" to remove it',
+  there_before: "Conn3x did not create it",
+  shared: "another step or resource also manages it",
+  same_object: "the replacement is the same object",
+  managed_contents: "another step manages a path inside it",
+  host_gone: 'the host is unreachable and on_host_gone is "forget"',
+  forgotten: 'a "removed" block keeps it',
 };
 
 const keptOld = ({ decision: { keeps } }: PlannedChange): string =>
-  keeps === undefined || keeps === "no_object" ? "" : `; the old one is kept on the host (${keeping[keeps]})`;
+  keeps === undefined || keeps === "no_object"
+    ? ""
+    : `; the old object stays on the host (${keeping[keeps]})`;
 
 function removal({ decision }: PlannedChange): string {
-  if (decision.keeps === "no_object") return "will be forgotten (removing it does nothing on the host)";
+  if (decision.keeps === "no_object") return "will be removed from the state (no effect on the host)";
   if (decision.keeps !== undefined)
-    return `will be forgotten and kept on the host (${keeping[decision.keeps]})`;
+    return `will be removed from the state but left on the host (${keeping[decision.keeps]})`;
   return decision.reasons.some(({ kind }) => kind === "destroy") ? "will be destroyed" : "will be deleted";
 }
 
 /** A handler's action runs when its instance is made; anything else runs nothing (C9). */
 function describeHandler({ decision }: PlannedChange, names: ReasonNames): string {
   const { action, reasons, runs } = decision;
-  if (runs) return "will run because what notified it is removed";
+  if (runs) return "will run because a step that notified it was removed";
   switch (action) {
     case "create":
       return because(isFirst(reasons) ? "will run for the first time" : "will run", reasons, names);
     case "replace":
       return because("will run", reasons, names);
     case "update":
-      return because("will be updated, and not run,", reasons, names).replace(/,$/, "");
+      return because("will be updated without running", reasons, names);
     case "delete":
-      return because("will be forgotten, and not run,", reasons, names).replace(/,$/, "");
+      return because("will be removed from the state without running", reasons, names);
     case "none":
       return outcomes.none;
   }
@@ -124,16 +126,25 @@ function describeHandler({ decision }: PlannedChange, names: ReasonNames): strin
 const isFirst = (reasons: readonly Reason[]): boolean => reasons.every(({ kind }) => kind === "create");
 
 function because(outcome: string, reasons: readonly Reason[], names: Wording): string {
+  const describeTriggers = (dependencies: readonly string[]): string =>
+    dependencies.length === 0 ? "its triggers changed" : dependencyClause(dependencies, names);
   const clauses = new Set(
-    reasons.map((reason) => clause(reason, names)).filter((text) => text !== undefined),
+    reasons.flatMap(
+      (reason) =>
+        describeReason(names.isImport ? { ...reason, imported: true } : reason, describeTriggers) ?? [],
+    ),
   );
   return clauses.size === 0 ? outcome : `${outcome} because ${listed([...clauses])}`;
 }
 
-/** Undefined where what happens says why. */
-function clause(
-  { kind, paths = [], dependencies = [], rebuilt, imported }: Reason,
-  names: Wording,
+/**
+ * Returns the clause that follows "because", or undefined if the action needs no explanation.
+ *
+ * @param describeTriggers returns the clause for a change that the instances at these addresses cause
+ */
+export function describeReason(
+  { kind, paths = [], dependencies = [], rebuilt, imported, keyRemoved }: Reason,
+  describeTriggers: (dependencies: readonly string[]) => string,
 ): string | undefined {
   switch (kind) {
     case "create":
@@ -141,35 +152,34 @@ function clause(
       return undefined;
     case "config":
     case "identity":
-      return names.isImport || imported
-        ? `${settings(paths, "differs", "differ")} from what ${names.isImport ? "is" : "was"} imported`
-        : `${settings(paths, "was", "were")} edited`;
+      if (imported) return `${settings(paths, "differs", "differ")} from the imported object`;
+      return paths.length === 0
+        ? "its configuration changed"
+        : `${pathList(paths)} changed in the configuration`;
     case "drift":
-      return paths.length === 0 ? "it changed on the host" : `${pathList(paths)} changed on the host`;
+      return `${paths.length === 0 ? "it" : pathList(paths)} changed outside Conn3x`;
     case "gone":
-      return rebuilt ? "its host is another machine now" : "it is gone from the host";
+      return rebuilt ? "its host was replaced by another machine" : "it was deleted outside Conn3x";
     case "dependency_updated":
     case "dependency_replaced":
     case "triggers":
-      return dependencies.length === 0 ? "its triggers changed" : dependencyClause(dependencies, names);
+      return describeTriggers(dependencies);
     case "pending":
-      return "it has not run since its steps last changed";
+      return "it is still pending from an earlier apply";
     case "cannot_update":
-      return paths.length === 0
-        ? "it cannot be changed in place"
-        : `${pathList(paths)} cannot be changed in place`;
+      return `${paths.length === 0 ? "it" : pathList(paths)} cannot be changed in place`;
     case "last_apply_failed":
       return "its last apply failed";
     case "requested":
-      return "that was asked for";
+      return "-replace was used";
     case "deposed":
-      return "its replacement was made and it is still there";
+      return "it is left over from an earlier replacement";
     case "removed":
-      return "it is not in the configuration any more";
+      return keyRemoved ? "its key is no longer in for_each" : "it is no longer in the configuration";
     case "host_removed":
-      return "its host is not in the configuration any more";
+      return "its host is no longer in the circuit";
     case "unknown_input":
-      return `${paths.length === 0 ? "an input" : pathList(paths)} is known only after apply`;
+      return `${paths.length === 0 ? "an input is" : settings(paths, "is", "are")} known only after apply`;
   }
 }
 
@@ -179,9 +189,7 @@ function dependencyClause(addresses: readonly string[], { name, becomes }: Reaso
     const outcome = becomes(address);
     outcomes.set(outcome, (outcomes.get(outcome) ?? new Set()).add(name(address)));
   }
-  const clauses = [...outcomes].map(
-    ([outcome, named]) => `${listed([...named])} ${named.size === 1 ? "is" : "are"} ${outcome}`,
-  );
+  const clauses = [...outcomes].map(([outcome, named]) => `${listed([...named])} will be ${outcome}`);
   return listed(clauses);
 }
 

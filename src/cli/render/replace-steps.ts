@@ -32,6 +32,6 @@ export function stepsOfReplacement(
 const isReplaced = ({ decision }: PlannedChange): boolean => decision.action === "replace";
 
 function verbOf({ role, decision: { action, runs } }: PlannedChange): string {
-  if (role === "handler") return action === "update" && !runs ? "update, without running it," : "run";
+  if (role === "handler") return action === "update" && !runs ? "update (without running)" : "run";
   return action === "replace" ? "create the new object of" : action;
 }

@@ -68,15 +68,15 @@ const comments = (hosts: readonly string[], createFirst: boolean, replaceSteps: 
 describe("a replacement", () => {
   it("U2: is one line", () => {
     expect(comments(["web1"], true, false)).toEqual([
-      '  # conn3x_file.web__config["web1"] must be replaced because its path was edited',
-      '  # conn3x_file.web__note["web1"] will be updated because its content was edited',
+      '  # conn3x_file.web__config["web1"] must be replaced because its path changed in the configuration',
+      '  # conn3x_file.web__note["web1"] will be updated because its content changed in the configuration',
       '  # conn3x_service_action.web__reload["web1"] will run because its triggers changed',
     ]);
   });
 
   it("U2: has its steps with -show-replace-steps: create, what depends on it, delete", () => {
     expect(comments(["web1"], true, true).slice(0, 5)).toEqual([
-      '  # conn3x_file.web__config["web1"] must be replaced because its path was edited',
+      '  # conn3x_file.web__config["web1"] must be replaced because its path changed in the configuration',
       "  #   1. create the new object",
       '  #   2. update conn3x_file.web__note["web1"]',
       '  #   3. run conn3x_service_action.web__reload["web1"]',
@@ -86,7 +86,7 @@ describe("a replacement", () => {
 
   it("U2: has them in OpenTofu's order without create_before_destroy, for several hosts at once", () => {
     expect(comments(["web1", "web2"], false, true).slice(0, 6)).toEqual([
-      "  # conn3x_file.web__config on 2 hosts must be replaced because its path was edited",
+      "  # conn3x_file.web__config on 2 hosts must be replaced because its path changed in the configuration",
       "  #   web1, web2",
       "  #   1. delete the old object",
       "  #   2. create the new object",
@@ -121,7 +121,7 @@ describe("a replacement", () => {
       '\n+/- resource "conn3x_file" "web__config"',
     );
     expect(renderPlan(planned(["web1"], true), options)).toContain(
-      "  +/- create again and delete the old one\n",
+      "  +/- create replacement and then delete\n",
     );
     expect(renderPlan(planned(["web1"], false), options)).toContain(
       '\n-/+ resource "conn3x_file" "web__config"',
@@ -163,7 +163,7 @@ describe("what a replacement left", () => {
   it("is named as OpenTofu names it", () => {
     const options = { colors, width: 78, format: "resources" as const, expand: false, replaceSteps: false };
     expect(renderPlan(plan([left("web1"), current]), options)).toContain(
-      '# conn3x_file.web__config["web1"] (deposed object 6f5eb581) will be deleted because its replacement was made and it is still there\n',
+      '# conn3x_file.web__config["web1"] (deposed object 6f5eb581) will be deleted because it is left over from an earlier replacement\n',
     );
     expect(renderPlan(plan([left("web1"), left("web2"), current]), options)).toContain(
       "# conn3x_file.web__config on 2 hosts (deposed objects) will be deleted because",

@@ -55,11 +55,11 @@ export function planReport(plan: Plan): RunReport {
     : `${countSentences(plan).replace(/^./, (first) => first.toUpperCase())} ${rolloutsText(plan, options.width)}`;
   const others = plan.changes.filter((change) => !isOfCircuit(change));
   return {
-    title: plan.mode === "destroy" ? "Conn3x plan to destroy" : "Conn3x plan",
+    title: plan.mode === "destroy" ? "Conn3x destroy plan" : "Conn3x plan",
     summary: summary.trim().replace(/\n+/g, " "),
     listing: planListing(plan.changes.filter(isOfCircuit)),
     appendices: [
-      { title: "Resources outside of circuits", text: renderResources(others, options).trim() },
+      { title: "Resources outside circuits", text: renderResources(others, options).trim() },
       { title: "Data sources", text: renderReads(plan, options).trimEnd() },
       { title: "Outputs", text: renderOutputChanges(plan.outputs, options.colors).trim() },
     ].filter(({ text }) => text !== ""),
@@ -79,21 +79,21 @@ export function applyReport(plan: Plan, outcome: ApplyOutcome, results: readonly
   if (plan.mode === "refresh-only") return { ...driftReport(plan), title: "Conn3x refresh", summary };
   const title = plan.mode === "destroy" ? "Conn3x destroy" : "Conn3x apply";
   const advice = dueHandlersText(plan, outcome, plainStyle.width).trim();
-  const appendices = advice === "" ? [] : [{ title: "Handlers that were due", text: advice }];
+  const appendices = advice === "" ? [] : [{ title: "Pending handlers", text: advice }];
   return { title, summary, listing: resultListing(plan, outcome, results), appendices };
 }
 
 /** Of a run that ended before it had a plan: the document of an earlier run must not pass for its own. */
 export const failureReport = (): RunReport => ({
   title: "Conn3x",
-  summary: "The run ended before there was a plan. Nothing was changed.",
+  summary: "The run ended before a plan was created. Nothing was changed.",
   listing: planListing([]),
   appendices: [],
 });
 
 /** The plan's rows, and for what did not go as planned, what happened instead. */
 function resultListing({ changes }: Plan, outcome: ApplyOutcome, results: readonly Result[]): Listing {
-  const planned = planListing(changes);
+  const planned = planListing(changes, "past");
   const byChange = new Map(results.map((result) => [result.change, result]));
   const reasons = new Map(outcome.failed.map(({ address, reason }) => [address, `failed: ${reason}`]));
   const problems = groupBy(outcome.diagnostics, ({ address }) => address);
@@ -107,7 +107,7 @@ function resultListing({ changes }: Plan, outcome: ApplyOutcome, results: readon
     const body = text === "" ? [] : text.split("\n").map((each) => line(0, " ", each));
     return { state, why: reasons.get(change.address) ?? appearances[state].label, body, besides: [] };
   };
-  return { changes, describe, verb: ["changed", "changed"] };
+  return { changes, describe, verb: "changed", isApplied: true };
 }
 
 /** As on a terminal, where what is sensitive is concealed. The first line is `Error: SUMMARY`. */

@@ -60,6 +60,6 @@ url = "http://x"
   });
 
   it("says that there is nothing", () => {
-    expect(renderState([], new Map(), colors)).toBe("The state is empty: nothing is managed yet.\n");
+    expect(renderState([], new Map(), colors)).toBe("The state is empty. No objects are managed yet.\n");
   });
 });

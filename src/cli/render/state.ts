@@ -30,7 +30,8 @@ export function renderState(
   outputs: ReadonlyMap<string, Value>,
   colors: Colors,
 ): string {
-  if (instances.length === 0 && outputs.size === 0) return "The state is empty: nothing is managed yet.\n";
+  if (instances.length === 0 && outputs.size === 0)
+    return "The state is empty. No objects are managed yet.\n";
   const blocks = instances.map(({ address, title, type, name, tainted, deposed, object }) => {
     const lines = [
       line(0, " ", `resource "${type}" "${name}" {`),

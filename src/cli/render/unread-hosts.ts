@@ -79,7 +79,7 @@ function isFound(type: string): boolean {
 
 /** ` 1 of 2 hosts was not read: web2.`; empty when all were. */
 export function unreadText({ wholly, inPart }: UnreadHosts, all: number): string {
-  return sentence(wholly, all, "not read") + sentence(inPart, all, "read in part");
+  return sentence(wholly, all, "not read") + sentence(inPart, all, "only partly read");
 }
 
 const sentence = (hosts: readonly string[], all: number, how: string): string =>

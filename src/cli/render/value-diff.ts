@@ -194,7 +194,7 @@ function noteFor(path: Path, { requiresReplace, drifted }: DiffStyle): Note | un
   const forcesReplacement = requiresReplace.some((position) => pathEquals(position, path));
   const notes = forcesReplacement ? ["forces replacement"] : [];
   if (path.length === 1 && drifted.some((position) => within(position, path)))
-    notes.push("changed on the host");
+    notes.push("changed outside Conn3x");
   if (notes.length === 0) return undefined;
   return { text: `# ${notes.join(", ")}`, ...(forcesReplacement && { topic: "replacement" }) };
 }

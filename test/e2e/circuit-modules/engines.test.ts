@@ -118,7 +118,7 @@ circuit "web" {
     test("drift three levels down is put back, with the handlers of that host", async () => {
       await lab.hosts[1].must("echo edited > /srv/blog.html");
       expect(await apply(circuit({}))).toMatch(
-        /! purge\s.*\sb\s+because app \/ site\["blog"\] \/ page \/ file changes/,
+        /! purge\s.*\sb\s+will run because app \/ site\["blog"\] \/ page \/ file will change/,
       );
       expect(await lines("cat /srv/blog.html")).toEqual(["blog", "blog"]);
       expect(await events()).toEqual(["", "restart purge"]);

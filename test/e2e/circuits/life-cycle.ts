@@ -128,7 +128,7 @@ export function applyAndRepair({ stories, configure, checkAll, place, host }: St
 
   test("an upgrade that overwrites their configuration files is repaired", exhaustive, async () => {
     await upgradePackages(host(), packages, "confnew");
-    expect(await place().apply()).toContain("is put back");
+    expect(await place().apply()).toContain("will be reverted");
     await checkAll("works");
     await place().expectSettled();
   });

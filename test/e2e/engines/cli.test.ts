@@ -86,11 +86,11 @@ output "name" {
       const planned = await conn3x(directory, "plan", "-detailed-exitcode", `-engine=${engine}`);
       expect(planned.status, planned.output).toBe(2);
       expect(planned.output).toContain("# terraform_data.machine will be created");
-      expect(planned.output).toMatch(/^ {2}\+ note +file \S+ +one +new$/m);
+      expect(planned.output).toMatch(/^ {2}\+ note +file \S+ +one +will be created$/m);
       const applied = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine}`);
       expect(applied.status, applied.output).toBe(0);
       expect(applied.output).toContain(
-        "Apply complete! 1 of 1 host changed. 2 new; 1 command and 1 handler ran.",
+        "Apply complete! 1 of 1 host changed. 2 created; 1 command and 1 handler ran.",
       );
       expect(applied.output).toContain(`address = "${one!.address}"`);
       expect(await one!.must("cat /srv/note")).toBe("hello");
@@ -141,13 +141,13 @@ circuit "web" {
       const stopped = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine}`);
       expect(stopped.status, stopped.output).toBe(1);
       expect(stopped.output).toContain(
-        "Apply incomplete: 1 failed, 2 not done. 1 of 2 hosts changed. 1 command ran.",
+        "Apply incomplete: 1 failed, 2 not applied. 1 of 2 hosts changed. 1 command ran.",
       );
       expect((await two!.exec("test -e /srv/note")).status).toBe(1);
       const isolated = await conn3x(directory, "apply", "-auto-approve");
       expect(isolated.status, isolated.output).toBe(1);
       expect(isolated.output).toContain(
-        "Apply incomplete: 1 failed, 1 not done. 1 of 2 hosts changed. 1 new.",
+        "Apply incomplete: 1 failed, 1 not applied. 1 of 2 hosts changed. 1 created.",
       );
       expect(await two!.must("cat /srv/note")).toBe("hello");
       await one!.must("rm /srv/refuse");
@@ -255,7 +255,7 @@ circuit "web" {
       );
       expect(status, output).toBe(1);
       expect(output).toContain("Stopping after the running operations finish");
-      expect(output).toContain("Apply stopped: 1 not done. 1 of 1 host changed. 1 command ran.");
+      expect(output).toContain("Apply stopped: 1 not applied. 1 of 1 host changed. 1 command ran.");
       expect((await one!.exec("test -e /run/ended")).status).toBe(0);
       expect((await one!.exec("test -e /srv/next")).status).toBe(1);
       const state = JSON.parse(readFileSync(join(directory, "terraform.tfstate"), "utf8"));

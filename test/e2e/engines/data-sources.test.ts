@@ -76,7 +76,7 @@ describeLab("data sources", () => {
     const planned = await conn3x("plan", `-engine=${engine}`, "-out=saved");
     expect(planned.status, planned.stderr).toBe(0);
     expect(planned.stdout.match(/^ <= .*/gm)).toEqual([
-      " <= data.conn3x_command.later  is read during the apply",
+      " <= data.conn3x_command.later  will be read during apply",
     ]);
     // A saved plan is applied with what it read.
     await host.must("printf two >/srv/data/text");

@@ -71,7 +71,7 @@ ${steps}
         '-target=conn3x_file.web__second["web1"]',
       );
       expect(ours.output).toMatch(/^ {2}\+ first +file \S+ +web1 /m);
-      expect(ours.output).toContain(" 2 new.");
+      expect(ours.output).toContain(" 2 to create.");
     });
 
     test("alone, a host that does not answer is said for each of its instances", async () => {
@@ -153,7 +153,7 @@ ${file("after")}`);
         "-out=saved",
         `-engine=${engine.program}`,
       );
-      expect(planned.output).toContain("2 to forget and keep");
+      expect(planned.output).toContain("2 to leave on the host");
       const before = await lab.hosts[0]!.must("stat -c %i /srv/shared");
       const shown = await conn3x(
         directory,
@@ -162,7 +162,7 @@ ${file("after")}`);
         `-engine=${engine.program}`,
         "saved",
       );
-      expect(shown.output).toContain("2 to forget and keep");
+      expect(shown.output).toContain("2 to leave on the host");
       const applied = await conn3x(directory, "apply", "saved", `-engine=${engine.program}`);
       expect(applied.status, applied.output).toBe(0);
       expect(applied.output).toMatch(/Apply complete! .* 2 left on the host/);

@@ -86,9 +86,9 @@ import {
       const before = await look();
       const planned = await run("plan", "-detailed-exitcode", ...options);
       expect(planned).toMatchObject({ status: 2 });
-      expect(planned.output).toContain("2 imported, 1 taken over, 1 taken over as it is");
+      expect(planned.output).toContain("2 to import, 1 to adopt and update, 1 to adopt");
       const applied = await run("apply", "-auto-approve", ...options);
-      expect(applied.output).toMatch(/Apply complete! .* 2 imported, (?!\d+ new)/);
+      expect(applied.output).toMatch(/Apply complete! .* 2 imported, (?!\d+ created)/);
       expect(await look()).toBe(before.replace("as it was", "as it should be"));
       expect(await run("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
       embedded ??= stored();
@@ -125,11 +125,11 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       const { status, output } = await run("import", ...options, address, id);
       expect(status, output).toBe(0);
       const planned = await run("plan");
-      expect(planned.output).toContain("content not as imported");
+      expect(planned.output).toContain("its content differs from the imported object");
       // A block takes the step's login, too.
       await run("state", "rm", address);
       appendFileSync(join(directory, "main.circuit.hcl"), `import {\n  to = ${address}\n  id = "${id}"\n}\n`);
-      expect((await run("plan", ...options)).output).toContain("1 imported");
+      expect((await run("plan", ...options)).output).toContain("1 to import");
     });
 
   for (const engine of engines)
@@ -155,8 +155,8 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       expect(taken).toEqual(byCommand);
       expect(await look()).toContain("as it was");
       const { output } = await run("plan");
-      expect(output).toContain("content not as imported");
-      expect(output).toContain("changes. 1 updated.");
+      expect(output).toContain("its content differs from the imported object");
+      expect(output).toContain("will change. 1 to update.");
       write("", 'step "more" {\n  file {\n    path = "/srv/more"\n  }\n}\n');
       for (const [what, to, from, problem] of [
         ["again", address, id, engine === "" ? "Address already in use" : "Resource already managed"],

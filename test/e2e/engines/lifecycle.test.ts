@@ -110,7 +110,7 @@ interface Record {
 }
 
 /** That an object takes the place of itself is known to the embedded engine when it plans, to others when they apply. */
-const withoutKept = (line: string): string => line.replace(/; the old one is kept on the host \(.*\)$/, "");
+const withoutKept = (line: string): string => line.replace(/; the old object stays on the host \(.*\)$/, "");
 
 async function live(
   lab: Lab,

@@ -31,7 +31,7 @@ describeLab("conn3x -engine, parts of a run", () => {
       expect(statSync(join(directory(), "saved")).mode & 0o777).toBe(0o600);
       const shown = await withEngine("show", "saved");
       expect(shown.status, shown.output).toBe(0);
-      expect(shown.output).toContain("changed on the host, is put back");
+      expect(shown.output).toContain("changed outside Conn3x and will be reverted");
       expect(planned.output).toContain(shown.output.trim());
       const json = JSON.parse((await withEngine("show", "-json", "saved")).output);
       expect(json.resource_changes).toHaveLength(8);
@@ -110,7 +110,7 @@ output "seen" {
       expect(saved.output).toContain("Cannot save a plan with a rollout");
       const applied = await withEngine("apply", "-auto-approve");
       expect(applied.status, applied.output).toBe(0);
-      expect(applied.output.match(/will do the following/g)).toHaveLength(1);
+      expect(applied.output.match(/will perform the following/g)).toHaveLength(1);
       const order = [...applied.output.matchAll(/^(.+): (?:Created|Ran) after/gm)].map(([, name]) => name);
       const host = (name = "") => / on (web\d)$/.exec(name)?.[1] ?? name;
       expect(order.map(host)).toEqual([
@@ -118,7 +118,7 @@ output "seen" {
         ...Array(4).fill("web2"),
         "terraform_data.seen",
       ]);
-      expect(applied.output).toContain("Apply complete! 2 of 2 hosts changed. 7 new; 2 handlers ran.");
+      expect(applied.output).toContain("Apply complete! 2 of 2 hosts changed. 7 created; 2 handlers ran.");
       expect(applied.output).toContain('seen = "hello"');
       const again = await withEngine("plan", "-detailed-exitcode");
       expect(again.status, again.output).toBe(0);
@@ -148,7 +148,7 @@ circuit "after" {
       expect(stopped.status, stopped.output).toBe(1);
       expect(stopped.output).toContain("the rollout stopped before batch 2 because 1 host failed");
       expect(stopped.output).toContain(
-        "Apply incomplete: 1 failed, 6 not done. 1 of 2 hosts changed. 2 new.",
+        "Apply incomplete: 1 failed, 6 not applied. 1 of 2 hosts changed. 2 created.",
       );
       expect((await hosts()[1].exec("ls /srv/note /srv/last")).status).not.toBe(0);
       await hosts()[0].must("rmdir /srv/page-a");
@@ -164,7 +164,7 @@ circuit "after" {
       const applied = await withEngine("apply", "-auto-approve");
       expect(applied.status, applied.output).toBe(1);
       expect(applied.output).toContain(
-        "Apply incomplete: 1 failed, 1 not done. 2 of 2 hosts changed. 5 new; 1 handler ran.",
+        "Apply incomplete: 1 failed, 1 not applied. 2 of 2 hosts changed. 5 created; 1 handler ran.",
       );
       expect(await hosts()[1].must("cat /srv/note /srv/runs")).toBe("helloran\n");
       await hosts()[0].must("rmdir /srv/page-a");

@@ -154,7 +154,7 @@ async function act(
  * alike; and the status that `plan -detailed-exitcode` has with it.
  */
 export function planIn(output: string): { readonly planStatus: number; readonly plan: readonly string[] } {
-  const start = output.search(/^(?:Conn3x will do|No changes)/m);
+  const start = output.search(/^(?:Conn3x will perform the following|No changes)/m);
   if (start === -1) return { planStatus: 1, plan: [] };
   const [text = ""] = withoutRevisions(output.slice(start)).split(
     /\n+(?=\S.*: [\w ]+\.\.\.\n|Apply |Destroy )/,

@@ -75,7 +75,7 @@ describeLab("docs/opentofu.md", () => {
           ...["bash", "-c", script(engine)],
         ]);
         expect(status, stdout + stderr).toBe(0);
-        expect(stdout).toContain("Apply complete! 1 of 1 host changed. 1 new.");
+        expect(stdout).toContain("Apply complete! 1 of 1 host changed. 1 created.");
         expect(stdout).toContain("successfully initialized");
         expect(stdout).toContain('"address":"conn3x_file.web__note');
         expect(stdout).toContain("Destroy complete! Resources: 1 destroyed.");

@@ -94,7 +94,10 @@ circuit "web" {
 
     write(circuit("", hop("port = 22")));
     const edited = await run("apply", "-auto-approve");
-    expect(edited).toMatchObject({ status: 0, output: expect.stringContaining("1 only recorded") });
+    expect(edited).toMatchObject({
+      status: 0,
+      output: expect.stringContaining("1 updated in the state only"),
+    });
     expect(revision()).toBe(made);
 
     // The host's own chain is the same one, as a value; the circuit's, which leads nowhere, is not a part of it.

@@ -65,7 +65,7 @@ describeLab.each(engines)("edited logins, %s", (_, engine) => {
     await host!.must("echo other >/srv/kept");
     const drift = await run("drift");
     expect([drift.status, drift.output]).toEqual([2, expect.stringContaining("content")]);
-    expect(await done("plan")).toContain(" 1 updated, 1 removed, 1 only recorded.");
+    expect(await done("plan")).toContain(" 1 to update, 1 to remove, 1 to update in the state only.");
     await done("plan", "-out=tfplan");
     await done("apply", "tfplan");
     expect(await host!.must("ls /srv; cat /srv/kept")).toBe("kept\nlater\nx");
@@ -81,7 +81,7 @@ describeLab.each(engines)("edited logins, %s", (_, engine) => {
     await shutOut(host!);
     write(host!, root, "kept", "goes", "later");
     await done("refresh");
-    expect(await done("plan")).toContain(" 3 only recorded.");
+    expect(await done("plan")).toContain(" 3 to update in the state only.");
     await done("destroy", "-auto-approve");
     expect(await host!.must("ls /srv")).toBe("");
   });
@@ -94,7 +94,9 @@ describeLab.each(engines)("edited logins, %s", (_, engine) => {
     const planned = await done("plan");
     expect(planned).toContain("Host address changed");
     expect(planned).not.toContain("Host is another machine");
-    expect(planned.replace(/\s+/g, " ")).toContain("kept file /srv/kept one new: ssh.address edited");
+    expect(planned.replace(/\s+/g, " ")).toContain(
+      "kept file /srv/kept one will be created because its ssh.address changed in the configuration",
+    );
     await done("apply", "-auto-approve");
     expect(await other!.must("ls /srv")).toBe("kept\n");
     expect(await host!.must("ls /srv")).toContain("kept");

@@ -80,13 +80,13 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
     }
     for (const [name, value] of [
       ["step", "motd"],
-      ["why", "changed on the host, is put back"],
+      ["why", "changed outside Conn3x and will be reverted"],
     ] as const) {
       await page.selectOption(`[name=${name}]`, value);
       expect(await page.textContent("#status")).toBe("1 host shown. The filters hide 3 changes.");
       await page.selectOption(`[name=${name}]`, "");
     }
-    await page.getByLabel("Only what changes").uncheck();
+    await page.getByLabel("Show changes only").uncheck();
     expect(await hostsIn(page)).toContain("db1");
     await page.getByText("1 not read").click();
     await page.reload();
@@ -96,16 +96,27 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
   test("opens a host's own difference by keys alone", async () => {
     const page = await open(htmlOf(small));
     const focused = () => page.locator(":focus").getAttribute("aria-label");
-    await page.getByLabel("Fold equal hosts").focus();
+    await page.getByLabel("Group identical hosts").focus();
     for (const key of ["Tab", "ArrowDown", "ArrowDown", "Enter"]) await page.keyboard.press(key);
     const lines = page.getByRole("dialog", { name: "config on web2" }).locator(".diff > *");
     expect(await lines.allTextContents()).toEqual(["  # web2", "- old", "+ workers = 8"]);
     await page.keyboard.press("Escape");
-    expect(await focused()).toBe("config on web2: updated");
+    expect(await focused()).toBe("config on web2: to update");
     await page.keyboard.press("End");
-    expect(await focused()).toBe("motd on web2: updated");
+    expect(await focused()).toBe("motd on web2: to update");
     await page.keyboard.type("//etc/m");
     expect(await hostsIn(page)).toEqual(["web2"]);
+  });
+
+  test("gives a step and a handler with the same name separate cells", async () => {
+    const handler = change({
+      kind: "command_action",
+      after: { run: "true" },
+      decision: { action: "create" },
+    });
+    const page = await open(htmlOf([edit("web1", "config", "workers = 8"), handler]));
+    expect(await page.locator("thead th").allTextContents()).toEqual(["config", "config (handler)"]);
+    expect(await page.locator("tbody td").allTextContents()).toEqual(["~", "!"]);
   });
 
   test("fits a phone, is dark on request, and is printed light and whole", async () => {
@@ -128,7 +139,7 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
   test("is the plan as text where no script may run", async () => {
     const page = await open(htmlOf(small), { javaScriptEnabled: false });
     expect(await page.textContent("main")).toMatch(
-      /~ config +file \/etc\/config +web1 web2 web10 +content edited/,
+      /~ config +file \/etc\/config +web1 web2 web10 +will be updated because its content changed/,
     );
   });
 
@@ -158,8 +169,8 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
     expect(Buffer.byteLength(html)).toBeLessThan(15e6);
     const page = await open(html);
     expect(await hostsIn(page)).toEqual(["web777", "web0 and 998 more"]);
-    expect(await page.getAttribute(".unusual button", "aria-label")).toBe("step7 on web777: updated");
-    await page.getByLabel("Fold equal hosts").uncheck();
+    expect(await page.getAttribute(".unusual button", "aria-label")).toBe("step7 on web777: to update");
+    await page.getByLabel("Group identical hosts").uncheck();
     // What is drawn decides how long that takes, on any machine.
     expect(await page.evaluate("document.querySelectorAll('*').length")).toBeLessThan(12_000);
     await page.fill("[name=text]", "value 39999 ");
@@ -170,5 +181,5 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
 test("what would make a page too large is left out, and the page says so", () => {
   const html = htmlOf(Array.from({ length: 20 }, (_, i) => edit(`web${i}`, "big", `${i}${"x".repeat(1e6)}`)));
   expect(Buffer.byteLength(html)).toBeLessThan(15e6);
-  expect(html).toContain("The differences of 12 instances are left out");
+  expect(html).toContain("The diffs of 12 instances are omitted");
 });

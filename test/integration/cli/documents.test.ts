@@ -34,8 +34,10 @@ test.each([
 
 test("-out gets the page and not the saved plan; after an error, not the page of the run before", async () => {
   const { status, stdout } = await conn3x("plan", "-format=html", "-out", "page.html", "-detailed-exitcode");
-  expect([status, stdout]).toEqual([2, expect.stringContaining("Plan: 1 of 1 host changes.")]);
-  expect(page()).toContain("<title>Conn3x plan: 1 of 1 host changes. 3 new; 1 handler runs.</title>");
+  expect([status, stdout]).toEqual([2, expect.stringContaining("Plan: 1 of 1 host will change.")]);
+  expect(page()).toContain(
+    "<title>Conn3x plan: 1 of 1 host will change. 3 to create; 1 handler to run.</title>",
+  );
   // A limit that fits no host is an error, too (ansible/ansible#14693).
   expect(await conn3x("plan", "-format=html", "-out=page.html", "-limit=wbe1")).toMatchObject({ status: 1 });
   expect(page()).toContain("<summary>Error: Unknown host");
@@ -43,8 +45,8 @@ test("-out gets the page and not the saved plan; after an error, not the page of
 
 test("standard output has the result of an apply alone: its plan and question are on standard error", async () => {
   const { stdout, stderr } = await conn3x("apply", "-format=markdown");
-  expect(stdout).toMatch(/^### Conn3x apply\n\n\*\*Apply complete.*3 new; 1 handler ran/);
-  expect(stderr).toMatch(/Plan: 1 of 1 host changes.*Enter a value:/s);
+  expect(stdout).toMatch(/^### Conn3x apply\n\n\*\*Apply complete.*3 created; 1 handler ran/);
+  expect(stderr).toMatch(/Plan: 1 of 1 host will change.*Enter a value:/s);
 });
 
 test("drift keeps its exit status", async () => {

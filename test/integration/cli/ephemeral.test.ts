@@ -84,7 +84,9 @@ test("a value is written, compared and logged without being kept", async () => {
 test("a saved plan asks for it again, and takes what it is then", async () => {
   const [before, after] = secrets;
   expect((await run(before, "plan", "-var=text=other", "-out=tfplan")).status).toBe(0);
-  expect((await run(undefined, "show", "tfplan")).stdout).toContain("content edited");
+  expect((await run(undefined, "show", "tfplan")).stdout).toContain(
+    "its content changed in the configuration",
+  );
   const without = await run(undefined, "apply", "tfplan");
   expect([without.status, without.stderr.replace(/\s+/g, " ")]).toEqual([
     1,

@@ -27,6 +27,6 @@ test.each(["fleet", "web"])("%s", async (name) => {
   expect(await program.run(["validate"], { cwd })).toMatchObject({ status: 0, stderr: "" });
   const planned = await program.run(["plan", "-detailed-exitcode"], { cwd });
   expect(planned).toMatchObject({ status: 2, stderr: "" });
-  expect(planned.stdout).toMatch(/^Plan: ([1-9]\d*) of \1 hosts? changes?\. [1-9]\d* new\b/m);
+  expect(planned.stdout).toMatch(/^Plan: ([1-9]\d*) of \1 hosts? will change\. [1-9]\d* to create\b/m);
   expect(await program.run(["compile", "-check"], { cwd })).toMatchObject({ status: 1, stderr: "" });
 });

@@ -63,7 +63,7 @@ describe("hosts with troubles", () => {
     const drift = await conn3x("drift", "-var=text=after", ...troubled);
     expect(drift.status).toBe(2);
     expectWarned(drift.stdout + drift.stderr);
-    expect(drift.stdout).toMatch(/ z1 +changed on the host/);
+    expect(drift.stdout).toMatch(/ z1 +changed outside Conn3x/);
     expect(await conn3x("refresh", ...troubled)).toMatchObject({ status: 1 });
     for (const [name, instance] of Object.entries(stored)) expect(stateOf(name), name).toEqual(instance);
 

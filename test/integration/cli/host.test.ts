@@ -91,9 +91,9 @@ describe("the main job", () => {
   test("a plan shows what would be made, and touches nothing", async () => {
     const { status, stdout, stderr } = await conn3x("plan");
     expect([status, stderr]).toEqual([0, ""]);
-    expect(stdout).toMatch(/^ {2}\+ page +file \S+ +web1\s+new$/m);
-    expect(stdout).toMatch(/^ {2}! restart +service web restart +web1\s+for the first time$/m);
-    expect(stdout).toContain("Plan: 1 of 1 host changes. 2 new; 1 handler runs.\n");
+    expect(stdout).toMatch(/^ {2}\+ page +file \S+ +web1\s+will be created$/m);
+    expect(stdout).toMatch(/^ {2}! restart +service web restart +web1\s+will run for the first time$/m);
+    expect(stdout).toContain("Plan: 1 of 1 host will change. 2 to create; 1 handler to run.\n");
     const resources = await conn3x("plan", "-format=resources");
     expect(resources.stdout).toContain('  # conn3x_file.web__page["web1"] will be created\n');
     expect(resources.stdout).toContain(
@@ -110,7 +110,7 @@ describe("the main job", () => {
     expect(stdout).toMatch(/^web \/ page on web1: Created after \d+\.\ds$/m);
     expect(stdout).toMatch(/^web \/ restart on web1: Ran after \d+\.\ds$/m);
     expect(stdout).toMatch(
-      /\nApply complete! 1 of 1 host changed\. 2 new; 1 handler ran\.\n\nOutputs:\n\nrevision = "[0-9a-f]{16}"\n$/,
+      /\nApply complete! 1 of 1 host changed\. 2 created; 1 handler ran\.\n\nOutputs:\n\nrevision = "[0-9a-f]{16}"\n$/,
     );
     expect(readFileSync(file(), "utf8")).toBe("hello\n");
     expect(startId()).toBeDefined();
@@ -136,9 +136,13 @@ describe("the main job", () => {
     writeFileSync(file(), "tampered\n");
     const planned = await conn3x("plan", "-detailed-exitcode");
     expect(planned.status).toBe(2);
-    expect(planned.stdout).toMatch(/^ {2}~ page +file \S+ +web1\s+changed on the host, is put back$/m);
+    expect(planned.stdout).toMatch(
+      /^ {2}~ page +file \S+ +web1\s+changed outside Conn3x and will be reverted$/m,
+    );
     expect(planned.stdout).toContain("      - tampered\n      + hello\n");
-    expect(planned.stdout).toMatch(/^ {2}! restart +service web restart +web1\s+because page changes$/m);
+    expect(planned.stdout).toMatch(
+      /^ {2}! restart +service web restart +web1\s+will run because page will change$/m,
+    );
     // C12: without a read nothing is found.
     expect(await conn3x("plan", "-refresh=false", "-detailed-exitcode")).toMatchObject({ status: 0 });
     const before = startId();
@@ -197,11 +201,11 @@ describe("^C", () => {
     expect(status).toBe(1);
     expect(stderr).toContain("Stopping after the running operations finish.");
     expect(stdout).toMatch(/^web \/ site on web1: Created after/m);
-    expect(stdout).toContain("\nApply stopped: 2 not done. 1 of 1 host changed. 1 new.");
+    expect(stdout).toContain("\nApply stopped: 2 not applied. 1 of 1 host changed. 1 created.");
     expect(existsSync(file())).toBe(false);
     expect(readdirSync(directory).filter((name) => name.includes("lock"))).toEqual([]);
     const { stdout: resumed } = await conn3x("apply", "-auto-approve");
-    expect(resumed).toContain("Apply complete! 1 of 1 host changed. 1 new; 1 handler ran.");
+    expect(resumed).toContain("Apply complete! 1 of 1 host changed. 1 created; 1 handler ran.");
     expect(await conn3x("destroy", "-auto-approve")).toMatchObject({ status: 0 });
   });
 });
@@ -213,9 +217,9 @@ describe("what is not ours", () => {
     expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
     const planned = await conn3x("plan", "-destroy");
     expect(planned.stdout.replace(/\s+/g, " ")).toMatch(
-      /site directory \S+ web1 leaves the state, stays on the host \(Conn3x did not make it\)/,
+      /site directory \S+ web1 will be removed from the state but left on the host \(Conn3x did not create it\)/,
     );
-    expect(planned.stdout).toContain("1 removed, 1 left on the host, 1 forgotten.");
+    expect(planned.stdout).toContain("1 to remove, 1 to leave on the host, 1 to forget.");
     const { stdout } = await conn3x("destroy", "-auto-approve");
     expect(stdout).toContain("web / site on web1: Removing from state...\n");
     expect(stdout).not.toContain("web / site on web1: Deleting...\n");
@@ -297,7 +301,7 @@ describe("demo", () => {
     const { status, stdout, stderr } = await program.run(["demo"], { env: { TMPDIR: temporary } });
     expect([status, stderr], stdout).toEqual([0, ""]);
     expect(stdout).toContain("the handler restarted the service");
-    expect(stdout).toContain("changed on the host, is put back");
+    expect(stdout).toContain("changed outside Conn3x and will be reverted");
     expect(readdirSync(temporary)).toEqual([]);
     rmSync(temporary, { recursive: true });
   });

@@ -43,7 +43,7 @@ test.runIf(hasScript)("an apply shows what each host is at, and leaves only what
   expect(shown).not.toContain("running of");
   expect(shown).toMatch(/web \/ page on web1: Created after \d\.\ds\n/);
   expect(shown).not.toContain("Creating...");
-  expect(shown).toMatch(/\nApply complete! 1 of 1 host changed\. 3 new; 1 command and 1 handler ran\.\n/);
+  expect(shown).toMatch(/\nApply complete! 1 of 1 host changed\. 3 created; 1 command and 1 handler ran\.\n/);
 });
 
 test.runIf(hasScript)("^C at the question cancels, and says nothing of what would be running", async () => {

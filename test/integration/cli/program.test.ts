@@ -212,7 +212,7 @@ describe("show", () => {
   test("says that there is no state, and refuses a damaged one", async () => {
     expect(await conn3x("show")).toMatchObject({
       status: 0,
-      stdout: "The state is empty: nothing is managed yet.\n",
+      stdout: "The state is empty. No objects are managed yet.\n",
     });
     writeFileSync(join(directory, "terraform.tfstate"), "{");
     expect(await conn3x("show")).toMatchObject({ status: 1, stdout: "" });

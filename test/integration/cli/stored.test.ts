@@ -186,7 +186,7 @@ test("graph prints arrows to what is waited for", async () => {
 
 describe("drift", () => {
   test("finds nothing where nothing changed", async () => {
-    expect(await answer("drift")).toBe("\nNo drift in what was read: 4 instances on 1 host.\n");
+    expect(await answer("drift")).toBe("\nNo drift found in 4 instances on 1 host.\n");
   });
 
   test("says by host and step what was expected and what was found, and writes nothing", async () => {
@@ -199,7 +199,7 @@ describe("drift", () => {
     const { status, stdout } = await conn3x("drift");
     expect(status).toBe(2);
     expect(stdout).toMatch(
-      /~ page +file \S+ +web1 +changed on the host\n +~ mode: expected "0640", found "0600"\n +~ token/,
+      /~ page +file \S+ +web1 +changed outside Conn3x\n +~ mode: expected "0640", found "0600"\n +~ token/,
     );
     expect(stdout).toContain("content: expected (sensitive value), found (sensitive value)");
     expect(stdout).toContain("\nDrift: 2 instances on 1 of 1 host.\n");
@@ -244,13 +244,13 @@ describe("drift", () => {
     expect(stdout).toContain("1 of 1 host was not read: web1.");
     site.write(site.circuit);
     const planned = await conn3x("plan", "-refresh=false");
-    expect(planned.stdout).toContain("No host was read: what is on them may differ.");
+    expect(planned.stdout).toContain("No host was read, so drift was not checked.");
   });
 
   test("what is gone is said to be", async () => {
     rmSync(site.path("srv/site/page"));
     const { status, stdout } = await conn3x("drift");
-    expect([status, /- page .* web1 +is gone from the host\n/.test(stdout)]).toEqual([2, true]);
+    expect([status, /- page .* web1 +deleted outside Conn3x\n/.test(stdout)]).toEqual([2, true]);
   });
 });
 

@@ -85,14 +85,14 @@ test("drift and edits are told without it, and a saved plan writes what was plan
   const drift = await run("drift");
   expect([drift.status, drift.stdout]).toEqual([
     2,
-    expect.stringContaining("secret_content (sensitive), differs on the host"),
+    expect.stringContaining("secret_content (sensitive) differs on the host"),
   ]);
   await run("drift", "-json");
   await run("apply", "-auto-approve", "-json", "-log=log");
   expect(onHost()).toBe(secrets[0]);
   useSecret(1);
   const edited = await run("plan", "-out=saved");
-  expect(edited.stdout).toContain("secret_content edited");
+  expect(edited.stdout).toContain("its secret_content changed in the configuration");
   await run("apply", "saved");
   expect(onHost()).toBe(secrets[1]);
   expect((await run("plan", "-detailed-exitcode")).status).toBe(0);

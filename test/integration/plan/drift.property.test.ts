@@ -124,7 +124,7 @@ test("a refresh-only plan with changes and no drift says what they are (hashicor
   chmodSync(circuit.path("note"), 0o711);
   expect(planHasChanges(await circuit.plan(note("a"), "refresh-only"))).toBe(true);
   expect(await circuit.shown(note("a"), "refresh-only")).toMatch(
-    /No drift.*\nValues that the configuration leaves to the hosts have changed/,
+    /No drift.*\nValues that Conn3x does not manage have changed/,
   );
 });
 

@@ -47,7 +47,9 @@ test.each([
 test("an edit of the configuration is shown line by line", async () => {
   const circuit = localCircuit();
   await circuit.apply(owned("file", text));
-  expect(await circuit.shown(owned("file", 'content = "b\\n"'))).toContain("edited\n      - a\n      + b\n");
+  expect(await circuit.shown(owned("file", 'content = "b\\n"'))).toContain(
+    "in the configuration\n      - a\n      + b\n",
+  );
 });
 
 const resource = (mode: string) =>

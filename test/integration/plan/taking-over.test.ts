@@ -86,11 +86,11 @@ test.each<[string, string | Buffer, number, string, readonly string[]]>([
     "old\n",
     0o600,
     'secret_content = "new"',
-    ["~ secret_content (sensitive), differs on the host"],
+    ["~ secret_content (sensitive) differs on the host"],
   ],
 ])("%s", async (_, content, mode, settings, lines) => {
   expect(await withFile(content, mode).shown(file(settings))).toContain(
-    `is there already, differs, is taken over\n${lines.map((line) => `      ${line}\n`).join("")}\nPlan: 1 of 1 host changes. 1 taken over.`,
+    `already exists and will be adopted and updated\n${lines.map((line) => `      ${line}\n`).join("")}\nPlan: 1 of 1 host will change. 1 to adopt and update.`,
   );
 });
 
@@ -98,10 +98,12 @@ test("a copy shows its difference later as well, and none of it is stored", asyn
   const circuit = withFile("old\n");
   await circuit.apply(file(copy));
   writeFileSync(circuit.path("there"), "by hand\n");
-  expect(await circuit.shown(file(copy))).toContain("is put back\n      - by hand\n      + new\n");
+  expect(await circuit.shown(file(copy))).toContain("will be reverted\n      - by hand\n      + new\n");
   await circuit.apply(file(copy));
   writeFileSync(circuit.path("source"), "newer\n");
-  expect(await circuit.shown(file(copy))).toContain("source edited\n      - new\n      + newer\n");
+  expect(await circuit.shown(file(copy))).toContain(
+    "its source changed in the configuration\n      - new\n      + newer\n",
+  );
   await circuit.apply(file(copy));
   expect(readFileSync(circuit.path("terraform.tfstate"), "utf8")).not.toMatch(/newer|by hand/);
 });
@@ -109,21 +111,23 @@ test("a copy shows its difference later as well, and none of it is stored", asyn
 test("when its `when` becomes true", async () => {
   const circuit = withFile("old\n");
   await circuit.apply(file(text, "when = false"));
-  expect(await circuit.shown(file(text, "when = true"))).toContain("is taken over\n      - old\n");
+  expect(await circuit.shown(file(text, "when = true"))).toContain(
+    "will be adopted and updated\n      - old\n",
+  );
 });
 
 test("when a path is edited to that of another file", async () => {
   const circuit = withFile("old\n");
   await circuit.apply(file(text, "", "first"));
   expect(await circuit.shown(file())).toContain(
-    "the new one is there already, and is taken over\n        - old\n",
+    "the replacement adopts an object that already exists\n        - old\n",
   );
 });
 
 test("when its content is not known yet", async () => {
   const steps = step("say", "command", ['run = "echo a"']) + file("content = step.say.stdout");
   expect(await withFile("old\n").shown(steps)).toContain(
-    "is there already, is taken over; what differs is known after apply",
+    "already exists and will be adopted and updated (differences not known in advance)",
   );
 });
 
@@ -133,7 +137,9 @@ test("in JSON, and in the counts of the apply", async () => {
     reason: "taken_over",
     found: "different",
   });
-  expect((await circuit.apply(file())).text).toBe("\nApply complete! 1 of 1 host changed. 1 taken over.\n");
+  expect((await circuit.apply(file())).text).toBe(
+    "\nApply complete! 1 of 1 host changed. 1 adopted and updated.\n",
+  );
 });
 
 test.each([

@@ -76,7 +76,7 @@ function detailLines({ type, after }: PlannedChange, before: Value, whole: boole
 function overwrittenLines(change: PlannedChange): readonly Line[] {
   if (change.decision.found !== "different") return [];
   const lines = bodyOf(change, "taken_over", false).map((each) => ({ ...each, depth: each.depth + 1 }));
-  return [line(0, "~", "the new one is there already, and is taken over"), ...lines];
+  return [line(0, "~", "the replacement adopts an object that already exists"), ...lines];
 }
 
 /** The settings of the resource that a person writes, in the order of its schema. */
@@ -136,7 +136,7 @@ function changedLines(change: PlannedChange, before: Value, after: Value, whole:
       kind?.schema.attributes[name]?.writeOnly !== undefined &&
       edited.has(name) &&
       ![...differing, ...withheld].includes(name)
-        ? [line(0, "~", `${name} (sensitive), changes`)]
+        ? [line(0, "~", `${name} (sensitive) changes`)]
         : [],
     ),
   ];
@@ -145,7 +145,7 @@ function changedLines(change: PlannedChange, before: Value, after: Value, whole:
 /** Without sizes where the plan has none: the host was not read, or the new content is not known yet. */
 const withheldLine = ({ decision: { contents } }: PlannedChange): Line =>
   contents === undefined
-    ? line(0, "-", "(what is on the host is not shown: only its owner may read it)")
+    ? line(0, "-", "(current content not shown because only the file's owner can read it)")
     : notShownLine(contents.before);
 
 /** A setting of the host that goes back to its default is shown with that, and not as null. */

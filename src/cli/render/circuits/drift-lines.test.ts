@@ -34,7 +34,7 @@ test.each([
     "~ content (sensitive): 1 line -> 2 lines, 1 added, 0 removed",
   ],
   ["content", secret("a"), secret("bc"), "~ content: expected (sensitive value), found (sensitive value)"],
-  ["secret_intact", boolValue(true), boolValue(false), "~ secret_content (sensitive), differs on the host"],
+  ["secret_intact", boolValue(true), boolValue(false), "~ secret_content (sensitive) differs on the host"],
 ])("of a secret no more is said than in a plan: %s, case %#", (name, before, after, text) => {
   expect(driftLines("file", [{ path: at(name), before, after }]).map(lineText)).toEqual([text]);
 });

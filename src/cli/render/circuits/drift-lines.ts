@@ -91,7 +91,7 @@ const expectedLine = (name: string, expected: string, found: string): Line =>
 function changeLines(type: string, { path, before, after }: PropertyChange): readonly Line[] {
   const name = displayName(kinds.get(type)?.schema, formatPath(path));
   if (formatPath(path) === "sha256" && (isHash(before) || isHash(after)))
-    return [line(0, "~", "the content is not what was applied")];
+    return [line(0, "~", "content differs from the last apply")];
   if (isOtherContent(after) && !isHidden(before) && !isHidden(after))
     return [expectedLine(name, sizeText(textIn(before) ?? ""), `${sizeText(textIn(after)!)} (not shown)`)];
   const [expected, found] = [before, after].map(inOneLine);

@@ -15,7 +15,7 @@ import { remainingSideEffects } from "./host-differences.ts";
 import { appearances, type State } from "./marks.ts";
 import { removedCauses } from "./removed-causes.ts";
 import { objectTitle } from "./subject.ts";
-import { whyOf } from "./words.ts";
+import { type Tense, whyOf } from "./words.ts";
 
 /** What is shown of one instance. */
 export interface Description {
@@ -31,8 +31,10 @@ export interface Listing {
   readonly changes: readonly PlannedChange[];
   /** @param whole whether long texts have all their lines */
   readonly describe: (change: PlannedChange, whole: boolean) => Description;
-  /** What one host does, and what several do: `changes`, `change`. */
-  readonly verb: readonly [string, string];
+  /** The verb that follows a count of hosts: `will change`, `changed` or `drifted`. */
+  readonly verb: string;
+  /** Set if the listing shows the results of an apply. */
+  readonly isApplied?: true;
 }
 
 /** What some hosts' instances have in common, to the letter. */
@@ -57,12 +59,12 @@ export interface Section {
   readonly circuit: string;
   /** The hosts of the circuit, as far as the plan knows them. */
   readonly hosts: ReadonlySet<string>;
-  /** `3 of 12 hosts change` */
+  /** `3 of 12 hosts will change` */
   readonly tally: string;
   readonly rows: readonly Row[];
 }
 
-export function planListing(changes: readonly PlannedChange[]): Listing {
+export function planListing(changes: readonly PlannedChange[], tense: Tense = "future"): Listing {
   const named = new Map(changes.map((change) => [change.address, change]));
   const causes = removedCauses(changes);
   const describe = (change: PlannedChange, whole: boolean): Description => {
@@ -71,12 +73,12 @@ export function planListing(changes: readonly PlannedChange[]): Listing {
     const name = (address: string): string => nameFrom(change, named.get(address), address);
     return {
       state: effect,
-      why: whyOf(change, effect, { name, removed: [...new Set(causes(change).map(name))] }),
+      why: whyOf(change, effect, { name, removed: [...new Set(causes(change).map(name))], tense }),
       body: bodyOf(change, effect, whole),
       besides: remainingSideEffects(change, whole),
     };
   };
-  return { changes, describe, verb: ["changes", "change"] };
+  return { changes, describe, verb: "will change" };
 }
 
 /** Of an instance in which no difference was found, if it was read at all. */
@@ -89,7 +91,7 @@ export const unremarkable = ({ unread }: PlannedChange): Description => ({
 
 const withoutRow: ReadonlySet<State> = new Set(["none", "unread", "left_out"]);
 
-export const circuitOf = ({ circuit }: PlannedChange): string => circuit ?? "Outside of circuits";
+export const circuitOf = ({ circuit }: PlannedChange): string => circuit ?? "Resources outside circuits";
 
 /**
  * @param expand whether each instance has a row of its own
@@ -100,6 +102,7 @@ export function sectionsOf({ changes: all, describe, verb }: Listing, expand: bo
     const described = changes.map((change) => ({ change, ...describe(change, expand) }));
     const rows = rowsOf(
       described.filter(({ state }) => !withoutRow.has(state)),
+      rowNames(changes),
       expand,
     );
     return rows.length === 0
@@ -113,14 +116,14 @@ type Described = Description & { readonly change: PlannedChange };
 const changesOf = (described: readonly Described[]): readonly PlannedChange[] =>
   described.map(({ change }) => change);
 
-/** `3 of 12 hosts change`; empty for resources that are of no host. */
+/** Counts the affected hosts, as in `3 of 12 hosts will change`. Returns an empty string if there are no hosts. */
 export function tallyOf(described: readonly Described[], verb: Listing["verb"]): string {
   const all = hostsOf(changesOf(described)).size;
   const count = hostsOf(changesOf(described.filter(({ state }) => appearances[state].counts))).size;
-  return all === 0 ? "" : `${count} of ${hostCount(all)} ${verb[count === 1 ? 0 : 1]}`;
+  return all === 0 ? "" : `${count} of ${hostCount(all)} ${verb}`;
 }
 
-function rowsOf(described: readonly Described[], expand: boolean): readonly Row[] {
+function rowsOf(described: readonly Described[], rowName: RowName, expand: boolean): readonly Row[] {
   const head = ({ change, state, why }: Described) => ({
     name: rowName(change),
     state,
@@ -150,8 +153,18 @@ export function formKey({ body, besides }: Description): string {
   return JSON.stringify([besides, changed.length === 0 ? body : changed]);
 }
 
-export const rowName = (change: PlannedChange): string =>
-  change.circuit === undefined ? change.address : nameOf(change);
+type RowName = (change: PlannedChange) => string;
+
+/** Returns a function that names the rows of one circuit. A handler that shares its name with a step gets a suffix. */
+export function rowNames(changes: readonly PlannedChange[]): RowName {
+  const steps = new Set(changes.flatMap(({ role, member }) => (role === "step" ? [member] : [])));
+  return (change) => {
+    if (change.circuit === undefined) return change.address;
+    return change.role === "handler" && steps.has(change.member)
+      ? `${nameOf(change)} (handler)`
+      : nameOf(change);
+  };
+}
 
 /** A step's name, and in brackets the key of its own that the instance has beside its host's. */
 const nameOf = ({ member, name, ownKey }: PlannedChange): string =>

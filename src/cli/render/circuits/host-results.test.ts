@@ -19,7 +19,7 @@ test("hosts are in the order of the rollout, and those not started are one line 
     result("d", "done"),
   ];
   expect(hostResults({ ...plan([]), rollouts }, results, 80).table).toBe(`
-  HOSTS    DONE
+  HOSTS    RESULT
   d        1 updated
   a        1 updated; then failed
   b and c  not started

@@ -32,7 +32,7 @@ export function hostResults({ rollouts = [] }: Plan, results: readonly Result[],
     (host) => resultText(byHost.get(host)!),
   );
   const rows = [
-    { hosts: "HOSTS", text: "DONE" },
+    { hosts: "HOSTS", text: "RESULT" },
     ...[...byText].map(([text, names]) => ({ hosts: visible(listed(names)), text })),
   ];
   const column = Math.max(...rows.map((row) => displayWidth(row.hosts)));
@@ -52,7 +52,7 @@ function resultText(results: readonly Result[]): string {
   if (results.every(({ status, effect }) => status === "not_done" && effect === "none"))
     return notStartedText;
   const done = doneText(results);
-  if (!results.some(isUnfinished)) return done || "nothing was needed";
+  if (!results.some(isUnfinished)) return done || "no changes needed";
   const end = results.some(({ status }) => status === "failed") ? "failed" : "stopped";
   return done === "" ? end : `${done}; then ${end}`;
 }

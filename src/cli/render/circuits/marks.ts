@@ -19,21 +19,37 @@ export interface Appearance {
 export const appearances: Readonly<Record<State, Appearance>> = {
   failed: { mark: "×", label: "failed", color: "red", counts: false },
   ignored: { mark: "i", label: "failure ignored", color: "yellow", counts: false },
-  not_done: { mark: "…", label: "not done", color: "magenta", counts: false },
+  not_done: { mark: "…", label: "not applied", color: "magenta", counts: false },
   unread: { mark: "?", label: "not read", color: "magenta", counts: false },
-  new: { mark: "+", label: "new", color: "green", counts: true },
-  taken_over: { mark: "*", label: "taken over", color: "yellow", counts: true },
-  adopted: { mark: "*", label: "taken over as it is", color: "plain", counts: false },
+  new: { mark: "+", label: "created", color: "green", counts: true },
+  taken_over: { mark: "*", label: "adopted and updated", color: "yellow", counts: true },
+  adopted: { mark: "*", label: "adopted", color: "plain", counts: false },
   updated: { mark: "~", label: "updated", color: "yellow", counts: true },
-  drifted: { mark: "~", label: "changed on the host", color: "yellow", counts: true },
+  drifted: { mark: "~", label: "changed outside Conn3x", color: "yellow", counts: true },
   replaced: { mark: "±", label: "replaced", color: "magenta", counts: true },
   removed: { mark: "-", label: "removed", color: "red", counts: true },
-  gone: { mark: "-", label: "gone", color: "red", counts: true },
-  runs: { mark: "!", label: "run", color: "cyan", counts: true },
+  gone: { mark: "-", label: "deleted outside Conn3x", color: "red", counts: true },
+  runs: { mark: "!", label: "ran", color: "cyan", counts: true },
   kept: { mark: " ", label: "left on the host", color: "plain", counts: false },
   forgotten: { mark: " ", label: "forgotten", color: "plain", counts: false },
-  recorded: { mark: " ", label: "only recorded", color: "plain", counts: false },
+  recorded: { mark: " ", label: "updated in the state only", color: "plain", counts: false },
   unneeded: { mark: " ", label: "not needed", color: "plain", counts: false },
-  left_out: { mark: " ", label: "left out", color: "plain", counts: false },
+  left_out: { mark: " ", label: "skipped", color: "plain", counts: false },
   none: { mark: " ", label: "unchanged", color: "plain", counts: false },
 };
+
+const plannedLabels: Readonly<Partial<Record<State, string>>> = {
+  new: "to create",
+  taken_over: "to adopt and update",
+  adopted: "to adopt",
+  updated: "to update",
+  replaced: "to replace",
+  removed: "to remove",
+  runs: "to run",
+  kept: "to leave on the host",
+  forgotten: "to forget",
+  recorded: "to update in the state only",
+};
+
+/** Returns the label of a state before the apply, such as `to create` instead of `created`. */
+export const plannedLabel = (state: State): string => plannedLabels[state] ?? appearances[state].label;

@@ -6,22 +6,25 @@ import type { Coverage, Plan } from "../../../engine/index.ts";
 import { listed } from "../reason.ts";
 import { hostCount } from "../unread-hosts.ts";
 
-/** ` 7 of 36 steps looked at, on 1 of 3 hosts.`; empty where no step or host was left out. */
+/**
+ * Returns a sentence such as ` Selected 7 of 36 steps on 1 of 3 hosts.`, or an empty string if the run covers
+ * everything.
+ */
 export function coverageText({ coverage }: Pick<Plan, "coverage">): string {
   return coverage === undefined ? "" : shareText(coverage) + skippedText(coverage);
 }
 
-/** ` 1 host did not answer and was skipped: web3.`; empty where none was. */
+/** Returns a sentence such as ` Skipped 1 unreachable host: web3.`, or an empty string if no host was skipped. */
 export function skippedText({ skipped = [] }: Pick<Coverage, "skipped"> = {}): string {
   if (skipped.length === 0) return "";
-  return ` ${hostCount(skipped.length)} did not answer and ${skipped.length === 1 ? "was" : "were"} skipped: ${listed(skipped)}.`;
+  return ` Skipped ${skipped.length} unreachable ${skipped.length === 1 ? "host" : "hosts"}: ${listed(skipped)}.`;
 }
 
 function shareText({ steps, hosts }: Coverage): string {
   const someHosts = hosts.chosen < hosts.all ? `${hosts.chosen} of ${hostCount(hosts.all)}` : "";
-  if (steps.chosen === steps.all) return someHosts && ` ${someHosts} looked at.`;
-  const where = someHosts === "" || hosts.chosen === 0 ? "" : `, on ${someHosts}`;
-  return ` ${steps.chosen} of ${steps.all} ${steps.all === 1 ? "step" : "steps"} looked at${where}.`;
+  if (steps.chosen === steps.all) return someHosts && ` Selected ${someHosts}.`;
+  const where = someHosts === "" || hosts.chosen === 0 ? "" : ` on ${someHosts}`;
+  return ` Selected ${steps.chosen} of ${steps.all} ${steps.all === 1 ? "step" : "steps"}${where}.`;
 }
 
 /** More batches than this are counted. */
@@ -33,7 +36,7 @@ export function rolloutsText({ rollouts = [] }: Plan, width: number): string {
     const shown = batches.length > mostBatches ? batches.slice(0, mostBatches - 1) : batches;
     const more = batches.length - shown.length;
     const parts = [...shown.map((hosts) => listed(hosts)), ...(more === 0 ? [] : [`${more} more batches`])];
-    return wrap(visible(`Rollout of ${circuit}: ${parts.join(", then ")}.`), width);
+    return wrap(visible(`Rollout order for ${circuit}: ${parts.join(", then ")}.`), width);
   });
   return lines.map((line) => `${line}\n`).join("");
 }

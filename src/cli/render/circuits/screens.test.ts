@@ -1,5 +1,5 @@
 /**
- * What a person sees of six situations, at four widths: each screen is a file that can be read and judged. A screen that
+ * What a person sees of six situations, at five widths: each screen is a file that can be read and judged. A screen that
  * is to change is deleted and written again by `CONN3X_WRITE_SCREENS=1 npx vitest run --project unit screens`.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -302,7 +302,7 @@ const situations: Readonly<Record<string, () => Plan>> = {
 };
 
 describe.each(Object.entries(situations))("%s", (situation, planned) => {
-  test.each([60, 80, 120, 200])("in %i columns", (width) => {
+  test.each([60, 80, 100, 120, 200])("in %i columns", (width) => {
     const colors = pico.createColors(false);
     const text = renderPlan(planned(), { colors, width, format: "circuits", expand: false });
     const file = join(screens, situation, `${width}.txt`);
@@ -337,7 +337,7 @@ test("a long text begins with its first lines, and -expand shows all of it", () 
   const planned = plan([change(created("long", "file", { id: "/a", path: "/a", content }))]);
   const shown = (expand: boolean) =>
     renderPlan(planned, { colors: pico.createColors(false), width: 80, format: "circuits", expand });
-  expect(shown(false)).toContain("      + line 6\n      + 3 more lines (-expand shows them)\n");
+  expect(shown(false)).toContain("      + line 6\n      + 3 more lines (use -expand to show them)\n");
   expect(shown(true)).toContain("      + line 8\n      + line 9\n");
 });
 

@@ -1,13 +1,18 @@
 /**
- * @module The plan of circuits as text: for each circuit its steps and handlers in their order, what happens to them,
- * where, and why.
+ * @module Renders the steps and handlers of each circuit as text. If every row fits the width, the rows form a table:
  *
  * ```
- * web    3 of 12 hosts change
+ * web    3 of 12 hosts will change
  *
- *   ~ config   file /etc/web.conf   web1 web2 web3   content edited
- *       - workers = 4
+ *   + config  file /etc/web.conf  web1 web2 web3  will be created
  *       + workers = 8
+ * ```
+ *
+ * Otherwise every row of the output has its hosts and its reason on a second line:
+ *
+ * ```
+ *   + config  file /etc/web.conf
+ *       on web1 web2 web3: will be created
  * ```
  */
 import type { Colors } from "picocolors/types";
@@ -34,17 +39,27 @@ const mostBesides = 40;
 
 /** @returns empty where nothing is to be shown */
 export function renderSections(listing: Listing, options: SectionOptions): string {
-  return sectionsOf(listing, options.expand)
-    .map((section) => renderSection(section, options))
+  const sections = sectionsOf(listing, options.expand).map((section) => ({
+    section,
+    columns: columnsOf(section, options.width),
+  }));
+  const isTable = sections.every(({ section, columns }) =>
+    section.rows.every((row) => markWidth + displayWidth(tableLine(row, section, columns)) <= options.width),
+  );
+  return sections
+    .map(({ section, columns }) => renderSection(section, { ...columns, isTable }, options))
     .join("");
 }
 
-function renderSection(section: Section, options: SectionOptions): string {
-  const { circuit, tally, rows } = section;
-  const { bold } = options.colors;
-  const columns = columnsOf(section, options.width);
-  const text = rows.map((row) => renderRow(row, section, columns, options)).join("");
-  return `\n${bold(visible(circuit))}${tally && `    ${tally}`}\n\n${text}`;
+/** Columns before the name in a row: the indentation, the mark and a space. */
+const markWidth = 4;
+
+function renderSection(section: Section, layout: Layout, options: SectionOptions): string {
+  const circuit = visible(section.circuit);
+  const title = `${circuit}${section.tally && `    ${section.tally}`}`;
+  const heading = displayWidth(title) <= options.width ? title : `${circuit}\n${section.tally}`.trimEnd();
+  const text = section.rows.map((row) => renderRow(row, section, layout, options)).join("");
+  return `\n${options.colors.bold(circuit)}${heading.slice(circuit.length)}\n\n${text}`;
 }
 
 interface Columns {
@@ -53,7 +68,12 @@ interface Columns {
   readonly hosts: number;
 }
 
-/** As wide as most rows need; a longer cell makes its own row break. */
+interface Layout extends Columns {
+  /** Whether each row is a single line. */
+  readonly isTable: boolean;
+}
+
+/** Returns the widths of the columns. An unusually long cell extends beyond its column instead of widening it. */
 function columnsOf(section: Section, width: number): Columns {
   const widest = (cells: readonly string[], most: number): number =>
     Math.max(0, ...cells.map(displayWidth).filter((cell) => cell <= most));
@@ -74,54 +94,60 @@ function columnsOf(section: Section, width: number): Columns {
   };
 }
 
-function renderRow(row: Row, section: Section, columns: Columns, options: SectionOptions): string {
+function renderRow(row: Row, section: Section, layout: Layout, options: SectionOptions): string {
   const { colors, width } = options;
   const appearance = appearances[row.state];
   const color = appearance.color === "plain" ? String : colors[appearance.color];
-  const cells = [visible(row.name), visible(row.subject), hostsCell(row, section)] as const;
-  const why = visible(row.why);
-  const mark = `  ${color(appearance.mark)} `;
-  const name = colors.bold(cells[0]);
-  const lines = rowLines(cells, why, columns, width);
-  const head = lines.map((line, i) =>
-    i > 0
-      ? `      ${line}`
-      : `${mark}${line.startsWith(cells[0]) ? name + line.slice(cells[0].length) : line}`,
-  );
+  const name = visible(row.name);
+  const [first = "", ...rest] = layout.isTable
+    ? [tableLine(row, section, layout)]
+    : stackedLines(row, section, layout, width);
+  const head = [
+    `  ${color(appearance.mark)} ${first.startsWith(name) ? colors.bold(name) + first.slice(name.length) : first}`,
+    ...rest.map((line) => `      ${line}`),
+  ];
   return [...head, ...hostLines(row, section, options), ...formLines(row, options), ""].join("\n");
 }
 
-/** One line; or the reason, or the hosts and the reason, below it. The first starts behind the mark, the others at the body. */
-function rowLines(
-  [name, subject, hosts]: readonly [string, string, string],
-  why: string,
-  columns: Columns,
-  width: number,
-): readonly string[] {
-  const start = `${name}${pad(name, columns.name)}  ${subject}`;
+function nameAndSubject(row: Row, columns: Columns): string {
+  const name = visible(row.name);
+  return `${name}${pad(name, columns.name)}  ${visible(row.subject)}`;
+}
+
+/** Returns a row as one line of the table, without its mark. */
+function tableLine(row: Row, section: Section, columns: Columns): string {
+  const start = nameAndSubject(row, columns);
   const room = columns.name + 2 + columns.subject;
-  const withHosts = `${start}${pad(start, room)}  ${hosts}`;
-  const whole = `${withHosts}${pad(withHosts, room + 2 + columns.hosts)}  ${why}`.trimEnd();
-  if (displayWidth(whole) + 4 <= width) return [whole];
-  if (displayWidth(withHosts) + 4 <= width) return [withHosts, ...hanging(why, 6, width)];
-  return [...hanging(start, 6, width), ...hanging(`${hosts}  ${why}`, 6, width)];
+  const withHosts = `${start}${pad(start, room)}  ${hostsCell(row, section)}`;
+  return `${withHosts}${pad(withHosts, room + 2 + columns.hosts)}  ${visible(row.why)}`.trimEnd();
+}
+
+/** Returns the name and the object of a row, followed by its hosts and its reason on a new line. */
+function stackedLines(row: Row, section: Section, columns: Columns, width: number): readonly string[] {
+  const hosts = hostsCell(row, section);
+  const second = [hosts && `on ${hosts}`, visible(row.why)].filter((part) => part !== "").join(": ");
+  return [nameAndSubject(row, columns), second].flatMap((text) =>
+    text === "" ? [] : hanging(text, 6, width),
+  );
 }
 
 const pad = (text: string, columns: number): string => " ".repeat(Math.max(0, columns - displayWidth(text)));
 
-/** Lines that end between words; what has no words is not cut. */
+/** Wraps text between words. A word that is longer than a line stays whole, so that a path can still be copied. */
 const hanging = (text: string, indent: number, width: number): readonly string[] =>
-  wrap(text, Math.max(20, width - indent));
+  wrap(text, Math.max(20, width - indent)).map((line) => line.trimEnd());
 
-/** `web1 web2`, `all 12 hosts`, `all but web9`, `5 of 12 hosts` */
+/**
+ * Returns the hosts of a row as `web1 web2`, `all 12 hosts` or `all except web9`, or undefined if none of these fits.
+ */
 function hostNames({ changes }: Row, { hosts }: Section): string | undefined {
   const names = hostsOf(changes);
   const text = [...names].map(visible).join(" ");
   if (displayWidth(text) <= hostColumns) return text;
   if (names.size === hosts.size) return `all ${hosts.size} hosts`;
   const others = [...hosts].filter((host) => !names.has(host)).map(visible);
-  const allBut = `all but ${others.join(" ")}`;
-  return displayWidth(allBut) <= hostColumns ? allBut : undefined;
+  const allExcept = `all except ${others.join(" ")}`;
+  return displayWidth(allExcept) <= hostColumns ? allExcept : undefined;
 }
 
 /** Returns the hosts of a row, or only their number if {@link hostNames} finds no text that fits into the column. */
@@ -139,7 +165,7 @@ function hostLines(row: Row, section: Section, { colors, width, expand }: Sectio
 function namesOf(names: readonly string[], all: boolean): string {
   const shown = all ? names : names.slice(0, mostHosts);
   const more = names.length - shown.length;
-  return `${shown.map(visible).join(" ")}${more === 0 ? "" : ` and ${more} more (-expand shows each)`}`;
+  return `${shown.map(visible).join(" ")}${more === 0 ? "" : ` and ${more} more (use -expand to list them)`}`;
 }
 
 function formLines(row: Row, options: SectionOptions): readonly string[] {
@@ -149,14 +175,14 @@ function formLines(row: Row, options: SectionOptions): readonly string[] {
   const shown = options.expand ? forms : forms.slice(0, mostForms);
   const more = forms.length - shown.length;
   return [
-    `      ${colors.dim(`differs by host: ${forms.length} forms`)}`,
+    `      ${colors.dim(`differs by host (${forms.length} variants)`)}`,
     ...shown.flatMap((form) => [
       ...hanging(`on ${namesOf([...hostsOf(form.changes)], options.expand)}:`, 6, width).map(
         (line) => `      ${line}`,
       ),
       ...bodyText(form, options),
     ]),
-    ...(more === 0 ? [] : [`      ${colors.dim(`and ${more} more forms (-expand shows each host)`)}`]),
+    ...(more === 0 ? [] : [`      ${colors.dim(`and ${more} more (use -expand to show all variants)`)}`]),
   ];
 }
 
@@ -165,7 +191,7 @@ function bodyText({ body, besides }: Form, options: SectionOptions): readonly st
   const more = besides.length - shown.length;
   return [
     ...shown.flatMap((text) => broken("      also ", visible(text), "        ", options.width)),
-    ...(more > 0 ? [`      also does so with ${more} more (-expand shows them)`] : []),
+    ...(more > 0 ? [`      and ${more} more (use -expand to show all side effects)`] : []),
     ...body.flatMap((line) => bodyLines(line, options)),
   ];
 }
@@ -175,12 +201,13 @@ function bodyLines({ mark, depth, text, note }: Line, { colors, width }: Section
   const indent = `      ${"  ".repeat(depth)}`;
   const color =
     mark === "+" ? colors.green : mark === "-" ? colors.red : mark === "~" ? colors.yellow : colors.dim;
-  const lines = broken(`${indent}${mark} `, visible(text), `${indent}    `, width).map((line) =>
-    color(line.trimEnd()),
-  );
+  const plain = broken(`${indent}${mark} `, visible(text), `${indent}    `, width);
+  const lines = plain.map((line) => color(line.trimEnd()));
   if (note === undefined) return lines;
-  const last = text === "" ? color(`${indent}${mark} `) : `${lines.at(-1)}  `;
-  return [...lines.slice(0, -1), last + colors.dim(visible(note.text))];
+  const noted = colors.dim(visible(note.text));
+  if (text === "") return [color(`${indent}${mark} `) + noted];
+  const fits = displayWidth(plain.at(-1)!) + 2 + displayWidth(note.text) <= width;
+  return fits ? [...lines.slice(0, -1), `${lines.at(-1)}  ${noted}`] : [...lines, `${indent}    ${noted}`];
 }
 
 /** Breaks between words and keeps all other blanks: in a file they mean something. */

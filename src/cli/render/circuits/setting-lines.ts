@@ -83,7 +83,7 @@ export function textChange(
     return [notShownLine(before!), ...textLines(after ?? "", "+", true)];
   const lines = textDiff(before ?? "", after ?? "", 0);
   if (lines === undefined)
-    return [line(0, "~", `${sizeText(before ?? "")} -> ${sizeText(after ?? "")}, too different to compare`)];
+    return [line(0, "~", `${sizeText(before ?? "")} -> ${sizeText(after ?? "")} (too many changes to show)`)];
   // That the last line has no end is worth a line where that changes.
   const endsAlike = before !== undefined && after !== undefined && endsLine(before) === endsLine(after);
   // The marker comes from the `diff` library, which uses the wording of diff(1).
@@ -103,7 +103,7 @@ export function textLines(text: string, mark: "+" | " ", whole: boolean): Line[]
   const shown = more > 1 ? lines.slice(0, shownLines) : lines;
   return [
     ...shown.map((each) => line(0, mark, each)),
-    ...(more > 1 ? [line(0, mark, "", { text: `${more} more lines (-expand shows them)` })] : []),
+    ...(more > 1 ? [line(0, mark, "", { text: `${more} more lines (use -expand to show them)` })] : []),
   ];
 }
 

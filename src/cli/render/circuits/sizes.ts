@@ -19,8 +19,8 @@ export function sizeText(text: string): string {
 export function hiddenChange(before: Value | undefined, after: Value | undefined): string {
   const [old, now] = [before?.data, after?.data];
   if (after !== undefined && isUnknown(after)) return `(sensitive) -> ${knownAfterApply}`;
-  if (before === undefined) return "(sensitive) is set";
-  if (after === undefined) return "(sensitive) is not set any more";
+  if (before === undefined) return "(sensitive) is added";
+  if (after === undefined) return "(sensitive) is removed";
   // What is short, as a password is, could be guessed by its size.
   const isText =
     typeof old === "string" && typeof now === "string" && (old.includes("\n") || now.includes("\n"));

@@ -22,7 +22,7 @@ export function objectTitle({ type, before, after, deposed, decision }: PlannedC
   const hasSettings = Object.keys(object).length > 0;
   const id = kind !== undefined && hasSettings ? (kind.title ?? kind.id.of)(object) : String(object.id ?? "");
   const text = id === name || id === "" ? name : `${name} ${id}`;
-  return `${text}${deposed === undefined ? "" : " (its old object)"}`;
+  return `${text}${deposed === undefined ? "" : " (deposed object)"}`;
 }
 
 /** The settings as plain values: a stand-in for each that is sensitive or not known yet. */

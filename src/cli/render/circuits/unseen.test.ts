@@ -16,8 +16,8 @@ test("an imported file that only its owner may read is not shown as empty, nor a
   });
   const { why, body } = planListing([imported]).describe(imported, false);
   expect([why, ...body.map(lineText)]).toEqual([
-    "content not as imported",
-    "- (what is on the host is not shown: only its owner may read it)",
+    "will be updated because its content differs from the imported object",
+    "- (current content not shown because only the file's owner can read it)",
     "+ new",
   ]);
 });

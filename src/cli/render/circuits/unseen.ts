@@ -11,7 +11,7 @@ import { entriesOf } from "../value-lines.ts";
 export const isHash = (value: Value | undefined): boolean =>
   typeof value?.data === "string" && /^[0-9a-f]{64}$/.test(value.data);
 
-export const secretDiffers = (name: string): Line => line(0, "~", `${name} (sensitive), differs on the host`);
+export const secretDiffers = (name: string): Line => line(0, "~", `${name} (sensitive) differs on the host`);
 
 /**
  * Whether an import has taken what is on the host for the value of this write-only setting, so as not to fetch it, and the
@@ -39,7 +39,7 @@ export function unseenLines(
     const origin = follows.find(isSet);
     const differs = isHash(now.get(name)) && now.get(name)?.data !== old.get(name)?.data;
     return differs && origin !== undefined
-      ? [line(0, "~", `the content on the host is not that of its ${origin}`)]
+      ? [line(0, "~", `the content on the host does not match "${origin}"`)]
       : [];
   });
 }

@@ -1,6 +1,5 @@
 /**
- * @module Why something happens, in a few words: `content edited`, `changed on the host, is put back`, `because config
- * changes`.
+ * @module Describes the action of a row and its reason, such as `will be created` or `will run because config will change`.
  */
 
 import { describeDataLoss } from "../../../core/index.ts";
@@ -9,101 +8,123 @@ import type { Effect } from "../../../engine/json/index.ts";
 import { kinds } from "../../../resources/index.ts";
 import { topName } from "../../../revision/comparison.ts";
 import type { Reason } from "../../../revision/decision.ts";
-import { formatPath, type Path } from "../../../values/path.ts";
+import type { Path } from "../../../values/path.ts";
 import { memberText } from "../../../values/step-name.ts";
 import { formerInstance } from "../former-instance.ts";
-import { keeping, listed } from "../reason.ts";
+import { describeReason, keeping, listed, whenIsFalse } from "../reason.ts";
 import { revertedDifferences } from "./host-differences.ts";
 import { shownObject } from "./subject.ts";
 import { isWithheld } from "./unseen.ts";
 
-/** What a reason refers to. */
-export interface Others {
-  /** Of another instance, as its circuit has it: `config`. */
+/** Plans use the future tense, and reports of an apply use the past tense. */
+export type Tense = "future" | "past";
+
+const verbs = {
+  future: { be: "will be", run: "will run", exists: "already exists" },
+  past: { be: "was", run: "ran", exists: "already existed" },
+} as const;
+
+/** The information about the rest of the run that a description needs. */
+export interface RowContext {
+  /** Returns the name of another instance within the circuit, such as `config`. */
   readonly name: (address: string) => string;
   /** Names of removed steps whose revisions were among the triggers. */
   readonly removed: readonly string[];
+  readonly tense: Tense;
 }
 
-export function whyOf(change: PlannedChange, effect: Effect, others: Others): string {
+export function whyOf(change: PlannedChange, effect: Effect, context: RowContext): string {
   const { decision, movedFrom, importing, unread } = change;
   const dataLoss = describeDataLoss(change);
   const clauses = [
-    ...(decision.action === "none" ? [] : [happening(change, effect, others)]),
+    ...(decision.action === "none" ? [] : [describeAction(change, effect, context)]),
     ...(dataLoss === undefined ? [] : [dataLoss]),
-    ...(movedFrom === undefined ? [] : [before(change, movedFrom)]),
-    ...(importing === undefined ? [] : [`imported by ${JSON.stringify(importing)}`]),
+    ...(movedFrom === undefined ? [] : [`moved from ${formerName(change, movedFrom)}`]),
+    ...(importing === undefined
+      ? []
+      : [`${verbs[context.tense].be} imported from ${JSON.stringify(importing)}`]),
     ...(unread && decision.action !== "none" ? ["the host was not read"] : []),
   ];
   return clauses.join("; ");
 }
 
-/** What an instance was called: `was on host a`, `was step old`. */
-function before({ member, role, host }: PlannedChange, movedFrom: string): string {
+/** Names the origin of a moved instance: `host a`, `step old`, `step old on host a`, or its former address. */
+function formerName({ member, role, host }: PlannedChange, movedFrom: string): string {
   const old = formerInstance(movedFrom);
-  if (old === undefined) return `moved from ${movedFrom}`;
+  if (old === undefined) return movedFrom;
   const { host: oldHost, member: oldMember = old.name } = old;
-  const onOther = oldHost !== undefined && oldHost !== host ? [`on host ${oldHost}`] : [];
-  const asOther = role !== undefined && oldMember !== member ? [`${role} ${memberText(oldMember)}`] : [];
-  const others = [...asOther, ...onOther];
-  return others.length === 0 ? `moved from ${movedFrom}` : `was ${others.join(" ")}`;
+  const otherMember = role !== undefined && oldMember !== member ? [`${role} ${memberText(oldMember)}`] : [];
+  const otherHost = oldHost !== undefined && oldHost !== host ? [`host ${oldHost}`] : [];
+  return [...otherMember, ...otherHost].join(" on ") || movedFrom;
 }
 
-function happening(change: PlannedChange, effect: Effect, others: Others): string {
+function describeAction(change: PlannedChange, effect: Effect, context: RowContext): string {
   const { decision, role } = change;
-  const why = clauses(writtenOnly(change), others);
+  const { be, exists } = verbs[context.tense];
+  const why = clauses(writtenOnly(change), context);
   const kept = decision.keeps !== undefined && decision.keeps !== "no_object" ? keeping[decision.keeps] : "";
+  const isDelete = decision.action === "delete";
   switch (effect) {
     case "new":
-      return why === "" ? "new" : `new: ${why}`;
+      return because(`${be} created`, why);
     case "taken_over":
-      if (change.importing !== undefined) return `is taken over: ${why}`;
-      return decision.existing !== undefined
-        ? "is there already, differs, is taken over"
-        : "is there already, is taken over; what differs is known after apply";
+      if (change.importing !== undefined) return because(`${be} updated`, why);
+      return `${exists} and ${be} adopted and updated${decision.existing === undefined ? " (differences not known in advance)" : ""}`;
     case "adopted":
-      return "is there already as wanted, is taken over";
+      return `${exists} and ${be} adopted`;
     case "updated":
-      return onlyDrift(decision.reasons) ? drift(change) : why;
+      return onlyDrift(decision.reasons) ? describeDrift(change, be) : because(`${be} updated`, why);
     case "replaced":
-      return kept === "" ? `is replaced: ${why}` : `is replaced: ${why}; the old one stays (${kept})`;
+      return `${because(`${be} replaced`, why)}${kept && `; the old object stays on the host (${kept})`}`;
     case "removed":
-      return decision.action === "delete"
-        ? withWhy(removal(change), why)
-        : `${removal(change)}: its when is false`;
+      return describeRemoval(change, be, isDelete ? why : whenIsFalse);
     case "kept":
-      return `${decision.action === "delete" ? "leaves the state" : "its when is false"}, stays on the host (${kept})`;
+      return isDelete
+        ? `${be} removed from the state but left on the host (${kept})`
+        : `${be} skipped because ${whenIsFalse}; the object stays on the host (${kept})`;
     case "forgotten":
-      return decision.action === "delete" ? withWhy("leaves the state", why) : "is left out from now on";
+      return isDelete
+        ? because(`${be} removed from the state`, why)
+        : because(`${be} skipped`, whySkipped(role));
     case "recorded":
-      return `${why}; nothing is done on the host`;
+      return `${why && `${why}; `}only the state ${be} updated`;
     case "left_out":
-      return role === "handler" ? "no step notifies it" : "its when is false";
+      return because(`${be} skipped`, whySkipped(role));
     case "runs":
-      return running(change, why, others);
+      return describeRun(change, why, context);
     case "none":
       return "";
   }
 }
 
-function running(change: PlannedChange, why: string, { removed }: Others): string {
+const whySkipped = (role: PlannedChange["role"]): string =>
+  role === "handler" ? "no step notifies it" : whenIsFalse;
+
+function describeRun(change: PlannedChange, why: string, { removed, tense }: RowContext): string {
   const { decision, role, type, after } = change;
+  const { run } = verbs[tense];
   if (decision.runs)
-    return removed.length === 0
-      ? "because what notified it is removed"
-      : `because ${listed(removed)} ${removed.length === 1 ? "is" : "are"} removed`;
-  if (role === "handler") return why === "" ? "for the first time" : `because ${why}`;
-  const condition = kinds.get(type)?.shown?.condition?.(shownObject(after)) ?? "";
-  return `${why === "" ? "for the first time" : `again: ${why}`}${condition === "" ? "" : `, ${condition}`}`;
+    return because(run, removed.length === 0 ? "a step that notified it was removed" : wereRemoved(removed));
+  const text =
+    why === "" ? `${run} for the first time` : because(role === "handler" ? run : `${run} again`, why);
+  const condition = role === "handler" ? "" : (kinds.get(type)?.shown?.condition?.(shownObject(after)) ?? "");
+  return `${text}${condition && `, ${condition}`}`;
 }
 
-const drift = ({ type, before }: PlannedChange): string =>
-  kinds.get(type)?.shown?.drift?.(shownObject(before)) ?? "changed on the host, is put back";
+const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
+  kinds.get(type)?.shown?.drift?.(shownObject(before)) ?? `changed outside Conn3x and ${be} reverted`;
 
-const removal = ({ type, before }: PlannedChange): string =>
-  kinds.get(type)?.shown?.removal?.(shownObject(before)) ?? "is removed";
+/** A kind may supply its own phrase in the present tense, such as `is removed if it is empty`. */
+function describeRemoval({ type, before }: PlannedChange, be: string, why: string): string {
+  const phrase = kinds.get(type)?.shown?.removal?.(shownObject(before));
+  if (phrase === undefined) return because(`${be} removed`, why);
+  return why === "" ? phrase : `${why}, so it ${phrase}`;
+}
 
-const withWhy = (happens: string, why: string): string => (why === "" ? happens : `${happens}: ${why}`);
+const because = (action: string, why: string): string => (why === "" ? action : `${action} because ${why}`);
+
+const wereRemoved = (steps: readonly string[]): string =>
+  `${listed(steps)} ${steps.length === 1 ? "was" : "were"} removed`;
 
 /**
  * The reasons without what follows from others, such as the hash of a content that was edited, and without settings that
@@ -139,51 +160,13 @@ function writtenOnly(change: PlannedChange): readonly Reason[] {
 
 const onlyDrift = (reasons: readonly Reason[]): boolean => reasons.every(({ kind }) => kind === "drift");
 
-const clauses = (reasons: readonly Reason[], others: Others): string => {
-  const all = [...new Set(reasons.map((reason) => clause(reason, others)))].filter((text) => text !== "");
-  return all.join("; ");
-};
+const clauses = (reasons: readonly Reason[], context: RowContext): string =>
+  [...new Set(reasons.flatMap((reason) => clause(reason, context) ?? []))].join(" and ");
 
-function clause(
-  { kind, paths = [], dependencies = [], rebuilt, imported }: Reason,
-  { name, removed }: Others,
-): string {
-  const settings = paths.length === 0 ? "configuration" : listed(paths.map(formatPath));
-  switch (kind) {
-    case "create":
-    case "destroy":
-      return "";
-    case "config":
-    case "identity":
-      return imported ? `${settings} not as imported` : `${settings} edited`;
-    case "drift":
-      return `${paths.length === 0 ? "" : `${settings} `}changed on the host, is put back`;
-    case "gone":
-      return rebuilt ? "the host is another machine now" : "is gone from the host";
-    case "dependency_updated":
-    case "dependency_replaced":
-    case "triggers": {
-      const names = [...new Set(dependencies.map(name))];
-      if (names.length > 0) return `${listed(names)} change${names.length === 1 ? "s" : ""}`;
-      return removed.length === 0
-        ? "its triggers change"
-        : `${listed(removed)} ${removed.length === 1 ? "is" : "are"} removed`;
-    }
-    case "pending":
-      return "it has not run since its steps changed";
-    case "cannot_update":
-      return `${settings} cannot be changed in place`;
-    case "last_apply_failed":
-      return "its last apply failed";
-    case "requested":
-      return "as asked for";
-    case "deposed":
-      return "its replacement is there";
-    case "removed":
-      return "not in the configuration any more";
-    case "host_removed":
-      return "its host is not in the configuration any more";
-    case "unknown_input":
-      return `${paths.length === 0 ? "an input" : settings} is known only after apply`;
-  }
+function clause(reason: Reason, { name, removed, tense }: RowContext): string | undefined {
+  return describeReason(reason, (dependencies) => {
+    const names = [...new Set(dependencies.map(name))];
+    if (names.length === 0) return removed.length === 0 ? "its triggers changed" : wereRemoved(removed);
+    return `${listed(names)} ${tense === "past" ? "changed" : "will change"}`;
+  });
 }

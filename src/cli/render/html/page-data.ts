@@ -4,8 +4,8 @@
  */
 import { visible } from "../../../diagnostics/visible.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { circuitOf, type Description, formKey, type Listing, rowName, tallyOf } from "../circuits/group.ts";
-import { type Appearance, appearances } from "../circuits/marks.ts";
+import { circuitOf, type Description, formKey, type Listing, rowNames, tallyOf } from "../circuits/group.ts";
+import { type Appearance, appearances, plannedLabel, type State } from "../circuits/marks.ts";
 import { objectTitle } from "../circuits/subject.ts";
 import { lineText } from "../line.ts";
 
@@ -38,7 +38,7 @@ type Cell = readonly [
 const mostBytes = 9_000_000;
 /** Bytes of a body that refer to one line, at most. */
 const indexBytes = 7;
-const noRoom = ["  Left out, for the size of this page. -limit makes a page of fewer hosts."];
+const noRoom = ["  This diff is omitted to keep the page small. Use -limit to select fewer hosts."];
 
 /** JSON that can stand in a `script` element. Source: HTML, "Restrictions for contents of script elements". */
 export const embeddedJson = (value: unknown): string => JSON.stringify(value).replaceAll("<", "\\u003c");
@@ -61,7 +61,7 @@ class Pool extends Map<string, number> {
   }
 }
 
-export function pageData({ changes: all, describe, verb }: Listing): PageData {
+export function pageData({ changes: all, describe, verb, isApplied }: Listing): PageData {
   const [texts, bodies, forms] = [new Pool(), new Pool(), new Pool()];
   const stateNames = Object.keys(appearances);
   const text = (shown: string): number => texts.indexOf(visible(shown));
@@ -77,6 +77,7 @@ export function pageData({ changes: all, describe, verb }: Listing): PageData {
   };
   const circuits = [...groupBy(all, circuitOf)].map(([name, changes]) => {
     const described = changes.map((change) => ({ change, ...describe(change, true) }));
+    const rowName = rowNames(changes);
     const cells = described.map(
       ({ change, ...one }): Cell => [
         text(change.host ?? "(no host)"),
@@ -91,7 +92,11 @@ export function pageData({ changes: all, describe, verb }: Listing): PageData {
     return { name: visible(name), tally: tallyOf(described, verb), cells };
   });
   return {
-    states: Object.entries(appearances).map(([name, appearance]) => ({ name, ...appearance })),
+    states: Object.entries(appearances).map(([name, appearance]) => ({
+      name,
+      ...appearance,
+      label: isApplied ? appearance.label : plannedLabel(name as State),
+    })),
     texts: [...texts.keys()],
     bodies: [...bodies.keys()].map((indices) => JSON.parse(indices) as number[]),
     circuits,

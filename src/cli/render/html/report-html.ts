@@ -24,7 +24,7 @@ const mostUnfolded = 4;
 export function reportHtml(report: RunReport, diagnostics: readonly Diagnostic[], time: Date): string {
   const { title, summary, listing, appendices } = report;
   const data = pageData(listing);
-  const omitted = `<p class="notice">The differences of ${data.omitted} instances are left out, for the size of this page.</p>`;
+  const omitted = `<p class="notice">The diffs of ${data.omitted} instances are omitted to keep this page small.</p>`;
   // The summary comes before the data, and is painted while they are read.
   return `<!doctype html>
 <html lang="en">
@@ -61,9 +61,9 @@ const controls = `<form id="filters" role="search" hidden>
 <label>Host <input type="search" name="host" placeholder="web*, !web3" autocapitalize="none"></label>
 <label>Step <select name="step"><option value="">all</option></select></label>
 <label>Reason <select name="why"><option value="">all</option></select></label>
-<div class="options"><span id="states" role="group" aria-label="Only these"></span>
-<label><input type="checkbox" name="changes" checked> Only what changes</label>
-<label><input type="checkbox" name="fold"> Fold equal hosts</label></div>
+<div class="options"><span id="states" role="group" aria-label="Filter by status"></span>
+<label><input type="checkbox" name="changes" checked> Show changes only</label>
+<label><input type="checkbox" name="fold"> Group identical hosts</label></div>
 </form>
 <p id="status" role="status"></p>`;
 
@@ -88,7 +88,7 @@ const notice = ({ title, text, isError }: Appendix): string =>
 
 function preformatted(text: string): string {
   const more = text.length - longestText;
-  return `<pre>${escaped(text.slice(0, longestText))}${more > 0 ? `\n(${more} more characters are left out)` : ""}</pre>`;
+  return `<pre>${escaped(text.slice(0, longestText))}${more > 0 ? `\n(${more} more characters omitted)` : ""}</pre>`;
 }
 
 const escaped = (text: string): string =>

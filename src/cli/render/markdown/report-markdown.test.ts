@@ -50,8 +50,8 @@ test("has a table of each circuit, what changes, warnings, and the counts", () =
   const text = planMarkdown(plan([file("web1", "/etc/a|b", "one\n<b>two</b>\n")]), [
     warningDiagnostic("test-problem", "Something <odd>", "Look at `it`."),
   ]);
-  expect(text).toContain("| &#43; | config | file /etc/a&#124;b | web1 | new |\n");
-  expect(text).toContain("**1 of 1 host changes&#46; 1 new&#46;**\n");
+  expect(text).toContain("| &#43; | config | file /etc/a&#124;b | web1 | will be created |\n");
+  expect(text).toContain("**1 of 1 host will change&#46; 1 to create&#46;**\n");
   expect(text).toContain(
     "<details><summary>Warning&#58; Something &#60;odd&#62;</summary>\n\n```text\nLook at `it`.\n",
   );
@@ -68,7 +68,7 @@ test("fits a comment, and names what does not", () => {
   );
   const text = planMarkdown(plan(steps), []);
   expect(Buffer.byteLength(text)).toBeLessThan(60_000);
-  expect(text).toMatch(/Left out, for the length of a comment: step\d+ of web/);
+  expect(text).toMatch(/Omitted to fit the size limit of a comment: web \/ step\d+/);
   expect(text.match(/<details>/g)!.length).toBe(text.match(/<\/details>/g)!.length);
   const wide = planMarkdown(plan(Array.from({ length: 2000 }, (_, i) => file(`host${i}`, `/${i}`, "x"))), []);
   expect(Buffer.byteLength(wide)).toBeLessThan(60_000);
@@ -83,7 +83,7 @@ test("shows nothing that is sensitive", () => {
     decision: { action: "update", reasons: [{ kind: "config", paths: [at("content")] }] },
   });
   const text = planMarkdown(plan([edited]), []);
-  expect(text).toContain("content edited");
+  expect(text).toContain("its content changed in the configuration");
   expect(text).not.toContain("HUSH");
 });
 
@@ -103,7 +103,7 @@ test("fits a comment however many circuits there are", () => {
   }));
   const text = planMarkdown(plan(changes), []);
   expect(Buffer.byteLength(text)).toBeLessThan(60_000);
-  expect(text).toMatch(/Left out, .*circuit site\d+ and \d+ more/);
+  expect(text).toMatch(/Omitted to fit .*circuit site\d+ and \d+ more/);
 });
 
 test("a list of YAML is not taken for removed lines (runatlantis/atlantis#1899)", () => {

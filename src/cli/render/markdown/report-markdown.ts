@@ -65,11 +65,11 @@ function fitting(head: string, parts: readonly Part[]): string {
   if (left.length === 0) return text;
   const more = left.length - mostNames;
   const names = left.slice(0, mostNames).map((name) => plainText(name.slice(0, longestName)));
-  return `${text}\nLeft out, for the length of a comment: ${names.join(", ")}${more > 0 ? ` and ${more} more` : ""}. \`-format=html\` has room for it.\n`;
+  return `${text}\nOmitted to fit the size limit of a comment: ${names.join(", ")}${more > 0 ? ` and ${more} more` : ""}. Use \`-format=html\` for the full report.\n`;
 }
 
 function table({ circuit, hosts, tally, rows }: Section, most: number): string {
-  const head = `#### ${plainText(circuit)}${tally && `: ${tally}`}\n\n| | step | object | hosts | why |\n|---|---|---|---|---|\n`;
+  const head = `#### ${plainText(circuit)}${tally && `: ${tally}`}\n\n| | Step | Object | Hosts | Change |\n|---|---|---|---|---|\n`;
   let text = head;
   for (const [i, row] of rows.entries()) {
     const cells = [appearances[row.state].mark, row.name, row.subject, hostsText(row, hosts), row.why];
@@ -107,7 +107,7 @@ function rowPart(section: Section, row: Row, title: string): readonly Part[] {
     const heading = row.forms.length === 1 ? "" : `${plainText(`on ${hostsText(form, section.hosts)}`)}:\n\n`;
     return `${heading}${fenced(formLines(form), "diff")}`;
   });
-  const name = `${row.name} of ${section.circuit}`;
+  const name = `${section.circuit} / ${row.name}`;
   return [{ name, text: folded(title, content.join("\n")) }];
 }
 

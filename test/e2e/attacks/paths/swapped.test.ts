@@ -162,7 +162,7 @@ done`,
         expect(ran.status, ran.output).toBeLessThan(3);
         // Most are refused when they are just turned to something else, but not all.
         if (output.length === 0)
-          expect(Number(/(\d+) (?:new|taken over)/.exec(ran.output)?.[1])).toBeGreaterThan(0);
+          expect(Number(/(\d+) (?:created|adopted)/.exec(ran.output)?.[1])).toBeGreaterThan(0);
         output.push(ran.output);
         output.push(readFileSync(join(directory, "terraform.tfstate"), "utf8"));
       }

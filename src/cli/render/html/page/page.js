@@ -76,7 +76,7 @@ function formBlock(cells) {
   const diff = element("pre.diff", {});
   const more = paged(diff, bodies[body], pageSizes.lines, "line", diffLine);
   const note =
-    distinct(cells, "body").length > 1 ? `Unchanged lines differ by host: these are of ${host}.` : "";
+    distinct(cells, "body").length > 1 ? `The context lines differ by host and are shown for ${host}.` : "";
   return element("div.form", {}, hostNames(cells), diff, more, element("p.note", {}, note));
 }
 
@@ -84,10 +84,10 @@ function formBlock(cells) {
 function rowBlock(cells) {
   const [{ state, step, subject, why }] = cells;
   const forms = groups(cells, (cell) => cell.form);
-  const reason = `${why || state.label}${forms.length > 1 ? `; differs by host: ${forms.length} forms` : ""}`;
+  const reason = `${why || state.label}${forms.length > 1 ? `; differs by host (${forms.length} variants)` : ""}`;
   const title = element("h3", {}, markOf(state), `${step} `, element("code", {}, subject));
   const list = element("div", {});
-  const more = paged(list, forms, pageSizes.forms, "form", formBlock);
+  const more = paged(list, forms, pageSizes.forms, "variant", formBlock);
   return element("article", {}, element("header", {}, title, element("p", {}, reason)), list, more);
 }
 

@@ -1,0 +1,9 @@
+import { test } from "vitest";
+import { checkRemovalReasons } from "../integration/plan/removal-reasons.ts";
+import { findEngines, titled } from "./engine.ts";
+
+test.for(titled(findEngines()))(
+  "%s: a plan reports why each object is removed",
+  { timeout: 600_000 },
+  ([, { program }]) => checkRemovalReasons(`-engine=${program}`),
+);
