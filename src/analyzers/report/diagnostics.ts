@@ -5,6 +5,8 @@ import { fileAndLine } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { sameOn } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { subjectFromAddress } from "../../engine/index.ts";
+import { stepName } from "../../values/step-name.ts";
 import { type Analysis, type Finding, openFindings } from "../finding.ts";
 
 export const analysisDiagnostics = (analysis: Analysis): readonly Diagnostic[] => [
@@ -23,12 +25,14 @@ function diagnosticOf({
 }: Finding): Diagnostic {
   const [host, ...others] = new Set(instances.flatMap((one) => one.host ?? []));
   const text = range === undefined || isQuotable ? message : withoutExcerpt(range, message);
+  const name = instances[0] && stepName(subjectFromAddress(instances[0].address));
   return {
     severity,
     code: "analyzer-finding",
     summary: `${undecided ? "Rule could not be evaluated" : rule.description} [${rule.id}]`,
     detail: others.length === 0 ? text : sameOn(text, others),
     ...(instances[0] !== undefined && { address: instances[0].address }),
+    ...(name !== undefined && { stepName: name }),
     ...(host !== undefined && { host }),
     ...(range !== undefined && isQuotable && { range }),
   };

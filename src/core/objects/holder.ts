@@ -1,6 +1,7 @@
 /**
  * @module What is needed of an instance to find contradictions between instances.
  */
+
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { RealNames } from "../../resources/framework/reading.ts";
 import { ownershipOf } from "../../revision/ownership.ts";
@@ -8,6 +9,7 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
 import { attributesOf, type ResourceSchema } from "../../values/schema/schema.ts";
+import { displayName, type StepIdentity, stepName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 
@@ -18,7 +20,7 @@ export interface Holder {
   /** Sensitive parts of it. */
   readonly marks: readonly MarkedPath[];
   /** Its address; where that is not known, what else it is called in messages. */
-  readonly subject: { readonly address: string };
+  readonly subject: StepIdentity;
   /** How its resource is configured, and what it comes after. Undefined where only the object is known. */
   readonly loaded?:
     | {
@@ -68,12 +70,19 @@ export const isSkipped = (object: Value): boolean => getPath(object, at("skipped
 export function named({ subject, loaded }: Holder): string {
   const range = loaded?.resource.range;
   return range === undefined
-    ? subject.address
-    : `${subject.address} (${range.file.name}:${range.file.lineOf(range.start)})`;
+    ? displayName(subject)
+    : `${displayName(subject)} (${range.file.name}:${range.file.lineOf(range.start)})`;
 }
 
 /** Where a message about it points to. */
-export function pointing({ subject: { address }, loaded }: Holder) {
+export function pointing({ subject, loaded }: Holder) {
+  const name = stepName(subject);
   const range = loaded?.resource.range;
-  return loaded === undefined ? {} : { address, ...(range === undefined ? {} : { range }) };
+  return loaded === undefined
+    ? {}
+    : {
+        address: subject.address,
+        ...(name === undefined ? {} : { stepName: name }),
+        ...(range === undefined ? {} : { range }),
+      };
 }

@@ -1,6 +1,7 @@
 /**
  * @module The plan of one instance once everything that it refers to is known (A1 to A3).
  */
+
 import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { contradiction } from "../../revision/agreement.ts";
@@ -10,6 +11,7 @@ import type { MarkedPath } from "../../values/marks.ts";
 import { unpack } from "../../values/packed.ts";
 import { formatPath } from "../../values/path.ts";
 import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
+import { displayName } from "../../values/step-name.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import type { Self } from "../evaluate/names/self.ts";
@@ -108,7 +110,7 @@ function knownConfig(
   if (configured === undefined) return { kind: "failed", diagnostics: reported };
   const { config, marks } = configured;
   if (!isWhollyKnown(config))
-    return { kind: "failed", diagnostics: [...reported, stillUnknown(subject.address)] };
+    return { kind: "failed", diagnostics: [...reported, stillUnknown(displayName(subject))] };
   const invalid = withoutSecrets(provider.validateResourceConfig(type.name, config), config, marks);
   return hasErrors(invalid)
     ? { kind: "failed", diagnostics: [...reported, ...invalid] }
@@ -139,9 +141,9 @@ function disagreement(
   nothingLeft: boolean,
 ): readonly Diagnostic[] {
   if (decision.action === "update" && response.requiresReplace.length > 0)
-    return [mustBeReplaced(subject.address)];
+    return [mustBeReplaced(displayName(subject))];
   const found = contradiction(planned, response.planned);
-  return found === undefined || nothingLeft ? [] : [contradicted(subject.address, formatPath(found))];
+  return found === undefined || nothingLeft ? [] : [contradicted(displayName(subject), formatPath(found))];
 }
 
 /** Edits of the plan that the answer does not have, because the value turned out to be the same (X5). */
@@ -155,23 +157,23 @@ function unlisted(
     .map(({ path, before }) => ({ path, before, after: getPath(planned, path) }));
 }
 
-const stillUnknown = (address: string): Diagnostic =>
+const stillUnknown = (name: string): Diagnostic =>
   errorDiagnostic(
     "unknown-value-at-apply",
     "Value still unknown during apply",
-    `${address} was not applied because it refers to a value that this run did not produce. Fix any earlier errors, then apply again.`,
+    `${name} was not applied because it refers to a value that this run did not produce. Fix any earlier errors, then apply again.`,
   );
 
-const mustBeReplaced = (address: string): Diagnostic =>
+const mustBeReplaced = (name: string): Diagnostic =>
   errorDiagnostic(
     "inconsistent-final-plan",
     "Inconsistent final plan",
-    `${address} was planned as an in-place update, but values that became known during the apply force its replacement. Create a new plan and apply it.`,
+    `${name} was planned as an in-place update, but values that became known during the apply force its replacement. Create a new plan and apply it.`,
   );
 
-const contradicted = (address: string, found: string): Diagnostic =>
+const contradicted = (name: string, found: string): Diagnostic =>
   errorDiagnostic(
     "inconsistent-final-plan",
     "Inconsistent final plan",
-    `Values that became known during the apply changed the plan for ${address}: ${found === "" ? "the object" : found} no longer matches the planned value. Create a new plan and apply it.`,
+    `Values that became known during the apply changed the plan for ${name}: ${found === "" ? "the object" : found} no longer matches the planned value. Create a new plan and apply it.`,
   );

@@ -2,10 +2,12 @@
  * @module Reads after an apply what could not be read before it. The apply may have mended the cause: the roles of a database
  * server that it has started can be asked for now.
  */
+
 import type { ReadResponse } from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { unmarkDeep } from "../../values/marks.ts";
+import { displayName } from "../../values/step-name.ts";
 import { type ApplyOutcome, isComplete } from "../apply-outcome.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 
@@ -29,18 +31,19 @@ export async function withLateReads(
   const responses = await Promise.all(asked.map(read));
   const confirmed = new Set<string>();
   const diagnostics = [...outcome.diagnostics];
-  for (const [i, { address, before }] of asked.entries()) {
+  for (const [i, change] of asked.entries()) {
+    const { address, before } = change;
     const response = responses[i];
     if (response === undefined || response.unread) continue;
     if (valuesEqual(response.state, unmarkDeep(before).value)) confirmed.add(address);
-    else diagnostics.push(differs(address));
+    else diagnostics.push(differs(displayName(change)));
   }
   return { ...outcome, confirmed, diagnostics };
 }
 
-const differs = (address: string): Diagnostic =>
+const differs = (name: string): Diagnostic =>
   warningDiagnostic(
     "drift-detected-at-apply",
     "Drift detected during apply",
-    `${address} has changed on the host. The plan did not show this drift because the object could not be read until after the apply. Apply again to revert the drift.`,
+    `${name} has changed on the host. The plan did not show this drift because the object could not be read until after the apply. Apply again to revert the drift.`,
   );

@@ -9,6 +9,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { resourceNameOf } from "../../values/address.ts";
 import { pack } from "../../values/packed.ts";
 import { at } from "../../values/path.ts";
+import { displayName } from "../../values/step-name.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/walk.ts";
 import type { Self } from "../evaluate/names/self.ts";
@@ -228,7 +229,7 @@ function misbehaviour(
     errorDiagnostic(
       "incomplete-provider-result",
       "Provider returned an incomplete result",
-      `${subject.address} was applied, but the provider returned no state for it, or a state with unknown values. This is a bug in Conn3x; please report it.`,
+      `${displayName(subject)} was applied, but the provider returned no state for it, or a state with unknown values. This is a bug in Conn3x; please report it.`,
     ),
   ];
 }

@@ -9,6 +9,7 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import { changedSincePlan } from "../../revision/since-plan.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { unpack } from "../../values/packed.ts";
+import { displayName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
@@ -80,12 +81,12 @@ async function lookForOthers(instance: PlannedInstance, provider: Provider): Pro
   if (wasThere && decision.removing === undefined) return undefined;
   const { found, removing } = await provider.lookForExisting({ type: type.name, config, planned });
   if (found !== "different" || (wasThere && removing === decision.removing)) return undefined;
-  return { instance, diagnostics: [somethingThere(subject.address)] };
+  return { instance, diagnostics: [somethingThere(displayName(subject))] };
 }
 
-const somethingThere = (address: string): Diagnostic =>
+const somethingThere = (name: string): Diagnostic =>
   errorDiagnostic(
     "host-changed-since-plan",
     "Host has changed since the plan",
-    `${address} would overwrite an object that appeared or changed on the host after the plan was created. No changes were made to this host. Create a new plan to review the difference.`,
+    `${name} would overwrite an object that appeared or changed on the host after the plan was created. No changes were made to this host. Create a new plan to review the difference.`,
   );

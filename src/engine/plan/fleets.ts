@@ -1,13 +1,17 @@
 /**
  * @module The rollouts of circuits in this run.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { instanceAddress } from "../../values/address.ts";
+import { displayName } from "../../values/step-name.ts";
 import { type Fleet, readFleet } from "../evaluate/hosts/fleet.ts";
 import { inventoryOf } from "../evaluate/hosts/inventory.ts";
 import type { Loaded } from "../evaluate/load.ts";
 import type { World } from "../evaluate/names/world.ts";
 import type { Problems } from "../evaluate/problems.ts";
+import { subjectFromAddress } from "../evaluate/resources/subject.ts";
+import { concerned } from "./instance-reporter.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
 /** The fleets, by circuit name, of circuits that do not go step after step over all of their hosts. */
@@ -57,8 +61,8 @@ function referencesAcross(own: readonly PlannedInstance[]): readonly Diagnostic[
     return errorDiagnostic(
       "cross-host-reference",
       "Invalid reference to another host",
-      `${subject.address} refers to instances of ${across.resource} on other hosts. With order = "host", hosts do not wait for each other, so those instances may not have been applied yet. Remove the order setting, or refer only to the instance on the same host.`,
-      range === undefined ? { address: subject.address } : { range },
+      `${displayName(subject)} refers to instances of ${displayName(subjectFromAddress(across.resource))} on other hosts. With order = "host", hosts do not wait for each other, so those instances may not have been applied yet. Remove the order setting, or refer only to the instance on the same host.`,
+      range === undefined ? concerned(subject) : { range },
     );
   });
 }

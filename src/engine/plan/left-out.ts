@@ -1,12 +1,15 @@
 /**
  * @module What instances that a run leaves out mean for those that it plans.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { at } from "../../values/path.ts";
+import { displayName } from "../../values/step-name.ts";
 import { boolValue, nullValue, objectValue, unknownValue, type Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
 import type { Loaded, LoadedType } from "../evaluate/load.ts";
 import type { PhaseValues } from "../evaluate/names/phase-values.ts";
+import { subjectFromAddress } from "../evaluate/resources/subject.ts";
 import type { PlannedChange } from "../plan.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
@@ -91,7 +94,7 @@ export function lostNotifications(
       const removal = byRevision.get(revision);
       if (removal === undefined) continue;
       const summary = `Handler "${member}" would miss the removal of "${removal.member}"`;
-      const detail = `${removal.address} is no longer in the configuration. Its removal notifies the handler, but is not selected for this run. Apply the removal first with -step=${removal.member}, or postpone the handler with -exclude=${member}.`;
+      const detail = `${displayName(subjectFromAddress(removal.address))} is no longer in the configuration. Its removal notifies the handler, but is not selected for this run. Apply the removal first with -step=${removal.member}, or postpone the handler with -exclude=${member}.`;
       if (!errors.has(summary))
         errors.set(summary, errorDiagnostic("handler-would-miss-removal", summary, detail));
     }

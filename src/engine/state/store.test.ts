@@ -308,7 +308,7 @@ test("when nothing can be written that is said, and what is on disk stays", asyn
     "Failed to save state",
     "Failed to record applied changes",
   ]);
-  expect(said[1]!.detail).toContain('    conn3x_file.a["h1"] on 10.0.0.1: applied\n    conn3x_file.a["old"]');
+  expect(said[1]!.detail).toContain('    conn3x_file.a["h1"] (10.0.0.1): applied\n    conn3x_file.a["old"]');
   expect(readFileSync(path, "utf8")).toBe(before);
 });
 

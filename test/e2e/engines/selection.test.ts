@@ -99,7 +99,7 @@ circuit "other" {
       const refused = await withEngine("destroy", "-auto-approve", "-limit=web2");
       expect(refused.status).toBe(1);
       expect(refused.output).toContain("External engine would exceed the selection");
-      expect(refused.output).toContain('conn3x_file.web__pages["web1/a"]');
+      expect(refused.output).toMatch(/web\s+\/\s+pages\["a"\]\s+on\s+web1/);
       expect(await hosts()[0].must("cat /srv/page-a")).toBe("page");
       expect(await hosts()[1].must("cat /srv/page-a")).toBe("page");
       const embedded = await plain("destroy", "-auto-approve", "-limit=web2");
@@ -126,7 +126,7 @@ circuit "base" {
       const refused = await withEngine("apply", "-auto-approve", "-limit=web1");
       expect(refused.status).toBe(1);
       expect(refused.output).toContain("External engine would exceed the selection");
-      expect(refused.output).toContain('conn3x_file.base__last["db1"]');
+      expect(refused.output).toMatch(/base\s+\/\s+last\s+on\s+db1/);
       expect((await hosts()[0].exec("test -e /srv/note")).status).toBe(1);
       const first = await withEngine("apply", "-auto-approve", "-limit=db1");
       expect(first.status, first.output).toBe(0);

@@ -353,11 +353,11 @@ describe("steps of one object", () => {
       `${first} (main.circuit.hcl:6) and ${second} (main.circuit.hcl:${line}) both manage /a on 10.0.0.1, and want another content: each would undo what the other did. Leave it to one of them.`;
     const beside = circuits(file("a", '"x"') + file("b", '"y"'), "", "{}");
     expect(lines(validate(beside).values)).toEqual([
-      expect.stringContaining(detail('conn3x_file.web__a["web1"]', 'conn3x_file.web__b["web1"]', 12)),
+      expect.stringContaining(detail("web / a on web1", "web / b on web1", 12)),
     ]);
     const apart = circuits(file("a", '"x"'), file("b", '"y"'));
     expect(lines(validate(apart).values)).toEqual([
-      expect.stringContaining(detail('conn3x_file.web__a["web1"]', 'conn3x_file.db__b["db1"]', 15)),
+      expect.stringContaining(detail("web / a on web1", "db / b on db1", 15)),
     ]);
   });
 

@@ -4,16 +4,19 @@
 
 import { type Resource, splitResourceName } from "../../../compiler/index.ts";
 import {
+  formatAddress,
   type HostKey,
   type InstanceKey,
   inModule,
   instanceAddress,
   moduleText,
+  parseAddress,
   parseModule,
   resourceNameOf,
   storedHostKey,
   withKey,
 } from "../../../values/address.ts";
+import type { StepIdentity } from "../../../values/step-name.ts";
 import type { EventSubject } from "../../event.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { type Expansion, hostKeyOf } from "./expansion.ts";
@@ -45,6 +48,13 @@ export function subjectOf(
     host,
     ...(own === undefined ? {} : { ownKey: own }),
   };
+}
+
+/** Derives the subject from the address of an instance, for callers that have nothing else. */
+export function subjectFromAddress(address: string): StepIdentity {
+  const parsed = parseAddress(address);
+  if (parsed === undefined) return { address };
+  return { ...subjectOf(undefined, formatAddress({ ...parsed, key: undefined }), parsed.key), address };
 }
 
 /** An instance of a module; only its address where it comes from a state or from another engine's plan. */

@@ -22,7 +22,7 @@ function holderOf(
   log: ProviderLog,
   { resources }: Pick<Loaded, "resources">,
 ): readonly Holder[] {
-  const { type, decision, after, address } = change;
+  const { type, decision, after, address, circuit, member, ownKey, host } = change;
   const schema = providerSchema.resources.get(type);
   const configured = resources.get(resourceOf(change));
   if (schema === undefined || isNull(after) || configured === undefined) return [];
@@ -35,7 +35,7 @@ function holderOf(
       type: { name: type, schema },
       planned,
       marks,
-      subject: { address },
+      subject: { address, circuit, member, ownKey, host },
       loaded: configured,
       decision,
       ...wants,

@@ -11,6 +11,7 @@ import { instanceAddress, withoutModuleKeys } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
 import { arrayAt, keyAt, textAt } from "../../../values/json/json-tree.ts";
+import { displayName } from "../../../values/step-name.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { Subject } from "../../evaluate/resources/subject.ts";
@@ -135,7 +136,7 @@ export function beyondTargets(
   );
   if (more.length === 0) return [];
   if (plan.mode !== "destroy" && mayLeaveGaps(names)) return [stepsAlong(more, names)];
-  const shown = more.slice(0, 5).map(({ address }) => address);
+  const shown = more.slice(0, 5).map(displayName);
   const others = more.length > shown.length ? `, and ${more.length - shown.length} more` : "";
   const why = plan.mode === "destroy" ? "dependents" : "dependencies";
   return [

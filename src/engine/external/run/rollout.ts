@@ -2,16 +2,19 @@
  * @module Rollouts under an engine that does not know of them: one plan and one apply for each batch of hosts, with
  * every instance of the batch as a target.
  */
+
 import { setTimeout as delay } from "node:timers/promises";
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { groupBy } from "../../../values/group-by.ts";
+import { displayName } from "../../../values/step-name.ts";
 import { readFleet, rolloutsOf } from "../../evaluate/hosts/fleet.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
 import { Problems } from "../../evaluate/problems.ts";
+import { concerned } from "../../plan/instance-reporter.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 
 /** A part of a plan that is applied at once. */
@@ -158,21 +161,22 @@ export async function pauseBefore({ pause }: Stage, signal: AbortSignal | undefi
 /** That a batch's own plan would do something that was not shown, or do again what failed. */
 export function deviation(batch: Plan, shown: Plan, failed: ReadonlySet<string>): Diagnostic | undefined {
   const actions = new Map(shown.changes.map(({ address, decision }) => [address, decision.action]));
-  for (const { address, decision } of batch.changes) {
+  for (const change of batch.changes) {
+    const { address, decision } = change;
     if (decision.action === "none") continue;
     if (failed.has(address))
       return errorDiagnostic(
         "rollout-blocked-by-failure",
         "Rollout blocked by an earlier failure",
-        `${address} failed in an earlier batch, and the next batch would retry it because it depends on it. Fix the failure, then apply again.`,
-        { address },
+        `${displayName(change)} failed in an earlier batch, and the next batch would retry it because it depends on it. Fix the failure, then apply again.`,
+        concerned(change),
       );
     if (actions.get(address) === decision.action) continue;
     return errorDiagnostic(
       "rollout-plan-changed",
       "Plan changed during the rollout",
-      `${address} would now be ${doing[decision.action]}, but the approved plan did not include this action. The hosts in this batch and in later batches were not changed. Create a new plan and apply it.`,
-      { address },
+      `${displayName(change)} would now be ${doing[decision.action]}, but the approved plan did not include this action. The hosts in this batch and in later batches were not changed. Create a new plan and apply it.`,
+      concerned(change),
     );
   }
   return undefined;
@@ -193,8 +197,8 @@ export function outOfTurn(batch: Plan, { circuit, changes }: Stage): Diagnostic 
     errorDiagnostic(
       "rollout-order-unsupported",
       "External engine cannot preserve the rollout order",
-      `This batch would also apply ${early.address}, which is on a host outside the batch. The hosts in this batch and in later batches were not changed. Apply that host first with -limit=${early.host}.`,
-      { address: early.address },
+      `This batch would also apply ${displayName(early)}, which is on a host outside the batch. The hosts in this batch and in later batches were not changed. Apply that host first with -limit=${early.host}.`,
+      concerned(early),
     )
   );
 }

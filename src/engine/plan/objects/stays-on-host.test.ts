@@ -14,7 +14,7 @@ test("all objects of a host that has got another name are one warning, with what
   expect(found).toHaveLength(2);
   expect(found[0]).toContain("In circuit web, 2 instances of host web1 are being removed");
   expect(found[0]).toContain("from = host.web1 and to = host.www1");
-  expect(found[1]).toContain('module.m["k"].conn3x_file.web__a["web1"] is being removed');
+  expect(found[1]).toContain('module.m["k"].web / a on web1 is being removed');
 });
 
 test("a name that is no identifier is written in brackets", () => {

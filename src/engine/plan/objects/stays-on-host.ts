@@ -7,7 +7,10 @@ import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnos
 import type { Action, KeptBecause } from "../../../revision/decision.ts";
 import { type InstanceAddress, parseAddress, storedHostKey, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
+import { displayName } from "../../../values/step-name.ts";
 import { isIdentifier } from "../../../values/strings.ts";
+import { subjectFromAddress } from "../../evaluate/resources/subject.ts";
+import { concerned } from "../instance-reporter.ts";
 
 /** An object that ends, and who holds it afterwards: addresses of instances. */
 export interface StayingObject {
@@ -26,12 +29,16 @@ export function staysOnHost(staying: readonly StayingObject[]): readonly Diagnos
   return [...sameObjectWarnings(same), ...directories.map(keptForContents)];
 }
 
+const nameAt = (address: string): string => displayName(subjectFromAddress(address));
+
+const locationAt = (address: string) => concerned(subjectFromAddress(address));
+
 const keptForContents = ({ address, holder }: StayingObject): Diagnostic =>
   warningDiagnostic(
     "directory-not-deleted",
     "Directory will not be deleted",
-    `The directory of ${address} stays on the host with all of its contents, because ${holder} manages a path in it. To delete the directory, remove both steps in the same run.`,
-    { address },
+    `The directory of ${nameAt(address)} stays on the host with all of its contents, because ${nameAt(holder)} manages a path in it. To delete the directory, remove both steps in the same run.`,
+    locationAt(address),
   );
 
 function sameObjectWarnings(staying: readonly StayingObject[]): readonly Diagnostic[] {
@@ -58,11 +65,14 @@ function staysFor({ address, holder }: StayingObject): Diagnostic {
   const rename = renameOf({ address, holder });
   const detail =
     address === holder
-      ? `The old object of ${address} and its replacement, ${holder}, are the same object on the host. It will be updated and will not be deleted afterwards.`
-      : `${address} is being removed, but ${holder} manages the same object on the same host. The old instance is removed from the state only, and the object stays on the host.${rename === undefined ? "" : advice(rename)}`;
-  return warningDiagnostic("object-not-deleted", "Object will not be deleted from the host", detail, {
-    address,
-  });
+      ? `The old object of ${nameAt(address)} and its replacement, ${nameAt(holder)}, are the same object on the host. It will be updated and will not be deleted afterwards.`
+      : `${nameAt(address)} is being removed, but ${nameAt(holder)} manages the same object on the same host. The old instance is removed from the state only, and the object stays on the host.${rename === undefined ? "" : advice(rename)}`;
+  return warningDiagnostic(
+    "object-not-deleted",
+    "Object will not be deleted from the host",
+    detail,
+    locationAt(address),
+  );
 }
 
 function staysForRenamed(rename: Rename, objects: readonly StayingObject[]): Diagnostic {
@@ -71,7 +81,7 @@ function staysForRenamed(rename: Rename, objects: readonly StayingObject[]): Dia
     "object-not-deleted",
     "Objects will not be deleted from the host",
     `In circuit ${circuit}, ${objects.length} instances of ${what} ${from} are being removed, but ${what} ${to} manages the same objects. The old instances are removed from the state only, and the objects stay on the host.${advice(rename)}`,
-    { address: objects[0]!.address },
+    locationAt(objects[0]!.address),
   );
 }
 

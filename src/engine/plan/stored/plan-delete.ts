@@ -1,9 +1,11 @@
 /**
  * @module Decides about the deletion of one instance.
  */
+
 import type { Provider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Reason } from "../../../revision/decision.ts";
+import { displayName } from "../../../values/step-name.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
 import type { Problems } from "../../evaluate/problems.ts";
@@ -65,9 +67,9 @@ export async function planDelete(
 }
 
 /** @param what would become of it */
-export const destroyPrevented = ({ address }: Subject, what: string): Diagnostic =>
+export const destroyPrevented = (subject: Subject, what: string): Diagnostic =>
   errorDiagnostic(
     "destroy-prevented",
     "Instance cannot be destroyed",
-    `${address} would be ${what}, but its lifecycle block sets prevent_destroy. No changes were made. To allow this change, remove prevent_destroy.`,
+    `${displayName(subject)} would be ${what}, but its lifecycle block sets prevent_destroy. No changes were made. To allow this change, remove prevent_destroy.`,
   );

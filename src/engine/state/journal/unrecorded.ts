@@ -4,6 +4,8 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
+import { displayName } from "../../../values/step-name.ts";
+import { subjectFromAddress } from "../../evaluate/resources/subject.ts";
 import type { StateInstance } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
 
@@ -52,7 +54,8 @@ export class Unrecorded {
     const all = [...this.#changes.values()];
     if (all.length === 0) return undefined;
     const lines = all.map(
-      ({ address, instance, what }) => `    ${address}${on(instance)}: ${what === "made" ? "applied" : what}`,
+      ({ address, instance, what }) =>
+        `    ${displayName(subjectFromAddress(address))}${on(instance)}: ${what === "made" ? "applied" : what}`,
     );
     return errorDiagnostic(
       "changes-not-recorded",
@@ -62,8 +65,8 @@ export class Unrecorded {
   }
 }
 
-/** ` on 10.0.1.5`; empty where the object does not say. */
+/** ` (10.0.1.5)`; empty where the object does not say. */
 function on(instance: StateInstance | undefined): string {
   const { ssh } = JSON.parse(instance?.attributes ?? "{}") as { ssh?: { address?: unknown } };
-  return typeof ssh?.address === "string" ? ` on ${maskIfSecret(ssh.address)}` : "";
+  return typeof ssh?.address === "string" ? ` (${maskIfSecret(ssh.address)})` : "";
 }
