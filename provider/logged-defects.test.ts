@@ -18,7 +18,7 @@ it("a defect that became a diagnostic is in the log with its trace, and an expec
     (_, message, fields) => logged.push(`${message}: ${fields?.error}`),
   );
   const { diagnostics } = await provider.importResource("conn3x_file", "nonsense");
-  expect(diagnostics).toMatchObject([{ summary: "Import id cannot be read" }]);
+  expect(diagnostics).toMatchObject([{ summary: "Invalid import ID" }]);
   expect(logged).toEqual([]);
   const met = await provider.importResource("conn3x_file", "ssh://deploy@192.0.2.1/etc/motd");
   expect(met.diagnostics).toMatchObject([{ summary: "Internal error in Conn3x" }]);

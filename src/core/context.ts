@@ -89,7 +89,7 @@ function sessionAt({ configured, sessions }: Context, block: Value | undefined):
 export class NotKnownYet extends Failure {}
 
 function noSession({ problem, unknown }: NoLogin): Failure {
-  const diagnostic = errorDiagnostic("login-unavailable", "Host cannot be reached", problem, {
+  const diagnostic = errorDiagnostic("login-unavailable", "Missing connection settings", problem, {
     attribute: at("ssh", "address"),
   });
   return unknown ? new NotKnownYet(diagnostic) : new Failure(diagnostic);

@@ -106,7 +106,7 @@ export function createProvider({
   };
   const kindOf = (type: string): Kind => {
     const kind = kinds.get(type);
-    if (kind === undefined) throw new PlainError(`there is no resource type ${type}`);
+    if (kind === undefined) throw new PlainError(`unknown resource type ${type}`);
     return kind;
   };
   const upgradeState = createStateUpgrader();

@@ -18,7 +18,7 @@ export const plainField = (value: Value, name: string): Plain =>
 
 /** @param object a known object; its attributes may be unknown */
 export function plainObject(object: Value): PlainObject {
-  if (!isEntries(object.data)) throw new TypeError("an object was expected");
+  if (!isEntries(object.data)) throw new TypeError("expected an object");
   return plainEntries(object.data, plainField);
 }
 

@@ -17,6 +17,8 @@ const failureCauses = [
   "query-failed",
   // The host has several container engines, and the step selects none.
   "ambiguous-engine",
+  // A user's command or a validation command could not be started.
+  "not-started",
 ] as const;
 
 /** Returns the cause that a host script has named, or undefined if the name is empty or unknown. */

@@ -125,20 +125,20 @@ describe("import", () => {
   });
 
   test.each<[string, () => string, string]>([
-    ["file", () => idOf(join(host.root, "missing")), "Nothing to import"],
-    ["file", () => idOf(host.root), "Nothing to import"],
-    ["service", () => idOf("/nosuch"), "Nothing to import"],
-    ["file", () => "web1:/etc/motd", "Import id cannot be read"],
-    ["file", () => "web/web9:/etc/motd", "Import id cannot be used"],
-    ["file", () => "secret/web1:/etc/motd", "Import id cannot be used"],
-    ["file", () => `here/one:${join(host.root, "missing")}`, "Nothing to import"],
-    ["service", () => idOf("/a b"), "Import id cannot be used"],
-    ["file", () => "ssh://web1:99999/etc/motd", "Import id cannot be used"],
-    ["command", () => idOf("/x"), "conn3x_command cannot be imported"],
-    ["service_action", () => idOf("/web"), "conn3x_service_action cannot be imported"],
-    ["file", () => "ssh://$(id)@127.0.0.1:1/etc/motd", "Import id cannot be used"],
-    ["file", () => "ssh://a;id/etc/motd", "Import id cannot be used"],
-    ["file", () => "ssh://127.0.0.1:1/etc/motd", "Host does not answer"],
+    ["file", () => idOf(join(host.root, "missing")), "Cannot import non-existent object"],
+    ["file", () => idOf(host.root), "Cannot import non-existent object"],
+    ["service", () => idOf("/nosuch"), "Cannot import non-existent object"],
+    ["file", () => "web1:/etc/motd", "Invalid import ID"],
+    ["file", () => "web/web9:/etc/motd", "Invalid import ID"],
+    ["file", () => "secret/web1:/etc/motd", "Invalid import ID"],
+    ["file", () => `here/one:${join(host.root, "missing")}`, "Cannot import non-existent object"],
+    ["service", () => idOf("/a b"), "Invalid import ID"],
+    ["file", () => "ssh://web1:99999/etc/motd", "Invalid import ID"],
+    ["command", () => idOf("/x"), "Resource type does not support import"],
+    ["service_action", () => idOf("/web"), "Resource type does not support import"],
+    ["file", () => "ssh://$(id)@127.0.0.1:1/etc/motd", "Invalid import ID"],
+    ["file", () => "ssh://a;id/etc/motd", "Invalid import ID"],
+    ["file", () => "ssh://127.0.0.1:1/etc/motd", "Host is unreachable"],
   ])("%s: %s", async (kind, id, summary) => {
     const { imported, diagnostics } = await provider.importResource(`conn3x_${kind}`, id());
     expect(imported).toEqual([]);
@@ -157,7 +157,9 @@ describe("import", () => {
   ])("%s: the error for %s gives the right form", async (kind, identity, form) => {
     for (const id of [idOf(identity), identity]) {
       const { diagnostics } = await provider.importResource(`conn3x_${kind}`, id);
-      expect(diagnostics[0]?.detail).toContain(`For ${kind}, the identity after the host is ${form}`);
+      expect(diagnostics[0]?.detail).toContain(
+        `For ${kind}, the part of the import ID after the host is ${form}`,
+      );
     }
   });
 });

@@ -71,7 +71,9 @@ test("its files are made again, its commands run again and its handlers run, wit
   ]);
   for (const { decision } of plan.changes.slice(0, 2))
     expect(decision.reasons).toEqual([{ kind: "gone", rebuilt: true }]);
-  const warnings = plan.diagnostics.filter(({ summary }) => summary === "Host is another machine");
+  const warnings = plan.diagnostics.filter(
+    ({ summary }) => summary === "Host has been replaced or reinstalled",
+  );
   expect(warnings).toMatchObject([{ severity: "warning", host: "h1" }]);
   expect(failed).toEqual([]);
   expect([runs("runs"), runs("notes")]).toEqual([2, 2]);

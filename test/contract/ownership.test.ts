@@ -499,6 +499,8 @@ describe("addresses", () => {
       config: fromPlain(withAddress(null), type()),
       priorPrivate: new Uint8Array(),
     });
-    expect(response.diagnostics).toMatchObject([{ severity: "error", summary: "Host cannot be reached" }]);
+    expect(response.diagnostics).toMatchObject([
+      { severity: "error", summary: "Missing connection settings" },
+    ]);
   });
 });

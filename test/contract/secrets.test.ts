@@ -28,27 +28,27 @@ test.each([
   [
     "a command that fails",
     step('command { run = "echo ${var.pw} >&2; exit 3" }'),
-    "could not run the command: status 3",
+    "the command failed with exit status 3",
   ],
   [
     "its script",
     step('command { script = "echo ${var.pw}; exit 3" }'),
-    "could not run the command: status 3",
+    "the command failed with exit status 3",
   ],
   [
     "a validation of what is sensitive",
     step('file {\n path = "FILE"\n content = var.pw\n validate = "cat %s >&2; false"\n}'),
-    "did not pass its validation",
+    "failed validation",
   ],
   [
     "a validation with something sensitive in it",
     step('file {\n path = "FILE"\n content = "x"\n validate = "echo ${var.pw} %s >&2; false"\n}'),
-    "did not pass its validation",
+    "failed validation",
   ],
   [
     "a wait for a command",
     step('wait_for {\n command = "echo ${var.pw} >&2; false"\n timeout = 1\n interval = 1\n}'),
-    "waited 1 s",
+    "timed out after 1 s",
   ],
 ])("%s tells nothing", async (_, circuit, said) => {
   const outcome = await embedded.apply(circuit.replace("FILE", `${embedded.host.root}/file`), { before });

@@ -105,7 +105,9 @@ describe("in the provider", () => {
       () => writeFileSync(join(root, "a"), "by hand"),
       { by },
     );
-    expect(said).toEqual([expect.stringContaining(`${changedSince}: ${join(root, "a")}: content, sha256`)]);
+    expect(said).toEqual([
+      expect.stringContaining(`${changedSince}: ${join(root, "a")} has changed (content, sha256)`),
+    ]);
     expect(content("a")).toBe("by hand");
     // Neither is anything else of this run.
     const { diagnostics } = await createDriver(by, "conn3x_file").apply(
@@ -159,7 +161,7 @@ describe("in the provider", () => {
   test("P5: what is gone stops it, and what is to be deleted and changed", async () => {
     const a = await create("a", { content: "one" });
     expect(await applyLater(a, settings("a", { content: "two" }), () => unlinkSync(join(root, "a")))).toEqual(
-      [expect.stringContaining("it is gone")],
+      [expect.stringContaining("no longer exists")],
     );
     expect(existsSync(join(root, "a"))).toBe(false);
     const b = await create("b", { content: "one" });
@@ -213,7 +215,7 @@ describe("in the provider", () => {
     // As create_before_destroy does it: the new one is made, then the old one deleted.
     const made = await createDriver(by, "conn3x_file").apply(undefined, settings("a", { content: "two" }));
     expect(await applyLater(a, undefined, () => undefined, { by })).toEqual([
-      expect.stringContaining(`Object on the host is not deleted: ${join(root, "a")} on 127.0.0.1`),
+      expect.stringContaining(`Object was not deleted: ${join(root, "a")} on 127.0.0.1`),
     ]);
     expect(content("a")).toBe("two");
     // It deletes what it has written itself.

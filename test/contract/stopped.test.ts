@@ -18,6 +18,6 @@ test("ends at once, and says what it waited for", async () => {
   }`;
   setTimeout(() => stop.abort(), 3000);
   const { failed } = await embedded.apply(step, { signal: stop.signal });
-  expect(failed).toMatchObject([{ address: 'conn3x_wait_for.web__never["h1"]', reason: "Stopped" }]);
+  expect(failed).toMatchObject([{ address: 'conn3x_wait_for.web__never["h1"]', reason: "Run interrupted" }]);
   await embedded.remove();
 });

@@ -65,7 +65,7 @@ test("no plan and no stored object has it, nor what it could be guessed from", a
 test("what a host answers about it is not fetched, and a validation of it tells nothing", async () => {
   const { settings } = await file({ validate: "cat %s >&2; false" });
   const { diagnostics } = await driver().apply(undefined, settings);
-  expect(diagnostics).toMatchObject([{ detail: expect.stringContaining("did not pass its validation") }]);
+  expect(diagnostics).toMatchObject([{ detail: expect.stringContaining("failed validation") }]);
   for (const trace of traces) expect(JSON.stringify(diagnostics)).not.toContain(trace);
 });
 

@@ -64,7 +64,7 @@ ${Object.entries(hosts)
       [circuit("a", { web: address }), circuit("b", { web: second })],
     ]) {
       const output = await plan(...circuits);
-      expect(output).toMatch(new RegExp(`${warning} .* lead to the same machine`));
+      expect(output).toMatch(new RegExp(`${warning} .* connect to the same machine`));
       expect(output).toContain(`${second}:22`);
     }
   });

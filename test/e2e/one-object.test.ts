@@ -127,7 +127,7 @@ ${settings(text)}
     const text = output.replace(/[\s│]+/g, " ");
     expect(status, output).toBe(1);
     const names = [
-      ...text.matchAll(/\(main\S+:\d+\) both manage (\S+) and (\S+), which are one object there,/g),
+      ...text.matchAll(/\(main\S+:\d+\) both manage (\S+) and (\S+), which are the same object,/g),
     ];
     expect(names.map(([, ...both]) => both.sort()[0]).sort(), output).toEqual([
       "/lib/c3x-one",
@@ -172,7 +172,7 @@ ${settings(text)}
         const { status, stdout, stderr } = await workspace.run(["plan", "-no-color"]);
         const text = (stdout + stderr).replace(/[\s│╵╷]+/g, " ");
         expect(status, text).toBe(1);
-        expect(text.match(/Error: Two instances manage one object/g), text).toHaveLength(some.length);
+        expect(text.match(/Error: Object is managed more than once/g), text).toHaveLength(some.length);
         expect(text).toMatch(
           /conn3x_file "\S+\/c3x-one\/f" \(content\) and conn3x_file "\S+\/c3x-one\/f" \(content\) both manage/,
         );

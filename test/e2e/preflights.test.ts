@@ -51,11 +51,15 @@ ${blocks.join("")}}
   });
 
   test.each([
-    ["owner", file('content = "x"\n      owner = "nobodyatall"'), "The host has no user nobodyatall."],
+    [
+      "owner",
+      file('content = "x"\n      owner = "nobodyatall"'),
+      "The user nobodyatall does not exist on the host.",
+    ],
     [
       "group",
       'directory {\n      path  = "/srv/d"\n      group = "nogroupatall"\n    }',
-      "The host has no group nogroupatall.",
+      "The group nogroupatall does not exist on the host.",
     ],
     [
       "name",
@@ -95,11 +99,14 @@ ${blocks.join("")}}
       const { status, text } = await plan();
       expect(status).toBe(1);
       expect(text).toContain(
-        "/srv/small/a/b takes 4.0 MiB, and its file system on the host has 2.0 MiB left.",
+        "/srv/small/a/b requires 4.0 MiB, but its file system on the host has only 2.0 MiB free.",
       );
       write([unrelated, large("/srv/small/a/b")]);
       const first = await plan();
-      expect([first.status, first.text]).toEqual([0, expect.stringContaining("Warning: Not enough space")]);
+      expect([first.status, first.text]).toEqual([
+        0,
+        expect.stringContaining("Warning: Not enough disk space"),
+      ]);
       write([large("/srv/elsewhere")]);
       expect((await plan()).status).toBe(0);
     } finally {
@@ -112,10 +119,7 @@ ${blocks.join("")}}
       write([step], "plain");
       const { status, text } = await plan();
       // As any login that is refused: plans go on with what is stored.
-      expect([status, text]).toEqual([
-        0,
-        expect.stringContaining("Warning: Host refused to become another user"),
-      ]);
+      expect([status, text]).toEqual([0, expect.stringContaining("Warning: Privilege escalation failed")]);
     }
     write(['command {\n      run = "true"\n    }']);
     expect((await plan()).status).toBe(0);

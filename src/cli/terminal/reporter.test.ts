@@ -4,7 +4,7 @@ import { SourceFile } from "../../diagnostics/source.ts";
 import { createReporter, foldWarnings, type ReporterOptions } from "./reporter.ts";
 
 const away = (host: string) =>
-  warningDiagnostic("host-unreachable", "Host does not answer", `${host} refused.`, { host });
+  warningDiagnostic("host-unreachable", "Host is unreachable", `${host} refused.`, { host });
 
 describe("createReporter", () => {
   it("shows each diagnostic once, however it comes", () => {
@@ -49,7 +49,7 @@ describe("createReporter", () => {
 describe("foldWarnings", () => {
   it("tells of each other host what is the matter there", () => {
     const settings = (host: string, detail: string) =>
-      warningDiagnostic("invalid-login-settings", "Login settings cannot be used", detail, { host });
+      warningDiagnostic("invalid-login-settings", "Invalid login settings", detail, { host });
     const [folded, ...more] = foldWarnings([
       settings("c", "192.0.2.3: ./ssh_config line 3: no such keyword.\nMore about it."),
       settings("b", "192.0.2.2: the key /k cannot be read.\nMore about it."),

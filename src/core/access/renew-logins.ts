@@ -26,8 +26,8 @@ export async function renewWhere(
       await one.logInAgain();
     } catch (error) {
       if (!(error instanceof HostError) || error.code === "closed") throw error;
-      const detail = `After this step a new login on ${login.host} fails: ${error.message}\nThis run continues over its open connection, but a step that needs sudo again can fail. Unless a later step restores the login, the next run needs other ssh settings.`;
-      note?.(warningDiagnostic("login-renewal-failed", "The login of this run no longer works", detail));
+      const detail = `A new login to ${login.host} fails after this step: ${error.message}\nThis run continues over its existing connection, but steps that need to run sudo again may fail. Unless a later step restores access, update the ssh block before the next run.`;
+      note?.(warningDiagnostic("login-renewal-failed", "Current login no longer works", detail));
     }
   };
   await Promise.all(access.all().filter(isAffected).map(renew));

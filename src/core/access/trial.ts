@@ -31,12 +31,12 @@ export async function runTrial(
   if (refusal !== undefined) {
     const outcome = await abort(session, id, seconds);
     const detail = `${login.host}: could not ${purpose}, because a new login failed afterwards: ${refusal}\n${outcome}`;
-    throw new Failure(errorDiagnostic("login-lockout", "The change would lock this run out", detail));
+    throw new Failure(errorDiagnostic("login-lockout", "Change would lock Conn3x out of the host", detail));
   }
   const port = access.current()?.port ?? ownPort;
   if (port !== ownPort) {
-    const detail = `${login.host} now answers on port ${port}, and this run goes on there. Set port = ${port} in its ssh block before the next run.`;
-    note?.(warningDiagnostic("ssh-port-changed", "The host's SSH port has changed", detail));
+    const detail = `${login.host} now accepts SSH connections on port ${port}, and this run continues on that port. Set port = ${port} in the host's ssh block before the next run.`;
+    note?.(warningDiagnostic("ssh-port-changed", "SSH port has changed", detail));
   }
   await renewWhere(session, (other) => other !== access, note);
 }
@@ -52,7 +52,9 @@ async function confirm(
   for (const port of [undefined, ...otherPorts]) {
     try {
       const { status } = await access.logInAgain(confirmTrial(id), port);
-      return status === 0 ? undefined : "it got through only after the host's timer had run out";
+      return status === 0
+        ? undefined
+        : "the login succeeded only after the host's rollback timer had expired";
     } catch (error) {
       if (!(error instanceof HostError) || error.code === "closed") throw error;
       refusal = error.message;
@@ -64,12 +66,12 @@ async function confirm(
 /** @returns what became of the change, as a sentence */
 async function abort(session: Session, id: string, seconds: number): Promise<string> {
   try {
-    const { status, stderr } = await session.act(abortTrial(id), { purpose: "undo the change" });
+    const { status, stderr } = await session.act(abortTrial(id), { purpose: "roll back the change" });
     return status === 0
-      ? "The change was undone."
-      : `Undoing the change failed: ${stderr.toString("utf8").trim()}`;
+      ? "The change was rolled back."
+      : `The rollback failed: ${stderr.toString("utf8").trim()}`;
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
-    return `The first connection is lost as well. The host undoes the change by itself, ${seconds} s after it was made.`;
+    return `The original connection was also lost. The host rolls the change back automatically ${seconds} s after it was made.`;
   }
 }

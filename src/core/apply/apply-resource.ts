@@ -34,8 +34,8 @@ export async function applyResource(context: Context, request: ApplyRequest): Pr
 
 const stoppedDiagnostic = errorDiagnostic(
   "run-interrupted",
-  "Stopped",
-  "The run was asked to stop before this instance was begun.",
+  "Run interrupted",
+  "The run was interrupted before this change started. Run apply again to continue.",
 );
 
 /**

@@ -80,11 +80,11 @@ export function expectNoRefusal(refusal: Diagnostic | undefined): void {
  * @param isUntouched whether nothing was written on the host in this run
  */
 export function hostChanged(object: string, names: readonly string[], isUntouched = true): Diagnostic {
-  const what = names.length === 0 ? "it is gone" : `${names.join(", ")} changed`;
-  const done = isUntouched ? "Nothing was done" : "Nothing more is done";
+  const what = names.length === 0 ? "no longer exists" : `has changed (${names.join(", ")})`;
+  const done = isUntouched ? "No changes were made" : "No further changes are made";
   return errorDiagnostic(
     "host-changed-since-plan",
     "Host has changed since the plan",
-    `${object}: ${what}. ${done} on this host, so that nothing happens which the plan did not show. Plan again, with a refresh.`,
+    `${object} ${what}, so the plan is out of date. ${done} to this host. Create a new plan with refresh enabled, then apply it.`,
   );
 }

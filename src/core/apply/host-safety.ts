@@ -33,14 +33,14 @@ export function applyDiagnostic(kind: AnyStep, error: unknown, progress: Done): 
   const adding = (host: string) => ({ ...diagnostic, detail: `${diagnostic.detail}\n\n${host}` });
   const isFault = error instanceof ForeignFault;
   if (!hasTouchedHost(kind, error, progress))
-    return isFault ? adding("This step has changed nothing on the host.") : diagnostic;
+    return isFault ? adding("This step made no changes to the host.") : diagnostic;
   if (isFault)
     return adding(
-      "This step has changed the host, and the result could not be verified. The next plan reads it again.",
+      "This step changed the host, but the result could not be verified. The next plan will read the host again.",
     );
   return kind.program === undefined
     ? diagnostic
     : adding(
-        `The operations of the plug-in ${kind.program} may have changed the host. The next plan reads it again.`,
+        `The operations of the plug-in ${kind.program} may have changed the host. The next plan will read the host again.`,
       );
 }

@@ -60,7 +60,7 @@ describe("outwaitLeftRunning", () => {
 
   test("claims no interruption of what another project began", async () => {
     const { notes } = await outwait(busy(1, "others").session, [restart]);
-    expect(notes).toMatchObject([{ summary: "Waited for a run of another project" }]);
+    expect(notes).toMatchObject([{ summary: "Waited for another project's run" }]);
     expect(notes[0]!.detail).not.toContain("interrupted");
   });
 
@@ -75,13 +75,15 @@ describe("outwaitLeftRunning", () => {
   test("does not outlast the work's own time limit by much", async () => {
     const { session } = busy(Number.POSITIVE_INFINITY);
     const failure = await outwait(session, [{ ...restart, timeout: -16 }]).catch((error: Failure) => error);
-    expect(failure).toMatchObject({ diagnostic: { detail: expect.stringContaining("End it on the host") } });
+    expect(failure).toMatchObject({
+      diagnostic: { detail: expect.stringContaining("Stop the command on the host") },
+    });
   });
 
   test("ends when the run is asked to end", async () => {
     const failure = await outwait(busy(9).session, [restart], AbortSignal.abort()).catch(
       (error: Failure) => error,
     );
-    expect(failure).toMatchObject({ diagnostic: { summary: "Stopped" } });
+    expect(failure).toMatchObject({ diagnostic: { summary: "Run interrupted" } });
   });
 });

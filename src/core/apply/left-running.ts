@@ -68,27 +68,27 @@ function limitOf({ login }: Session, requests: readonly RunRequest[]): number | 
 }
 
 const whose: Readonly<Record<Runner, { readonly run: string; readonly it: string }>> = {
-  ours: { run: "an interrupted run", it: "what an interrupted run had begun there" },
-  others: { run: "a run of another project", it: "what a run of another project had begun there" },
+  ours: { run: "an interrupted run", it: "a command from an interrupted run" },
+  others: { run: "another project's run", it: "a command from another project's run" },
 };
 
 const waited = ({ login }: Session, runner: Runner, purposes: string, seconds: number): Diagnostic =>
   warningDiagnostic(
     "waited-for-earlier-command",
     `Waited for ${whose[runner].run}`,
-    `${login.host}: ${whose[runner].it} was still running (${purposes}). It was waited for, ${Math.ceil(seconds)} s, and nothing was begun beside it.`,
+    `${login.host}: ${whose[runner].it} was still running (${purposes}). Conn3x waited ${Math.ceil(seconds)} s for it to finish before continuing.`,
   );
 
 const stopped = ({ login }: Session, runner: Runner, purposes: string): Diagnostic =>
   errorDiagnostic(
     "run-interrupted",
-    "Stopped",
-    `${login.host}: the run was asked to stop while it waited for ${whose[runner].it} (${purposes}).`,
+    "Run interrupted",
+    `${login.host}: the run was interrupted while waiting for ${whose[runner].it} (${purposes}).`,
   );
 
 const endless = ({ login }: Session, runner: Runner, purposes: string, seconds: number): Diagnostic =>
   errorDiagnostic(
     "earlier-command-still-running",
-    runner === "ours" ? "An interrupted run's command still runs" : "Another project's command still runs",
-    `${login.host}: ${whose[runner].it} (${purposes}) still runs after ${Math.ceil(seconds)} s, beyond its time limit. Nothing was begun beside it. End it on the host, then apply again.`,
+    "Earlier command is still running",
+    `${login.host}: ${whose[runner].it} (${purposes}) is still running after ${Math.ceil(seconds)} s, which exceeds its timeout. Conn3x did not start a second copy. Stop the command on the host, then run apply again.`,
   );

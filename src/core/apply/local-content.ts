@@ -17,7 +17,7 @@ export async function localContent({ localPath, sha256 }: LocalContent): Promise
       errorDiagnostic(
         "local-file-changed-since-plan",
         "Local file has changed since the plan",
-        `${localPath} on this machine is not the file that was planned with. Plan again.`,
+        `The local file ${localPath} was modified after the plan was created. Create a new plan, then apply it.`,
       ),
     );
   }
@@ -54,7 +54,7 @@ const unreadable = (path: string, error: unknown): Failure =>
   new Failure(
     errorDiagnostic(
       "local-file-read-failed",
-      "Local file cannot be read",
-      `${path} on this machine: ${systemErrorSentence(error)}`,
+      "Failed to read local file",
+      `The local file ${path} could not be read: ${systemErrorSentence(error)}`,
     ),
   );

@@ -22,6 +22,7 @@ const command = (more: Partial<CommandOperation> = {}): CommandOperation => ({
   do: "command",
   script: "app migrate",
   purpose: "run the command",
+  subject: "the command",
   written: "app migrate",
   accept: [0],
   shown: (output) => output.replace("secret", "(secret)"),
@@ -59,7 +60,7 @@ describe("perform", () => {
     const progress = { done: 0 };
     const work = perform(session, [operation(), operation({ advice: "Free some." }), operation()], progress);
     expect(await detailOf(work)).toBe(
-      "192.0.2.1: could not make the directory /srv: status 1, and it said:\n  mkdir: no space\nFree some.",
+      "192.0.2.1: could not make the directory /srv (exit status 1). The output was:\n  mkdir: no space\nFree some.",
     );
     expect(progress.done).toBe(1);
     expect(session.log).toHaveLength(2);
@@ -80,7 +81,7 @@ describe("perform", () => {
     ]);
     expect(await detailOf(perform(session, [command()], { done: 0 }))).toContain("the (secret)");
     const detail = await detailOf(perform(session, [command()], { done: 0 }));
-    expect(detail).toMatch(/said:\n {2}… \(10 more before; -v shows them\)\n {2}line 10\n/);
+    expect(detail).toMatch(/was:\n {2}… \(10 earlier lines omitted; use -v to show them\)\n {2}line 10\n/);
     expect(detail).toMatch(/line 29$/);
   });
 
@@ -89,7 +90,7 @@ describe("perform", () => {
       { status: 3, stdout: "2 tests failed\n", stderr: "the secret is old\n" },
     ]);
     expect(await detailOf(perform(session, [command()], { done: 0 }))).toContain(
-      "status 3, and it said:\nOn standard output:\n  2 tests failed\nOn standard error:\n  the (secret) is old",
+      "status 3. The output was:\nStandard output:\n  2 tests failed\nStandard error:\n  the (secret) is old",
     );
   });
 
@@ -116,6 +117,20 @@ describe("perform", () => {
         failure instanceof Failure ? failure.diagnostic.detail : hostError(failure as HostError).detail;
       expect(detail).toMatch(/192\.0\.2\.1|web1/);
       expect(detail).not.toContain("s3cr3t");
+    }
+  });
+
+  test.each([
+    [{ status: 1 }, "the command failed with exit status 1."],
+    [
+      { status: 126 },
+      "the command failed with exit status 126.\nExit status 126 usually means that a program is not executable.",
+    ],
+    [{ status: 126, cause: "not-started" }, "the command could not be started."],
+  ] as const)("distinguishes a failed command from one that never started: %j", async (reply, detail) => {
+    for (const isQuiet of [false, true]) {
+      const work = perform(scriptedSession([reply]), [command()], { done: 0, isQuiet });
+      expect(await detailOf(work)).toBe(`192.0.2.1: ${detail}`);
     }
   });
 
@@ -169,7 +184,7 @@ describe("put", () => {
   test("sends no other", async () => {
     const session = scriptedSession();
     const work = perform(session, [put(join(directory, "file"), "planned")], { done: 0 });
-    expect(await detailOf(work)).toContain("Plan again");
+    expect(await detailOf(work)).toContain("Create a new plan");
     expect(await detailOf(perform(session, [put(join(directory, "gone"), "")], { done: 0 }))).toContain(
       "no such file",
     );

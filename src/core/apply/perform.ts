@@ -17,7 +17,12 @@ import { runTrial } from "../access/trial.ts";
 import { resultOf } from "../concurrency.ts";
 import { Failure } from "../context.ts";
 import { writtenUnless } from "../hosts/ask-host.ts";
-import { isNotPermitted, notPermitted, operationError } from "../hosts/host-diagnostics.ts";
+import {
+  isNotPermitted,
+  notPermitted,
+  type OperationFailure,
+  operationError,
+} from "../hosts/host-diagnostics.ts";
 import { withSmallContents } from "../series/chain.ts";
 import { concurrentGroups, isChained, isConcurrent, requestsOf } from "../series/operation-groups.ts";
 import { type Done, mayGoOn } from "./host-safety.ts";
@@ -36,7 +41,7 @@ export interface Progress extends Done {
 }
 
 /** Replaces output that is not shown. */
-const notShown = "(not shown: a part of the configuration is sensitive)";
+const notShown = "(output hidden because the configuration contains sensitive values)";
 
 const shownUnless = (isQuiet: boolean, output: string): string =>
   isQuiet && output !== "" ? notShown : output;
@@ -152,7 +157,13 @@ function noting(
   const complaint = answer.stderr.toString("utf8").trim();
   if (warns !== undefined && complaint !== "") {
     const reported = shownLines(shownUnless(isQuiet, complaint));
-    note?.(warningDiagnostic("command-warning", warns, [`${login.host}: it said:`, ...reported].join("\n")));
+    note?.(
+      warningDiagnostic(
+        "command-warning",
+        warns,
+        [`The output on ${login.host} was:`, ...reported].join("\n"),
+      ),
+    );
   }
   return answer;
 }
@@ -174,7 +185,7 @@ async function runScript(
     if (answer.status !== 0) {
       throw failed(
         session,
-        purpose,
+        { purpose, subject: operation.subject },
         outcomeOf(answer, isQuiet),
         shownLines(shownUnless(isQuiet, reported(answer))),
         advice,
@@ -193,20 +204,29 @@ async function runCommand(
   isQuiet: boolean,
   instance: string | undefined,
 ): Promise<CommandAnswer> {
-  const { purpose, accept, shown } = operation;
+  const { purpose, subject, accept, shown } = operation;
   const written = { text: operation.written, output: shown, ...writtenUnless(isQuiet, purpose) };
   const answer = await session.run({ ...requestOf(operation, instance)!, written });
   if (accept.includes(answer.status)) return answer;
   const [stdout = "", stderr = ""] = [answer.stdout, answer.stderr].map((stream) =>
     shownUnless(isQuiet, shown(stream.toString("utf8").trim())),
   );
-  throw failed(session, purpose, outcomeOf(answer, isQuiet), bothStreams(stdout, stderr), undefined);
+  const output = bothStreams(stdout, stderr);
+  const hasStarted = answer.cause !== "not-started";
+  const advice = hasStarted && subject !== undefined ? shellStatusHints[answer.status] : undefined;
+  throw failed(session, { purpose, subject, hasStarted }, outcomeOf(answer, isQuiet), output, advice);
 }
+
+/** These statuses do not prove that the command never started, because any line of a script can cause them. See sh(1p). */
+const shellStatusHints: Readonly<Record<number, string>> = {
+  126: "Exit status 126 usually means that a program is not executable.",
+  127: "Exit status 127 usually means that a program was not found. Check its name and PATH, or install it in an earlier step.",
+};
 
 /** Either may have the cause: a warning on standard error must not hide the failed test on standard output. */
 function bothStreams(stdout: string, stderr: string): readonly string[] {
   if (stdout === "" || stderr === "" || stdout === stderr) return shownLines(stderr || stdout);
-  return ["On standard output:", ...shownLines(stdout), "On standard error:", ...shownLines(stderr)];
+  return ["Standard output:", ...shownLines(stdout), "Standard error:", ...shownLines(stderr)];
 }
 
 /** What an operation runs on a channel of its own; undefined when it runs nothing there. */
@@ -246,7 +266,10 @@ function shownLines(output: string): readonly string[] {
   const lines = output === "" ? [] : output.split("\n");
   const shown =
     lines.length > linesShown
-      ? [`… (${lines.length - linesShown} more before; -v shows them)`, ...lines.slice(-linesShown)]
+      ? [
+          `… (${lines.length - linesShown} earlier lines omitted; use -v to show them)`,
+          ...lines.slice(-linesShown),
+        ]
       : lines;
   return shown.map((line) => `  ${line}`);
 }
@@ -259,7 +282,7 @@ const outcomeOf = ({ status, cause }: CommandAnswer, isQuiet: boolean) => ({
 
 function failed(
   { login }: Session,
-  purpose: string,
+  operation: Pick<OperationFailure, "purpose" | "subject" | "hasStarted">,
   { status, cause }: ReturnType<typeof outcomeOf>,
   shown: readonly string[],
   advice: string | undefined,
@@ -268,6 +291,6 @@ function failed(
     ...(advice === undefined ? [] : [advice]),
     ...(shown.some(isNotPermitted) ? [notPermitted] : []),
   ];
-  const error = operationError({ host: login.host, purpose, status, output: shown, advice: hints });
+  const error = operationError({ host: login.host, ...operation, status, output: shown, advice: hints });
   return new Failure(withFailureCause(error, cause));
 }

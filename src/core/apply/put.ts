@@ -36,12 +36,14 @@ export async function put(
 }
 
 /** The error without the validation's text and output, which may have parts of the content. */
-const quietly = ({ code, host, started }: HostError, path: string): HostError =>
+const quietly = ({ code, host, started, failureCause }: HostError, path: string): HostError =>
   new HostError(
     code,
     host,
-    `the new content of ${path} on ${host} did not pass its validation, and the file was left as it is`,
-    "What the validation said is not shown: a part of the configuration is sensitive.",
+    failureCause === "not-started"
+      ? `The validation command for ${path} on ${host} could not be started, so the file was not changed`
+      : `The new content of ${path} on ${host} failed validation, so the file was not changed`,
+    "The output of the validation command is hidden because the configuration contains sensitive values.",
     started,
   );
 

@@ -112,13 +112,13 @@ async function remove(
 const writtenByAnother = ({ login }: Session, kind: AnyStep, prior: PlainObject): Diagnostic =>
   warningDiagnostic(
     "object-not-deleted",
-    "Object on the host is not deleted",
-    `${kind.id.of(prior)} on ${login.host} was written in this run for another instance, or for another object of the same one. It belongs to that, and is only forgotten here.`,
+    "Object was not deleted",
+    `${kind.id.of(prior)} on ${login.host} was kept, because this run has just written it for another step or for this step's replacement. Only the old entry was removed from the state.`,
   );
 
 const leftBehind = (kind: AnyStep, prior: PlainObject): Diagnostic =>
   warningDiagnostic(
     "incomplete-removal",
-    "Something was left on the host",
-    `${kind.id.of(prior)} holds what Conn3x did not make, and was kept with it. It is not managed any more.`,
+    "Object was not completely removed",
+    `${kind.id.of(prior)} was kept on the host because it has content that Conn3x did not create. It is no longer managed. Delete it manually if you do not need it.`,
   );

@@ -5,12 +5,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
+import { quoted } from "../../diagnostics/quoted.ts";
 import { visible } from "../../diagnostics/visible.ts";
 import { type Difference, describeDifferences, displayName } from "../../resources/framework/differences.ts";
 import type { Found } from "../../resources/framework/reading.ts";
-import { at, formatPath } from "../../values/path.ts";
-import type { PlainObject } from "../../values/plain.ts";
-import { attributesOf, hideValues, type Show } from "../../values/schema/schema.ts";
+import type { Plain, PlainObject } from "../../values/plain.ts";
+import { attributesOf, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
 import { Failure } from "../context.ts";
 import { type AnyStep, exactNames, isOurs } from "../read/ours.ts";
 
@@ -20,8 +20,9 @@ import { type AnyStep, exactNames, isOurs } from "../read/ours.ts";
  */
 export function verified(kind: AnyStep, want: PlainObject, after: Found<unknown>, show: Show) {
   const mismatch = mismatchOf(kind, want, after, show);
-  if (after.state === "unreadable") throw mismatch(`it ${after.why}`);
-  if (after.state === "absent" || !isOurs(kind, after.facts, want)) throw mismatch("it is not there");
+  if (after.state === "unreadable") throw mismatch(`the object ${after.why}`);
+  if (after.state === "absent" || !isOurs(kind, after.facts, want))
+    throw mismatch("the expected result was not found on the host");
   const { facts } = after;
   const observed = kind.observe(facts, want);
   const wrong = attributesOf(kind.schema).find(
@@ -37,25 +38,55 @@ export function verified(kind: AnyStep, want: PlainObject, after: Found<unknown>
       { facts },
     );
     if (differences !== undefined)
-      throw mismatch(`it still differed from the configuration${listDifferences(differences, show)}`);
-    throw mismatch(`its ${formatPath(at(displayName(kind.schema, name)))} is another`);
+      throw mismatch(`the object still differed from the configuration${listDifferences(differences, show)}`);
+    const setting = quoted(displayName(kind.schema, name));
+    const withoutValues = `${setting} does not have the expected value`;
+    const withValues = `${setting} is ${formatValue(observed[name])} instead of ${formatValue(want[name])}`;
+    // A hash or flag that stands for another setting must not appear as that setting's value.
+    const isStandIn = setting !== quoted(name) && name !== "rendered";
+    const isHidden = isStandIn || isSensitive(kind.schema, want, name);
+    throw mismatch((isHidden ? "" : show(withValues)) || withoutValues, withoutValues);
   }
   return { facts, observed, exact: exactNames(kind, facts, observed) };
+}
+
+/** Returns whether an attribute is sensitive, or is derived from a sensitive setting that is set. */
+function isSensitive({ attributes }: ResourceSchema, want: PlainObject, name: string): boolean {
+  const { follows = [], reveals = [] } = attributes[name]!;
+  return [name, ...follows, ...reveals].some(
+    (one) => attributes[one]?.sensitive === true && want[one] !== null,
+  );
+}
+
+/** The maximum number of characters of a value in a message. */
+const longestValue = 200;
+
+function formatValue(value: Plain | undefined): string {
+  const text = typeof value === "string" ? quoted(value) : JSON.stringify(value ?? null);
+  return text.length > longestValue ? `${text.slice(0, longestValue)}…` : text;
 }
 
 /** @throws Failure unless the object is gone */
 export function expectGone(kind: AnyStep, prior: PlainObject, after: Found<unknown>): void {
   const mismatch = mismatchOf(kind, prior, after, hideValues);
-  if (after.state === "unreadable") throw mismatch(`it ${after.why}`);
-  if (after.state === "present" && isOurs(kind, after.facts, prior)) throw mismatch("it is still there");
+  if (after.state === "unreadable") throw mismatch(`the object ${after.why}`);
+  if (after.state === "present" && isOurs(kind, after.facts, prior))
+    throw mismatch("the object still exists");
 }
 
 const mismatchOf =
   (kind: AnyStep, want: PlainObject, after: Found<unknown>, show: Show) =>
-  (problem: string): Failure => {
-    const cause = kind.explainMismatch?.(want, after, show) ?? "Somebody else may be changing it.";
-    const detail = `${kind.id.of(want)}: everything was done, and when it was read again ${problem}. ${cause}`;
-    const error = errorDiagnostic("verification-failed", "Host does not show what was done", detail);
+  (problem: string, withoutValues = problem): Failure => {
+    // The reason for a failed read is already the best known cause.
+    const fallback =
+      after.state === "unreadable" ? "" : "Another process may be changing it. Run plan again to check.";
+    const cause = kind.explainMismatch?.(want, after, show) ?? fallback;
+    const describe = (text: string) =>
+      `${kind.id.of(want)}: all operations succeeded, but afterwards ${text}. ${cause}`.trimEnd();
+    const error = {
+      ...errorDiagnostic("verification-failed", "Failed to verify the change", describe(problem)),
+      ...(withoutValues !== problem && { withoutValues: describe(withoutValues) }),
+    };
     return new Failure(withFailureCause(error, after.state === "unreadable" ? after.cause : undefined));
   };
 

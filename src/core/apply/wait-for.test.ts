@@ -51,7 +51,7 @@ describe("waitFor", () => {
     );
     const failure = await work.catch((error: unknown) => error);
     expect((failure as Failure).diagnostic.detail).toBe(
-      "192.0.2.1: waited 0 s for /srv/ready to exist.\nLast seen: not yet\nLook there.",
+      "192.0.2.1: timed out after 0 s waiting for /srv/ready to exist.\nLast result: not yet\nLook there.",
     );
   });
 
@@ -85,15 +85,15 @@ describe("waitFor", () => {
       return ((await work.catch((error: unknown) => error)) as Failure).diagnostic.detail;
     };
     expect(await said({ status: 3, stdout: "a\nb\n", stderr: "c\n" })).toBe(
-      "192.0.2.1: waited 0 s for /srv/ready to exist.\nLast seen: status 3\noutput:\n  a\n  b\nerrors:\n  c",
+      "192.0.2.1: timed out after 0 s waiting for /srv/ready to exist.\nLast result: exit status 3\nStandard output:\n  a\n  b\nStandard error:\n  c",
     );
-    expect(await said({ status: 1 })).toContain("Last seen: status 1, and it wrote nothing");
+    expect(await said({ status: 1 })).toContain("Last result: exit status 1, no output");
   });
 
   test("waits no longer when the run is asked to stop", async () => {
     const session = scriptedSession([failing, failing, failing]);
     const failure = await waitFor(session, operation(), waiting(2)).catch((error: unknown) => error);
-    expect((failure as Failure).diagnostic.summary).toBe("Stopped");
+    expect((failure as Failure).diagnostic.summary).toBe("Run interrupted");
     expect(session.log).toHaveLength(2);
   });
 
@@ -104,7 +104,7 @@ describe("waitFor", () => {
       const work = waitFor(session, operation({ interval: 600, timeout: 1200 }), { stopping: stop.signal });
       setTimeout(() => stop.abort(), 50);
       const failure = await work.catch((error: unknown) => error);
-      expect((failure as Failure).diagnostic.summary).toBe("Stopped");
+      expect((failure as Failure).diagnostic.summary).toBe("Run interrupted");
     }
   });
 
@@ -125,7 +125,7 @@ describe("waitFor", () => {
       const session = { ...scriptedSession(), ask: () => new Promise<never>(() => undefined) };
       const work = waitFor(session, operation({ timeout: 1, reconnect }), waiting());
       const failure = await work.catch((error: unknown) => error);
-      expect((failure as Failure).diagnostic.detail).toContain("no answer within 1 s");
+      expect((failure as Failure).diagnostic.detail).toContain("no response within 1 s");
     },
   );
 

@@ -91,7 +91,7 @@ async function withinSeconds(
   const none = standardPause(
     seconds * 1000,
     stopping ? AbortSignal.any([over.signal, stopping]) : over.signal,
-  ).then(() => new HostError("timeout", login.host, `no answer within ${seconds} s`));
+  ).then(() => new HostError("timeout", login.host, `no response within ${seconds} s`));
   try {
     return await Promise.race([answer, none]);
   } finally {
@@ -106,14 +106,14 @@ const mayPass = ({ code }: HostError): boolean =>
 const stopped = ({ login }: Session, { purpose }: WaitOperation): Diagnostic =>
   errorDiagnostic(
     "run-interrupted",
-    "Stopped",
-    `${login.host}: the run was asked to stop while it waited for ${purpose}.`,
+    "Run interrupted",
+    `${login.host}: the run was interrupted while waiting for ${purpose}.`,
   );
 
 const inVain = ({ login }: Session, { purpose }: WaitOperation, { stderr }: CommandAnswer): Diagnostic =>
   errorDiagnostic(
     "missing-wait-condition",
-    "Nothing to wait for",
+    "Wait condition cannot be met",
     `${login.host}: cannot wait for ${purpose}: ${stderr.toString("utf8").trim()}.`,
   );
 
@@ -130,11 +130,11 @@ function lastSeen(last: CommandAnswer | HostError | undefined, isCommand: boolea
   };
   if (!isCommand) return text(last.stderr);
   const streams: readonly (readonly [string, string])[] = [
-    ["output", text(last.stdout)],
-    ["errors", text(last.stderr)],
+    ["Standard output", text(last.stdout)],
+    ["Standard error", text(last.stderr)],
   ];
   const reported = streams.flatMap(([name, shown]) => (shown === "" ? [] : [`\n${name}:\n  ${shown}`]));
-  return `status ${last.status}${reported.length === 0 ? ", and it wrote nothing" : reported.join("")}`;
+  return `exit status ${last.status}${reported.length === 0 ? ", no output" : reported.join("")}`;
 }
 
 function tooLong(
@@ -145,10 +145,10 @@ function tooLong(
   const reported = lastSeen(last, question.ask === "command");
   return errorDiagnostic(
     "wait-timeout",
-    "Waited in vain",
+    "Timed out waiting for a condition",
     [
-      `${login.host}: waited ${timeout} s for ${purpose}.`,
-      ...(reported === "" ? [] : [`Last seen: ${reported}`]),
+      `${login.host}: timed out after ${timeout} s waiting for ${purpose}.`,
+      ...(reported === "" ? [] : [`Last result: ${reported}`]),
       ...(advice === undefined ? [] : [advice]),
     ].join("\n"),
   );

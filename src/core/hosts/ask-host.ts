@@ -51,7 +51,7 @@ export function askHost(
 }
 
 /** For answers with contents of files: more people may read a log than those files. */
-export const withoutAnswer: Written = { output: () => "(not shown: what is in files)" };
+export const withoutAnswer: Written = { output: () => "(file contents hidden)" };
 
 /** Everything, or nothing if the configuration has sensitive values in it. */
 export const writtenUnless = (isQuiet: boolean, purpose: string): Written =>
@@ -60,7 +60,7 @@ export const writtenUnless = (isQuiet: boolean, purpose: string): Written =>
 /** Probes whether a host cannot be reached at all. A host that refuses the login or presents another key counts as reachable. */
 export async function isUnreachable(sessions: SessionPool, login: Login): Promise<boolean> {
   try {
-    await sessions.session(login).ask(raw(":"), { purpose: "see whether the host answers" });
+    await sessions.session(login).ask(raw(":"), { purpose: "check whether the host is reachable" });
     return false;
   } catch (error) {
     if (error instanceof HostError) return error.code === "unreachable";

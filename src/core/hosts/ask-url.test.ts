@@ -18,9 +18,9 @@ afterAll(() => server.close());
 test.each<[string, readonly number[], boolean, number, string]>([
   ["/200", [200], true, 0, ""],
   ["/404", [200, 404], true, 0, ""],
-  ["/302", [200], true, 1, "it answered with status 302"],
+  ["/302", [200], true, 1, "the server returned HTTP status 302"],
   ["/500", [200], false, 0, ""],
-  ["/200", [200], false, 1, "it answered with status 200"],
+  ["/200", [200], false, 1, "the server returned HTTP status 200"],
 ])("%s, wanted with %j: %j", async (path, statuses, wanted, status, said) => {
   const answer = await askUrl({ ask: "url", url: base + path, statuses, wanted });
   expect([answer.status, answer.stderr.toString()]).toEqual([status, said]);

@@ -33,7 +33,7 @@ async function statusOf(
     const answer = await fetch(url, { redirect: "manual", signal });
     // Its status is all that counts, and a body may have no end.
     await answer.body?.cancel();
-    return { status: answer.status, answered: `it answered with status ${answer.status}` };
+    return { status: answer.status, answered: `the server returned HTTP status ${answer.status}` };
   } catch (error) {
     return { answered: whyNot(error as Error) };
   }
@@ -41,12 +41,12 @@ async function statusOf(
 
 /** Only what the system and the network say: other messages have the URL in them, which may have a password. */
 function whyNot({ name, cause }: Error): string {
-  if (name === "TimeoutError") return "it did not answer in time";
-  if (!(cause instanceof Error)) return "it could not be asked";
+  if (name === "TimeoutError") return "the request timed out";
+  if (!(cause instanceof Error)) return "the request could not be sent";
   const { code = "", syscall } = cause as NodeJS.ErrnoException;
   const isKnown =
     syscall !== undefined || /^(?:UND_ERR|HPE|ERR_TLS|ERR_SSL|CERT|DEPTH|SELF|UNABLE)_/.test(code);
-  return isKnown ? systemMessage(cause) : "it does not speak HTTP as it should";
+  return isKnown ? systemMessage(cause) : "the server did not return a valid HTTP response";
 }
 
 const systemMessage = ({ message, name }: Error): string => (message === "" ? name : message);

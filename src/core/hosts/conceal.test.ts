@@ -179,6 +179,6 @@ test("masks a secret in the short reason of a failed operation", () => {
     advice: [],
   });
   const [masked] = createSecrets({}).hide([error], [secrets.become]);
-  expect(masked!.shortReason).toMatch(/^could not add .*: status 1$/);
+  expect(masked!.shortReason).toMatch(/^could not add .* \(exit status 1\)$/);
   expect(JSON.stringify(masked)).not.toContain(secrets.become);
 });

@@ -23,7 +23,7 @@ describe("what is said about a host", () => {
     const lost = new HostError("lost", "web1", "web1 was lost", "Look there", true);
     expect(hostError(lost)).toMatchObject({
       severity: "error",
-      detail: expect.stringMatching(/^web1 was lost\.\nLook there\.\nIt was being done .*\.$/),
+      detail: expect.stringMatching(/^web1 was lost\.\nLook there\.\nThe operation was in progress .*\.$/),
     });
     expect(hostWarning(lost)).toMatchObject({
       severity: "warning",
@@ -45,8 +45,8 @@ test("a file that cannot be written even by root may be immutable", () => {
 });
 
 test.each([
-  ["10.0.0.1", "restart the service web", ["  no"], "Could not restart the service web: status 1"],
-  ["[::1]:2201", "install it", [], "Could not install it: status 1"],
+  ["10.0.0.1", "restart the service web", ["  no"], "Could not restart the service web (exit status 1)"],
+  ["[::1]:2201", "install it", [], "Could not install it (exit status 1)"],
   ["web1", "remove /a\nb", [], "Operation failed on the host"],
 ])("gives the reason for a failure on %s to %j, whatever the detail is", (host, purpose, output, reason) => {
   const error = operationError({ host, purpose, status: 1, output, advice: ["Look there."] });
@@ -56,7 +56,7 @@ test.each([
 
 test("uses the summary as the reason for any other failure", () => {
   expect(failureReason(hostError(new HostError("unreachable", "web1", "no answer")))).toBe(
-    "Host does not answer",
+    "Host is unreachable",
   );
 });
 
@@ -70,6 +70,6 @@ test.each([{ output: [] }, { output: ["  no"] }])(
       output,
       advice: ["Retry."],
     });
-    expect(failureReason(error)).toBe("Could not install it: status 2");
+    expect(failureReason(error)).toBe("Could not install it (exit status 2)");
   },
 );

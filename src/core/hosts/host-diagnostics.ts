@@ -15,20 +15,23 @@ import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { configuredLogin, type ProviderLogins } from "./configured-login.ts";
 
 const titles: Readonly<Record<HostErrorCode, DiagnosticTitle>> = {
-  unreachable: { code: "host-unreachable", summary: "Host does not answer" },
+  unreachable: { code: "host-unreachable", summary: "Host is unreachable" },
   login_refused: { code: "login-refused", summary: "Host refused the login" },
   host_key_changed: { code: "host-key-changed", summary: "Host key has changed" },
-  host_key_unknown: { code: "host-key-unknown", summary: "Host key is not known" },
-  algorithms: { code: "ssh-algorithms-not-allowed", summary: "Algorithms of the host are not allowed" },
-  become_refused: { code: "privilege-escalation-refused", summary: "Host refused to become another user" },
-  no_shell: { code: "shell-unavailable", summary: "Host ran something else than a shell" },
-  timeout: { code: "command-timeout", summary: "Command took too long" },
-  too_much: { code: "host-output-too-large", summary: "Host sent too much" },
+  host_key_unknown: { code: "host-key-unknown", summary: "Unknown host key" },
+  algorithms: { code: "ssh-algorithms-not-allowed", summary: "No allowed SSH algorithm in common" },
+  become_refused: { code: "privilege-escalation-refused", summary: "Privilege escalation failed" },
+  no_shell: { code: "shell-unavailable", summary: "Failed to start a shell on the host" },
+  timeout: { code: "command-timeout", summary: "Command timed out" },
+  too_much: { code: "host-output-too-large", summary: "Output from the host is too large" },
   lost: { code: "connection-lost", summary: "Connection to the host was lost" },
-  write: { code: "host-write-failed", summary: "Host refused to write the file" },
-  invalid: { code: "content-validation-failed", summary: "New content did not pass its validation" },
-  login_settings: { code: "invalid-login-settings", summary: "Login settings cannot be used" },
-  program_refused: { code: "login-program-not-allowed", summary: "Login needs a program of this machine" },
+  write: { code: "host-write-failed", summary: "Failed to write file" },
+  invalid: { code: "content-validation-failed", summary: "File validation failed" },
+  login_settings: { code: "invalid-login-settings", summary: "Invalid login settings" },
+  program_refused: {
+    code: "login-program-not-allowed",
+    summary: "Login is not allowed to run a local program",
+  },
   closed: { code: "connection-closed", summary: "Connection was closed" },
 };
 
@@ -39,7 +42,7 @@ const titles: Readonly<Record<HostErrorCode, DiagnosticTitle>> = {
 export function hostError(error: HostError, isOnce = false): Diagnostic {
   const interrupted =
     error.code === "lost" && error.started && !isOnce
-      ? "It was being done when the connection ended and may have had its effect: the next run looks and goes on from there."
+      ? "The operation was in progress when the connection ended, so it may have taken effect. The next run will read the host and continue from its current state."
       : "";
   const immutable = error.code === "write" && isNotPermitted(error.message) ? notPermitted : "";
   const { code, summary } = titles[error.code];
@@ -58,7 +61,7 @@ export const hostWarning = (error: HostError): Diagnostic =>
     sentences(
       withHost(error),
       error.advice,
-      "Nothing was looked at there: what is stored about it stands until it can be read.",
+      "The host was not read, so Conn3x uses the stored state until it can connect again.",
     ),
   );
 
@@ -83,12 +86,16 @@ export const isNotPermitted = (words: string): boolean => words.includes("Operat
 
 /** Advice for root about an immutable file, since the system's own error gives no reason. See chattr(1). */
 export const notPermitted =
-  "If the acting user is root, the file or its directory may be immutable or append-only: lsattr shows it, chattr -i (or -a) takes it off.";
+  "If the effective user is root, the file or its directory may be immutable or append-only. Check with lsattr, and clear the attribute with chattr -i or chattr -a.";
 
 export interface OperationFailure {
   readonly host: string;
   /** What the operation does, as a verb phrase: `restart the service web`. */
   readonly purpose: string;
+  /** The name of a user's command, as a noun phrase: `the command`. The message then uses it instead of the purpose. */
+  readonly subject?: string | undefined;
+  /** False if the command's preparation failed, so that no part of it ran. Default true. */
+  readonly hasStarted?: boolean;
   readonly status: number;
   /** The lines of the operation's output that are shown. */
   readonly output: readonly string[];
@@ -97,16 +104,22 @@ export interface OperationFailure {
 }
 
 /** Creates the error for an operation that ended with a non-zero status. */
-export function operationError({ host, purpose, status, output, advice }: OperationFailure): Diagnostic {
-  const shortReason = `could not ${purpose}: status ${status}`;
+export function operationError(failure: OperationFailure): Diagnostic {
+  const { host, purpose, output, advice } = failure;
+  const shortReason = describeFailure(failure);
   const detail = [
-    `${host}: ${shortReason}${output.length === 0 ? "." : ", and it said:"}`,
+    `${host}: ${shortReason}.${output.length === 0 ? "" : " The output was:"}`,
     ...output,
     ...advice,
   ];
   const error = errorDiagnostic("operation-failed", "Operation failed on the host", detail.join("\n"));
   // A path in the purpose may contain a line break, which does not fit into a table.
   return purpose.includes("\n") ? error : { ...error, shortReason };
+}
+
+function describeFailure({ purpose, subject, status, hasStarted = true }: OperationFailure): string {
+  if (subject === undefined) return `could not ${purpose} (exit status ${status})`;
+  return hasStarted ? `${subject} failed with exit status ${status}` : `${subject} could not be started`;
 }
 
 /** Returns the reason for a failure as one line for a table: its `shortReason` if it has one, otherwise its summary. */
@@ -134,7 +147,7 @@ export function withBecomeAdvice(
   const login = configuredLogin(logins, request.login ?? fieldsOf(object)?.get("ssh"));
   if ("problem" in login || login.become || login.user === "root") return response;
   const advice =
-    "This was done as the user who logs in. If it takes root, set become = true in the ssh block.";
+    "The operation ran as the login user. If it requires root privileges, set become = true in the ssh block.";
   const advised = (one: Diagnostic) => (isDenial(one) ? { ...one, detail: `${one.detail}\n${advice}` } : one);
   return { ...response, diagnostics: response.diagnostics.map(advised) };
 }

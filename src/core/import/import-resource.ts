@@ -50,13 +50,13 @@ async function importOne(
   id: string,
   login: Value | undefined,
 ): Promise<ImportedInstance> {
-  if (isCheckoutUntrusted()) throw untrustedFailure("An import would show any file or object on the host");
+  if (isCheckoutUntrusted()) throw untrustedFailure("An import could reveal any file or object on the host");
   const kind = context.kinds.get(type)!;
   if (kind.role === "action" || kind.imported === undefined) {
     throw refusal(
       "import-not-supported",
-      `${type} cannot be imported`,
-      "It has no object on the host that an id could name. Apply it instead: what is as wanted already stays as it is.",
+      "Resource type does not support import",
+      `${type} cannot be imported, because it has no object on the host that an import ID could identify. Apply the configuration instead. Anything that is already in the desired state is not changed.`,
     );
   }
   const form = formOf(kind);
@@ -71,7 +71,7 @@ async function importOne(
   if (found.state === "unreadable")
     throw refusal(
       "host-read-failed",
-      "Cannot be read on the host",
+      "Failed to read from the host",
       `${kind.id.of(object)} ${found.why}. ${form}`,
     );
   const isThere =
@@ -79,8 +79,8 @@ async function importOne(
   if (!isThere)
     throw refusal(
       "import-object-not-found",
-      "Nothing to import",
-      `The host has no ${kind.name} ${kind.id.of(object)}. ${form}`,
+      "Cannot import non-existent object",
+      `The ${kind.name} ${kind.id.of(object)} does not exist on the host. ${form}`,
     );
   const observed = kind.observe(found.facts, object);
   const secrets = await hashesOfFound(context.hashes, kind, observed, found.facts);
@@ -94,8 +94,8 @@ async function importOne(
 
 /** The `id` that a state shows is not always what an import takes, so every error about an identity says what is. */
 function formOf({ name, id, importForm }: Pick<StepKind<unknown>, "name" | "id" | "importForm">): string {
-  const form = importForm ?? id.from[0]?.toUpperCase() ?? "any word, since a host has only one";
-  return `For ${name}, the identity after the host is ${form}.`;
+  const form = importForm ?? id.from[0]?.toUpperCase() ?? "any word, because a host has only one such object";
+  return `For ${name}, the part of the import ID after the host is ${form}.`;
 }
 
 /**
@@ -115,15 +115,15 @@ function targetOf(
   if (target === undefined) {
     throw refusal(
       "invalid-import-id",
-      "Import id cannot be read",
-      `"${id}" is not of the form ssh://USER@ADDRESS:PORT/IDENTITY, such as ssh://deploy@10.0.1.5/etc/motd for a file, or ssh://deploy@10.0.1.5/nginx for a service, and not of the form CIRCUIT/HOST:IDENTITY either. ${form}`,
+      "Invalid import ID",
+      `The import ID "${id}" must have the form ssh://USER@ADDRESS:PORT/IDENTITY or CIRCUIT/HOST:IDENTITY. For example, use ssh://deploy@10.0.1.5/etc/motd for a file, or ssh://deploy@10.0.1.5/nginx for a service. ${form}`,
     );
   }
   if (String(target.ssh.user ?? "").includes(":")) {
     throw refusal(
       "invalid-import-id",
-      "Import id cannot be used",
-      "It has a password, and ids are shown. Put passwords into the ssh block of the circuit or the provider.",
+      "Invalid import ID",
+      "The import ID must not contain a password, because IDs appear in the output. Set the password in the ssh block of the circuit or the provider instead.",
     );
   }
   checkSettings(sshBlock, target.ssh, id);
@@ -138,8 +138,8 @@ function loginNamed({ configured }: Context, circuit: string, host: string): Val
   if (entry === undefined || "problem" in entry || getPath(entry, [{ key: "address" }]) === undefined) {
     throw refusal(
       "invalid-import-id",
-      "Import id cannot be used",
-      `How ${login} is reached is not known here: no circuit ${circuit} has a host ${host} whose login is known before an apply, or OpenTofu or Terraform works without conn3x, and then nobody tells of circuits. Name the host by its address: ssh://USER@ADDRESS:PORT/IDENTITY.`,
+      "Invalid import ID",
+      `The connection settings for ${login} are not available. Either no circuit named ${circuit} has a host ${host} whose login is known before apply, or OpenTofu or Terraform was run directly instead of through conn3x. Specify the host by its address instead: ssh://USER@ADDRESS:PORT/IDENTITY.`,
     );
   }
   return ssh;
@@ -166,8 +166,8 @@ function checkSettings({ attributes }: BlockSchema, settings: PlainObject, id: s
     if (problem !== undefined)
       throw refusal(
         "invalid-import-id",
-        "Import id cannot be used",
-        `${name} of "${id}" ${problem}. ${form}`.trimEnd(),
+        "Invalid import ID",
+        `In the import ID "${id}", ${name} ${problem}. ${form}`.trimEnd(),
       );
   }
 }

@@ -27,11 +27,11 @@ export function adjustmentConflicts(claims: readonly Claim[]): readonly Diagnost
 }
 
 function conflict(maker: Claim, adjuster: Claim, name: string): Diagnostic {
-  const path = [maker, adjuster].some(hidesPath) ? "one path" : spelled(adjuster, maker);
+  const path = [maker, adjuster].some(hidesPath) ? "the same path" : spelled(adjuster, maker);
   return errorDiagnostic(
     "conflicting-path-attributes",
-    `One path has two ${name}s`,
-    `On ${endpointText(adjuster.endpoint)}, ${named(maker.holder)} and ${named(adjuster.holder)} disagree about the ${name} of ${path}: each undoes in every run what the other has done. Leave it to one of them.`,
+    "Conflicting path attributes",
+    `On ${endpointText(adjuster.endpoint)}, ${named(maker.holder)} and ${named(adjuster.holder)} set different values for the ${name} of ${path}, so they would revert each other's change in every run. Set the ${name} in only one of them.`,
     { ...pointing(adjuster.holder), attribute: at(name) },
   );
 }

@@ -45,7 +45,7 @@ export function expectAdoptable(kind: AnyStep, want: PlainObject, found: Found<u
     errorDiagnostic(
       "adoption-object-not-found",
       "Missing object to adopt",
-      `The plan was to adopt the existing ${kind.name} ${kind.id.of(want)}, but it no longer exists on the host. It was removed after the plan was made, possibly by an earlier step of this run. Conn3x did not create a new one. Restore it if you need its contents, then run plan and apply again. If it is still missing, that plan creates it.`,
+      `The plan adopts the existing ${kind.name} ${kind.id.of(want)}, but it no longer exists on the host. It was removed after the plan was created, possibly by an earlier step of this run. Conn3x did not create a new one. Restore it if you need its contents, then run plan and apply again. If it is still missing, the new plan will create it.`,
     ),
   );
 }

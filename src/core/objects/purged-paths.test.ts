@@ -25,9 +25,9 @@ test("what another instance puts there is named, with what to do", () => {
   expect(purgeConflicts([purge(), file("/etc/d/sub/f")].flatMap(claimsOf))).toMatchObject([
     {
       severity: "error",
-      summary: "Purging would remove what another instance manages",
+      summary: "Purge would delete a managed path",
       detail:
-        'On 10.0.0.1, conn3x_directory.x removes from /etc/d what no step put there, and would remove /etc/d/sub/f, which conn3x_file.x puts there: a circuit does not know what modules and resource blocks put on its hosts. Name "sub/f" in keep.',
+        'On 10.0.0.1, conn3x_directory.x purges unmanaged files from /etc/d and would delete /etc/d/sub/f, which conn3x_file.x manages. A circuit does not automatically exclude paths that modules and resource blocks manage. Add "sub/f" to keep.',
       address: "conn3x_directory.x",
       attribute: at("purge"),
     },
@@ -38,9 +38,9 @@ test("so is what a recursion would set", () => {
   const recursion = holder("directory", { path: "/etc/d", recurse: true, owner: "root" });
   expect(purgeConflicts([recursion, file("/etc/d/sub/f")].flatMap(claimsOf))).toMatchObject([
     {
-      summary: "Recursion would change what another instance manages",
+      summary: "Recursion would change a managed path",
       detail: expect.stringContaining(
-        "conn3x_directory.x sets owner, group or mode of what is in /etc/d, and would set those of /etc/d/sub/f, which conn3x_file.x puts there",
+        "conn3x_directory.x recursively sets the owner, group or mode in /etc/d and would change /etc/d/sub/f, which conn3x_file.x manages",
       ),
       attribute: at("recurse"),
     },
@@ -97,6 +97,6 @@ test("a secret path is not named", () => {
   const [problem] = purgeConflicts(
     [purge(), holder("file", { path: "/etc/d/f", content: "" }, marks)].flatMap(claimsOf),
   );
-  expect(problem!.detail).toContain("would remove something, which conn3x_file.x puts there");
+  expect(problem!.detail).toContain("would delete a path, which conn3x_file.x manages");
   expect(problem!.detail).not.toContain("/etc/d");
 });

@@ -108,32 +108,32 @@ const isBelow = (path: string, directory: string): boolean => path.startsWith(`$
 const wouldEmpty = ({ claim, setting }: Purged, rival: Claim): Diagnostic =>
   errorDiagnostic(
     "purge-removes-managed-path",
-    "Purging would remove what another instance manages",
-    `On ${endpointText(claim.endpoint)}, ${named(claim.holder)} purges the directory that ${named(rival.holder)} fills, and does not know what that puts there. Name it in ${setting}, or give each a directory of its own.`,
+    "Purge would delete a managed path",
+    `On ${endpointText(claim.endpoint)}, ${named(claim.holder)} purges the directory that ${named(rival.holder)} writes to, and would delete those files. List them in ${setting}, or use a separate directory for each step.`,
     { ...pointing(claim.holder), attribute: at("purge") },
   );
 
 function wouldLose({ claim: directory, by, setting }: Purged, lost: Claim): Diagnostic {
   const isSecret = [directory, lost].some(hidesPath);
   const [from, what, name] = isSecret
-    ? ["its directory", "something", "it"]
+    ? ["its directory", "a path", "that path"]
     : [directory.written, lost.written, `"${lost.path.slice(directory.path.length + 1)}"`];
   const { code, summary, does } =
     by === "purge"
       ? {
           code: "purge-removes-managed-path",
-          summary: "Purging would remove what another instance manages",
-          does: `removes from ${from} what no step put there, and would remove ${what}`,
+          summary: "Purge would delete a managed path",
+          does: `purges unmanaged files from ${from} and would delete ${what}`,
         }
       : {
           code: "recursion-changes-managed-path",
-          summary: "Recursion would change what another instance manages",
-          does: `sets owner, group or mode of what is in ${from}, and would set those of ${what}`,
+          summary: "Recursion would change a managed path",
+          does: `recursively sets the owner, group or mode in ${from} and would change ${what}`,
         };
   return errorDiagnostic(
     code,
     summary,
-    `On ${endpointText(directory.endpoint)}, ${named(directory.holder)} ${does}, which ${named(lost.holder)} puts there: a circuit does not know what modules and resource blocks put on its hosts. Name ${name} in ${setting}.`,
+    `On ${endpointText(directory.endpoint)}, ${named(directory.holder)} ${does}, which ${named(lost.holder)} manages. A circuit does not automatically exclude paths that modules and resource blocks manage. Add ${name} to ${setting}.`,
     { ...pointing(directory.holder), attribute: at(by) },
   );
 }

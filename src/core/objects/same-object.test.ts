@@ -103,7 +103,7 @@ describe("one object under two names", () => {
     [
       "a unit and its alias",
       [service("dbus", { running: true }), as(service("messagebus", { running: false }), dbus)],
-      "dbus and messagebus both manage dbus and messagebus, which are one object there, on 10.0.0.1, and want another running",
+      "dbus and messagebus both manage dbus and messagebus, which are the same object, on 10.0.0.1 with different values for running",
     ],
     [
       "an alias in two spellings",
@@ -111,12 +111,12 @@ describe("one object under two names", () => {
         as(service("messagebus.service", { enabled: true }), dbus),
         as(service("messagebus", { enabled: false }), dbus),
       ],
-      "both manage messagebus on 10.0.0.1, and want another enabled",
+      "both manage messagebus on 10.0.0.1 with different values for enabled",
     ],
     [
       "a file below a link to its directory",
       [fileAt("/run/x", "a"), as(fileAt("/var/run/x", "b"), { "/var/run/x": "/run/x" })],
-      "both manage /run/x and /var/run/x, which are one object there,",
+      "both manage /run/x and /var/run/x, which are the same object,",
     ],
     [
       "a line of one file",
@@ -125,7 +125,7 @@ describe("one object under two names", () => {
           "/lib/x": "/usr/lib/x",
         }),
       ),
-      "want another line",
+      "with different values for line",
     ],
     [
       "a package with the architecture of its host",
@@ -133,7 +133,7 @@ describe("one object under two names", () => {
         packages("a", { id: "vim", name: "vim" }),
         as(packages("b", { id: "vim:amd64", name: "vim:amd64", state: "absent" }), { "vim:amd64": "vim" }),
       ],
-      "want another state",
+      "with different values for state",
     ],
     [
       "a package, and a list that has it",
@@ -141,7 +141,7 @@ describe("one object under two names", () => {
         packages("a", { id: "git, vim", names: ["git", "vim"] }),
         packages("b", { id: "vim", name: "vim", state: "absent" }),
       ],
-      "both manage vim on 10.0.0.1, and want another state",
+      "both manage vim on 10.0.0.1 with different values for state",
     ],
     [
       "two lists with one package of another state",
@@ -158,10 +158,10 @@ describe("one object under two names", () => {
         service("ssh.service", { running: true }),
         service("ssh", { running: false }),
       ],
-      "want another running",
+      "with different values for running",
     ],
   ])("%s", (_, instances, text) => {
-    expect(conflicts(instances)).toMatchObject([{ summary: "Two instances manage one object" }]);
+    expect(conflicts(instances)).toMatchObject([{ summary: "Object is managed more than once" }]);
     expect(conflicts(instances)[0]!.detail).toContain(text);
   });
 
@@ -214,6 +214,6 @@ describe("one object under two names", () => {
 test("a path that is a secret is not told", () => {
   const hidden = { ...file("b", "y"), marks: [{ path: at("path"), marks: new Set(["sensitive"] as const) }] };
   const [conflict] = conflicts([file("a", "x"), hidden]);
-  expect(conflict!.detail).toContain("a and b both manage one object on");
+  expect(conflict!.detail).toContain("a and b both manage the same object on");
   expect(conflict!.detail).not.toContain("/a");
 });

@@ -204,10 +204,10 @@ function twice({ first, others, name }: Fight): Diagnostic {
   const all = [first, ...others];
   const names = [...new Set(all.map(({ written }) => written))];
   const id = all.some(({ holder }) => hidesId(holder))
-    ? "one object"
+    ? "the same object"
     : names.length === 1
       ? names[0]!
-      : `${names.slice(0, mostNamed).join(" and ")}, which are one object there,`;
+      : `${names.slice(0, mostNamed).join(" and ")}, which are the same object,`;
   const endpoint = endpointText(endpointOf(getPath(first.holder.planned, at("ssh"))) ?? "");
   const both = all
     .slice(0, mostNamed)
@@ -216,8 +216,8 @@ function twice({ first, others, name }: Fight): Diagnostic {
   const more = others.length < mostNamed ? "both" : `and ${all.length - mostNamed} more`;
   return errorDiagnostic(
     "duplicate-managed-object",
-    "Two instances manage one object",
-    `${both} ${more} manage ${id} on ${endpoint}, and want another ${name}: each would undo what the other did. Leave it to one of them.`,
+    "Object is managed more than once",
+    `${both} ${more} manage ${id} on ${endpoint} with different values for ${name}, so they would revert each other's changes in every run. Manage the object in only one place.`,
     pointing(others[0]!.holder),
   );
 }

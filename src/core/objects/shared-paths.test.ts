@@ -42,9 +42,7 @@ describe("one path", () => {
     ["one path in two spellings", [file({ path: "/srv//x" }), directory({ path: "/srv/x/" })]],
     ["three, told once", [file(), directory(), holder("directory", "e", { path: "/srv/x" })]],
   ])("cannot be %s", (_, instances) => {
-    expect(pathConflicts(instances.flatMap(claimsOf))).toMatchObject([
-      { summary: "One path cannot be two things" },
-    ]);
+    expect(pathConflicts(instances.flatMap(claimsOf))).toMatchObject([{ summary: "Conflicting path types" }]);
   });
 
   test.each<[string, readonly Holder[]]>([
@@ -77,7 +75,7 @@ describe("one path", () => {
       {
         severity: "error",
         detail:
-          "On 10.0.0.1, conn3x_file.f wants /srv/x to be a file, and conn3x_directory.d wants it to be a directory. Give one of them another path, or leave it out.",
+          "On 10.0.0.1, conn3x_file.f requires /srv/x to be a file, but conn3x_directory.d requires it to be a directory. Change the path of one of them, or remove one of them.",
         address: "conn3x_directory.d",
         attribute: at("path"),
       },
@@ -90,7 +88,7 @@ describe("one path", () => {
       marks: [{ path: at("path"), marks: ["sensitive"] }],
     } as unknown as Holder;
     const [problem] = pathConflicts([file(), secret].flatMap(claimsOf));
-    expect(problem!.detail).toContain("wants one path to be a file");
+    expect(problem!.detail).toContain("requires a path to be a file");
     expect(problem!.detail).not.toContain("/srv/x");
   });
 });
@@ -106,7 +104,7 @@ describe("paths through links", () => {
         holder("directory", "d", { path: "/run/x" }),
         seen(holder("file", "f", { path: "/var/run/x" }), { "/var/run/x": "/run/x" }),
       ],
-      "One path cannot be two things",
+      "Conflicting path types",
     ],
     [
       "of a file and its line",
@@ -114,17 +112,17 @@ describe("paths through links", () => {
         holder("file", "f", { path: "/run/x", content: "a" }),
         seen(holder("line", "t", { path: "/var/run/x", line: "b" }), { "/var/run/x": "/run/x" }),
       ],
-      "One file has two contents",
+      "Conflicting file contents",
     ],
     [
       "that the run makes",
       [current, fileIn("/srv/v1/a"), holder("directory", "d", { path: "/srv/current/a" })],
-      "One path cannot be two things",
+      "Conflicting path types",
     ],
     [
       "that the run makes, of two files",
       [current, ...["/srv/v1/a", "/srv/current/a"].map((path) => identifiedFile(path))],
-      "Two instances manage one object",
+      "Object is managed more than once",
     ],
     [
       "that the run makes, one through the other",
@@ -134,12 +132,12 @@ describe("paths through links", () => {
         fileIn("/srv/current/up/a"),
         holder("directory", "d", { path: "/srv/shared/a" }),
       ],
-      "One path cannot be two things",
+      "Conflicting path types",
     ],
     [
       "that the run makes, into a directory that is purged",
       [current, holder("directory", "d", { path: "/srv/v1", purge: true }), fileIn("/srv/current/a")],
-      "Purging would remove what another instance manages",
+      "Purge would delete a managed path",
     ],
   ])("%s", (_, instances, summary) => {
     expect(contradictions(instances)).toMatchObject([{ summary }]);
@@ -181,10 +179,10 @@ describe("permissions of a path", () => {
     holder("permissions", "p", { id: "/srv/x", path: "/srv/x", ...more });
 
   test.each<[PlainObject, string | undefined, Holder]>([
-    [{ mode: "0600" }, "One path has two modes", file({ mode: "0644" })],
-    [{ mode: "go-w" }, "One path has two modes", directory({ mode: "0775" })],
-    [{ owner: "mail" }, "One path has two owners", file({ owner: "root" })],
-    [{ mode: "go-w" }, "Two instances manage one object", permissions({ mode: "g+w" })],
+    [{ mode: "0600" }, "Conflicting path attributes", file({ mode: "0644" })],
+    [{ mode: "go-w" }, "Conflicting path attributes", directory({ mode: "0775" })],
+    [{ owner: "mail" }, "Conflicting path attributes", file({ owner: "root" })],
+    [{ mode: "go-w" }, "Object is managed more than once", permissions({ mode: "g+w" })],
     [{ mode: "go-w" }, undefined, permissions({ mode: "u-s" })],
     [{ mode: "go-w", owner: "0" }, undefined, file({ mode: "0644", owner: "root" })],
     [{ mode: "0600" }, undefined, file({ owner: "root" })],
@@ -213,7 +211,7 @@ describe("a file whose whole content a step writes", () => {
     ["a line in another spelling of the path", [file({ content: "a" }), line({ path: "/srv//x" })]],
   ])("must not have %s", (_, instances) => {
     expect(contentConflicts(instances.flatMap(claimsOf))).toMatchObject([
-      { summary: "One file has two contents" },
+      { summary: "Conflicting file contents" },
     ]);
   });
 

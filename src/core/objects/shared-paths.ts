@@ -78,32 +78,32 @@ export const contentConflicts = (claims: readonly Claim[]): readonly Diagnostic[
   });
 
 function twoWriters(first: Claim, second: Claim): Diagnostic {
-  const path = [first, second].some(hidesPath) ? "one file" : spelled(second, first);
+  const path = [first, second].some(hidesPath) ? "the same file" : spelled(second, first);
   return errorDiagnostic(
     "conflicting-file-contents",
-    "One file has two contents",
-    `On ${endpointText(second.endpoint)}, ${named(first.holder)} and ${named(second.holder)} both write the whole of ${path}: each undoes in every run what the other has done. Leave it to one of them.`,
+    "Conflicting file contents",
+    `On ${endpointText(second.endpoint)}, ${named(first.holder)} and ${named(second.holder)} both write the entire content of ${path}, so they would overwrite each other in every run. Remove one of them, or use different paths.`,
     { ...pointing(second.holder), attribute: at(second.setting) },
   );
 }
 
 function undone(writer: Claim, editor: Claim): Diagnostic {
-  const path = [writer, editor].some(hidesPath) ? "one file" : spelled(editor, writer);
+  const path = [writer, editor].some(hidesPath) ? "a file" : spelled(editor, writer);
   const advice =
     "content_base64" in writer.holder.type.schema.attributes
-      ? 'Put the line into the content, or mark the content as externally managed with drift { ignore = ["content"] } (or "source").'
+      ? 'Add the line to the content, or mark the content as externally managed with drift { ignore = ["content"] } (or "source").'
       : "Make the change in the step that writes the whole file, or use another file.";
   return errorDiagnostic(
     "conflicting-file-contents",
-    "One file has two contents",
-    `On ${endpointText(editor.endpoint)}, ${named(writer.holder)} writes the whole of ${path}, and ${named(editor.holder)} changes a part of it: each undoes in every run what the other has done. ${advice}`,
+    "Conflicting file contents",
+    `On ${endpointText(editor.endpoint)}, ${named(writer.holder)} writes the entire content of ${path}, and ${named(editor.holder)} edits part of it, so they would revert each other's changes in every run. ${advice}`,
     { ...pointing(editor.holder), attribute: at(editor.setting) },
   );
 }
 
 /** The path of one, and how the other calls that. */
 export const spelled = ({ written }: Claim, other: Claim): string =>
-  written === other.written ? written : `${written} (${other.written} is the same there)`;
+  written === other.written ? written : `${written} (the same path as ${other.written} on this host)`;
 
 /** A setting of an object, if it is known. */
 export function knownSetting(planned: Value, name: string): Plain | undefined {
@@ -189,17 +189,17 @@ const words: Record<Occupant["what"], string> = {
   file: "a file",
   directory: "a directory",
   link: "a symbolic link",
-  anything: "there",
-  nothing: "there",
+  anything: "present",
+  nothing: "present",
   absent: "absent",
 };
 
 function twoThings(first: Claim, second: Claim): Diagnostic {
-  const path = [first, second].some(hidesPath) ? "one path" : spelled(second, first);
+  const path = [first, second].some(hidesPath) ? "a path" : spelled(second, first);
   return errorDiagnostic(
     "conflicting-path-types",
-    "One path cannot be two things",
-    `On ${endpointText(second.endpoint)}, ${named(first.holder)} wants ${path} to be ${words[first.what]}, and ${named(second.holder)} wants it to be ${words[second.what]}. Give one of them another path, or leave it out.`,
+    "Conflicting path types",
+    `On ${endpointText(second.endpoint)}, ${named(first.holder)} requires ${path} to be ${words[first.what]}, but ${named(second.holder)} requires it to be ${words[second.what]}. Change the path of one of them, or remove one of them.`,
     { ...pointing(second.holder), attribute: at(second.setting) },
   );
 }

@@ -177,7 +177,7 @@ async function entering(context: Context, session: Session): Promise<PlanOutlook
   if (!session.login.become || context.entered.has(session)) return nothingSeen;
   context.entered.add(session);
   try {
-    await session.ask(raw(":"), { purpose: "see whether the other user can be become" });
+    await session.ask(raw(":"), { purpose: "check privilege escalation" });
     return nothingSeen;
   } catch (error) {
     return unseen(context, session, error);

@@ -60,7 +60,7 @@ describe("createFactReader", () => {
       const found = await read(scriptedSession(replies), kindOf(), "a", "b");
       expect(found).toEqual([
         { state: "present", facts: "A" },
-        { state: "unreadable", why: "could not be looked at: words: b is two", cause: "query-failed" },
+        { state: "unreadable", why: "could not be read: words: b is two", cause: "query-failed" },
       ]);
     },
   );

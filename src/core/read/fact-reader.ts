@@ -161,7 +161,7 @@ const asUnreadable = (error: AnswerError, scriptCause?: FailureCause): Found<nev
 /** Converts a timeout into an error of the objects that were queried. Any other error is returned unchanged. */
 const timeoutAsAnswerError = (error: unknown): unknown =>
   error instanceof HostError && error.code === "timeout"
-    ? new AnswerError(`could not be looked at in time: ${withoutEnd(error.message)}`, {
+    ? new AnswerError(`could not be read in time: ${withoutEnd(error.message)}`, {
         cause: error,
         failureCause: "query-failed",
       })
@@ -178,14 +178,14 @@ async function askTogether(
   acts: boolean,
 ) {
   const asked = subjects.map(([, subject]) => subject);
-  const answer = await send(session, `look at ${type}`, facts, asked, acts);
+  const answer = await send(session, `read ${type}`, facts, asked, acts);
   try {
     const found = facts.parse(answer.stdout, asked);
     return new Map(subjects.map(([key], i) => [key, found[i]!]));
   } catch (error) {
     const complaint = answer.stderr.toString("utf8").trim();
     if (!isAnswerError(error) || complaint === "") throw error;
-    throw new AnswerError(`could not be looked at: ${complaint.split("\n", 1)[0]}`, {
+    throw new AnswerError(`could not be read: ${complaint.split("\n", 1)[0]}`, {
       cause: error,
       failureCause: answer.cause ?? "query-failed",
     });
@@ -235,7 +235,7 @@ async function lookCloser<F, S extends Plain>(
   let answer: CommandAnswer | undefined;
   try {
     answer = await askHost(session, question, {
-      written: { purpose: `look closer at ${type}` },
+      written: { purpose: `read details of ${type}` },
       reads: true,
     });
     const facts = closer.parse(answer, found.facts);

@@ -44,7 +44,7 @@ async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTre
     return { entries };
   } catch (error) {
     return {
-      problem: `${(error as NodeJS.ErrnoException).path ?? root} on this machine: ${systemErrorText(error)}`,
+      problem: `${(error as NodeJS.ErrnoException).path ?? root} on the controller: ${systemErrorText(error)}`,
     };
   }
 }

@@ -17,7 +17,7 @@ test("two addresses of one machine are told, once", async () => {
   expect(await machines.meet(a)).toBe(undefined);
   expect(await machines.meet(b)).toMatchObject({
     severity: "warning",
-    detail: expect.stringContaining("10.0.0.1:22 and web.example:22 lead to the same machine"),
+    detail: expect.stringContaining("10.0.0.1:22 and web.example:22 connect to the same machine"),
   });
   expect(await machines.meet(b)).toBe(undefined);
 });

@@ -83,7 +83,7 @@ export function createMachines(): Machines {
 
 async function ask(session: Session): Promise<Identity> {
   await new Promise<void>((resolve) => setImmediate(resolve));
-  const { stdout } = await session.ask(identify, { purpose: "tell machines apart" });
+  const { stdout } = await session.ask(identify, { purpose: "identify the machine" });
   const found = /^machine (.*),(.*),(.*)$/m.exec(stdout.toString("utf8"));
   const [, machine = "", boot = "", network = ""] = found ?? [];
   return {
@@ -106,6 +106,6 @@ const isLoopback = (address: string): boolean =>
 const sameMachine = (a: Session, b: Session): Diagnostic =>
   warningDiagnostic(
     "duplicate-machine",
-    "Two hosts are one machine",
-    `${hostOf(a)} and ${hostOf(b)} lead to the same machine. What is planned for both is done twice there: steps may undo each other's work, and handlers run once for each. Give it one name and one address.`,
+    "Two hosts are the same machine",
+    `${hostOf(a)} and ${hostOf(b)} connect to the same machine. Changes that are planned for both hosts are applied twice, so steps may revert each other's changes and handlers run twice. Use a single host name and address for this machine.`,
   );

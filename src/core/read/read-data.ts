@@ -21,7 +21,7 @@ export async function readData(
   try {
     if (isCheckoutUntrusted() && source.type !== factsData.type)
       throw untrustedFailure(
-        `The data source ${source.type} would run a command or read a file that the checkout chooses`,
+        `The data source ${source.type} would run a command or read a file that the untrusted configuration specifies`,
       );
     const session = sessionFor(context, sshOf(config));
     const settings = plainObject(config);
@@ -29,12 +29,12 @@ export async function readData(
     const readable = { type: `data.${source.type}`, facts: source.facts };
     const found = await context.facts.read(session, readable, settings, "refresh");
     if (found.state !== "present") {
-      const why = found.state === "absent" ? "is not there" : found.why;
+      const why = found.state === "absent" ? "does not exist" : found.why;
       throw new Failure(
         errorDiagnostic(
           "host-read-failed",
-          "Cannot be read on the host",
-          `What the data source reads ${why}.`,
+          "Failed to read from the host",
+          `The object that this data source reads ${why}.`,
         ),
       );
     }

@@ -82,7 +82,7 @@ function whyUnread(error: unknown): Diagnostic {
   return warningDiagnostic(
     "host-not-yet-known",
     "Host is not known yet",
-    `${detail} Nothing was looked at there: what is stored about it stands until it is known.`,
+    `${detail} The host was not read, so Conn3x uses the stored state until the connection settings are known.`,
   );
 }
 
@@ -94,8 +94,8 @@ const rebuilt = ({ current }: ReadRequest, { login }: Session): ReadResponse => 
   diagnostics: [
     warningDiagnostic(
       "machine-changed",
-      "Host is another machine",
-      `${login.host} is not the machine that was worked on before: its /etc/machine-id is another. Nothing that was made there counts as being there: all of it is made again, and commands and reboots run again.`,
+      "Host has been replaced or reinstalled",
+      `The /etc/machine-id of ${login.host} has changed since the last apply, so Conn3x treats it as a new machine. All objects will be created again, and commands and reboots will run again.`,
     ),
   ],
 });
@@ -112,14 +112,14 @@ const unreadable = ({ private: kept }: ReadRequest): Diagnostic | undefined =>
     ? undefined
     : warningDiagnostic(
         "private-state-unreadable",
-        "Part of the state cannot be read",
-        'Its "private" is not what Conn3x writes: the state was edited, or damaged. It counts as empty, so that it is not known any more whether the object was on the host before Conn3x (it is kept when it is removed), and what has drifted since the last apply.',
+        "Invalid private data in the state",
+        'The "private" field of this resource is not in the format that Conn3x writes, so the state was probably edited or damaged. Conn3x ignores the field. It can no longer determine which settings have drifted since the last apply, or whether it created the object. The object will therefore be kept on the host when its step is removed.',
       );
 
 const onTrial = warningDiagnostic(
   "unconfirmed-change",
-  "A change is on trial on the host",
-  "Another run has changed sshd or the firewall, and the host undoes that unless it is confirmed. Until then what is stored about them stands. To see their drift, plan again in a minute.",
+  "Host has an unconfirmed change",
+  "Another run has changed sshd or the firewall, and the host will roll that change back unless it is confirmed. Until then, Conn3x uses the stored state for these objects. To check them for drift, run plan again in a minute.",
 );
 
 const withWarning = (response: ReadResponse, warning: Diagnostic | undefined): ReadResponse =>
@@ -164,8 +164,8 @@ async function observed(
       request,
       warningDiagnostic(
         "host-read-failed",
-        "Cannot be read on the host",
-        `${kind.id.of(object)} ${found.why}. What is stored about it was left as it is.`,
+        "Failed to read from the host",
+        `${kind.id.of(object)} ${found.why}. Its stored state was not updated.`,
       ),
     );
   }

@@ -37,11 +37,11 @@ export const restrictReads = (reader: FactReader): FactReader => ({
         : reader.read(session, kind, object, look);
     if (runsScript(kind))
       throw untrustedFailure(
-        `Planning ${kind.type} would run a script or send a request from the checkout on the host`,
+        `Planning ${kind.type} would run a script or send a request from the untrusted configuration on the host`,
       );
     if (isRemoteServer(object.login_host))
       throw untrustedFailure(
-        "login_host would send the host's database credentials to a server that the checkout chooses",
+        "login_host would send the host's database credentials to a server that the untrusted configuration specifies",
       );
     const { type, facts } = kind;
     return reader.read(session, interpretingKinds.includes(type) ? { type, facts } : kind, object, look);
@@ -54,7 +54,7 @@ export function withholdContents<F, S extends Plain>(
   diagnostics: readonly Diagnostic[],
 ): readonly Diagnostic[] {
   if (!isCheckoutUntrusted() || facts.hidesAnswer !== true) return diagnostics;
-  const detail = "Details are not shown with -untrusted, because they can quote a file on the host.";
+  const detail = "Details are hidden with -untrusted, because they may quote a file on the host.";
   return diagnostics.map(({ withoutValues: _, ...diagnostic }) => ({
     ...withoutFailureCause(diagnostic),
     detail,

@@ -30,21 +30,27 @@ test("a line that was called by its text is called by the digest of that", () =>
 });
 
 test.each<[string, object, string]>([
-  ["a required setting is null", { path: null }, "path is required, and its value here is null."],
-  ["a required setting is missing", { path: undefined }, "path is required, and its value here is null."],
-  ["text has NUL", { path: "/a\0b" }, "path must not have the character NUL (\\u0000) in it."],
-  ["a number is none to reckon with", { ssh: { port: 1e300 } }, "ssh.port is too large a number."],
+  ["a required setting is null", { path: null }, "path is required, but its value is null."],
+  ["a required setting is missing", { path: undefined }, "path is required, but its value is null."],
+  ["text has NUL", { path: "/a\0b" }, "path must not contain a NUL character (\\u0000)."],
+  [
+    "a number is none to reckon with",
+    { ssh: { port: 1e300 } },
+    "ssh.port is too large to be represented as a number.",
+  ],
   [
     "a hop has no address",
     { ssh: { bastion: [{}] } },
-    "ssh.bastion[0].address is required, and its value here is null.",
+    "ssh.bastion[0].address is required, but its value is null.",
   ],
 ])("an object is refused where %s", (_, changes, why) => {
   const { schema } = kinds.get("conn3x_file")!;
   const stored = JSON.stringify({ path: "/a", content: "a\0b", sha256: "\0", ...changes });
   const { value, diagnostics } = upgradeState("conn3x_file", schema, schema.version, stored);
   expect(value).toBeUndefined();
-  expect(diagnostics.map(({ detail }) => detail)).toEqual([`${why} Restore the state from its backup.`]);
+  expect(diagnostics.map(({ detail }) => detail)).toEqual([
+    `The state contains a conn3x_file resource that cannot be loaded. ${why} Restore the state from a backup.`,
+  ]);
 });
 
 test("what a host or a command has answered may be anything, and so may content", () => {

@@ -26,16 +26,16 @@ export function upgradeState(type: string, schema: ResourceSchema, version: numb
   if (version > schema.version) {
     return unusable(
       type,
-      `It was written by a newer Conn3x (schema version ${version}, this one knows ${schema.version}). Use that version or a newer one.`,
+      `It was written by a newer version of Conn3x (schema version ${version}; this version supports up to ${schema.version}). Upgrade Conn3x.`,
     );
   }
   let json: Json;
   try {
     json = parseJson(text);
   } catch {
-    return unusable(type, "It is not JSON. Restore the state from its backup.");
+    return unusable(type, "It is not valid JSON. Restore the state from a backup.");
   }
-  if (!isJsonObject(json)) return unusable(type, "It is no object. Restore the state from its backup.");
+  if (!isJsonObject(json)) return unusable(type, "It is not a JSON object. Restore the state from a backup.");
   const today = version < schema.version ? (schema.upgrade?.(json, version) ?? json) : json;
   return storedValue(type, schema, today);
 }
@@ -44,14 +44,14 @@ export function upgradeState(type: string, schema: ResourceSchema, version: numb
 export function storedValue(type: string, schema: ResourceSchema, today: Json): Upgraded {
   const read = fromJson(knownSettings(schema, today), schemaType(schema));
   if ("value" in read) return usable(type, schema, read.value);
-  return unusable(type, `${formatPath(read.path)}: ${read.error}. Restore the state from its backup.`);
+  return unusable(type, `${formatPath(read.path)}: ${read.error}. Restore the state from a backup.`);
 }
 
 /** What no configuration could have reported would be asked of the host as something else. */
 function usable(type: string, schema: ResourceSchema, value: Value): Upgraded {
   const unfit = unfitSetting(schema, value) && unfitSetting(asImported(schema), value);
   if (unfit === undefined) return { value, diagnostics: [] };
-  return unusable(type, `${unfit.detail} Restore the state from its backup.`);
+  return unusable(type, `${unfit.detail} Restore the state from a backup.`);
 }
 
 /** An import knows what names an object and what the host shows of it; not, for one, the `command` of a timer. */
@@ -64,7 +64,13 @@ function asImported(schema: ResourceSchema): ResourceSchema {
 }
 
 const unusable = (type: string, detail: string): Upgraded => ({
-  diagnostics: [errorDiagnostic("invalid-stored-object", `Stored object of ${type} cannot be used`, detail)],
+  diagnostics: [
+    errorDiagnostic(
+      "invalid-stored-object",
+      "Invalid resource in the state",
+      `The state contains a ${type} resource that cannot be loaded. ${detail}`,
+    ),
+  ],
 });
 
 function knownSettings(schema: BlockSchema, json: Json): Json {

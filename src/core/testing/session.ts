@@ -5,7 +5,9 @@ import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
 import type { Answer, FilePut, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
 
-export type Reply = Partial<{ status: number; stdout: string; stderr: string }> | Error;
+export type Reply =
+  | Partial<{ status: number; stdout: string; stderr: string; cause: NonNullable<Answer["cause"]> }>
+  | Error;
 
 export interface ScriptedSession extends Session {
   /** What was asked for, in order: `ask …`, `run …`, `put PATH`, `reset`. */
@@ -20,8 +22,8 @@ export function scriptedSession(replies: readonly Reply[] = []): ScriptedSession
     log.push(entry);
     const reply = left.shift() ?? {};
     if (reply instanceof Error) throw reply;
-    const { status = 0, stdout = "", stderr = "" } = reply;
-    return { status, stdout: Buffer.from(stdout), stderr: Buffer.from(stderr) };
+    const { status = 0, stdout = "", stderr = "", cause } = reply;
+    return { status, stdout: Buffer.from(stdout), stderr: Buffer.from(stderr), ...(cause && { cause }) };
   };
   return {
     login: resolveLogin({ address: "192.0.2.1" }),

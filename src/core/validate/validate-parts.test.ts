@@ -25,7 +25,7 @@ describe("of a setting", () => {
   test("null is what is not set, but not where it is required", () => {
     expect(problem(text, null)).toBeUndefined();
     expect(problem(string({ required: true, description: "" }), null)).toBe(
-      "x is required, and its value here is null.",
+      "x is required, but its value is null.",
     );
   });
 
@@ -35,18 +35,18 @@ describe("of a setting", () => {
   });
 
   test("text has no NUL, but where it is bytes", () => {
-    const refused = "must not have the character NUL (\\u0000) in it.";
+    const refused = "must not contain a NUL character (\\u0000).";
     expect(problem(text, "a\0b")).toBe(`x ${refused}`);
     expect(problem(string({ ...plain, anyCharacter: true }), "a\0b")).toBeUndefined();
     expect(problem(stringList(plain), ["a", "\0"])).toBe(`x[1] ${refused}`);
     expect(problem(stringMap(plain), { a: "\0" })).toBe(`x["a"] ${refused}`);
     expect(problem(stringMap(plain), { "\0": "a" })).toBe(
-      "x must not have the character NUL (\\u0000) in keys.",
+      "x must not contain a NUL character (\\u0000) in its keys.",
     );
   });
 
   test.each([9007199254740993n, 10n ** 400n, -(10n ** 400n)])("%s is too large", (value) => {
-    expect(problem(number(plain), value)).toBe("x is too large a number.");
+    expect(problem(number(plain), value)).toBe("x is too large to be represented as a number.");
     expect(problem(number(plain), 1.5)).toBeUndefined();
   });
 

@@ -18,7 +18,7 @@ import { isElements, isEntries, isWhollyFinite } from "../../values/walk.ts";
 /** @returns the first thing that is wrong; undefined where nothing is */
 export function unfitPart(attribute: AttributeSchema, value: Value, path: Path): Diagnostic | undefined {
   if (isNull(value))
-    return attribute.required ? invalid(path, "is required, and its value here is null") : undefined;
+    return attribute.required ? invalid(path, "is required, but its value is null") : undefined;
   if (attribute.type.kind !== "dynamic") return unfit(value, path, attribute.anyCharacter === true);
   return isWhollyFinite(value) ? undefined : invalid(path, infinite);
 }
@@ -44,7 +44,7 @@ export function unfitSetting(schema: BlockSchema, block: Value, path: Path = [])
   );
 }
 
-const infinite = "must be a finite number, and is an infinity";
+const infinite = "must be a finite number, not infinity";
 
 function unfit(value: Value, path: Path, anyCharacter: boolean): Diagnostic | undefined {
   const { data } = value;
@@ -60,11 +60,11 @@ function unfit(value: Value, path: Path, anyCharacter: boolean): Diagnostic | un
     return firstOf(data, ([key, inner]) => {
       const attribute = [...path, value.type.kind === "map" ? { key } : { attribute: key }];
       return hasNul(key) && !anyCharacter
-        ? invalid(path, nul("keys"))
+        ? invalid(path, `${nul} in its keys`)
         : unfit(inner, attribute, anyCharacter);
     });
   }
-  if (typeof data === "string") return hasNul(data) && !anyCharacter ? invalid(path, nul("it")) : undefined;
+  if (typeof data === "string") return hasNul(data) && !anyCharacter ? invalid(path, nul) : undefined;
   return value.type.kind === "number" ? unfitNumber(value, path) : undefined;
 }
 
@@ -75,12 +75,12 @@ function unfitNumber(value: Value, path: Path): Diagnostic | undefined {
   const plain = toPlain(value);
   return typeof plain === "number" && Number.isFinite(plain)
     ? undefined
-    : invalid(path, "is too large a number");
+    : invalid(path, "is too large to be represented as a number");
 }
 
 /** A host's shell leaves it out, or ends the text at it. */
 const hasNul = (text: string): boolean => text.includes("\0");
-const nul = (where: string): string => `must not have the character NUL (\\u0000) in ${where}`;
+const nul = "must not contain a NUL character (\\u0000)";
 
 function firstOf<T>(parts: Iterable<T>, find: (part: T) => Diagnostic | undefined): Diagnostic | undefined {
   for (const part of parts) {

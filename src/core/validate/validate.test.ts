@@ -19,7 +19,7 @@ const problems = (settings: Readonly<Record<string, Value>>) =>
 
 test("of settings that exclude each other one may be set", () => {
   const both = { proxy_command: stringValue("nc %h %p"), proxy_jump: stringValue("bastion") };
-  expect(problems(both)).toEqual(["Settings exclude each other"]);
+  expect(problems(both)).toEqual(["Conflicting settings"]);
   expect(problems({ ...both, proxy_jump: nullValue(stringType) })).toEqual([]);
 });
 

@@ -120,7 +120,7 @@ function oneOfEach(
   return [
     errorDiagnostic(
       "conflicting-settings",
-      "Settings exclude each other",
+      "Conflicting settings",
       `Only one of ${set.join(" and ")} may be set.`,
       {
         attribute: [...path, ...at(set[1]!)],

@@ -136,7 +136,7 @@ export function fakeProvider(hosts: FakeHosts): Provider {
       const host = (login && text(login, "address")) || addressOf(current);
       if (hosts.down.has(host)) {
         const diagnostics = [
-          warningDiagnostic("host-unreachable", "Host does not answer", `${host} is down.`),
+          warningDiagnostic("host-unreachable", "Host is unreachable", `${host} is down.`),
         ];
         return { state: current, private: secret, diagnostics, unread: true };
       }

@@ -146,7 +146,7 @@ exec 3<"$held" 4>&- || exit 1
 /** The user's command, in a subshell: what it says, it says to us; what it sets, it keeps. */
 const validation = (command: string, file: string): Script => {
   const text = command.replace(/%([%s])/g, (_, what) => (what === "%" ? "%" : file));
-  return script`( eval ${text} ) </dev/null >&2 3<&- || exit ${invalidStatus}`;
+  return script`( eval ${text} ) </dev/null >&2 3<&- || { case $? in 126 | 127) printf '\036cause=not-started\n' >&2 ;; esac; exit ${invalidStatus}; }`;
 };
 
 /** Beside the file that it is to replace, as those programs want it that look for others there. */

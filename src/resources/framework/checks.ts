@@ -28,16 +28,17 @@ export const matching =
       ? undefined
       : `must be ${expected}${show(`, not ${JSON.stringify(value)}`)}`;
 
-export const oneLine: Check<string> = (text) => (hasLineBreak(text) ? "must be in one line" : undefined);
+export const oneLine: Check<string> = (text) =>
+  hasLineBreak(text) ? "must not contain line breaks" : undefined;
 
-export const singleLine = matching(/^(?=.*\S).*$/, "one line that is not empty");
+export const singleLine = matching(/^(?=.*\S).*$/, "a single non-empty line");
 
 export const wholeNumber =
   (least: number): Check<number> =>
   (value) =>
     Number.isInteger(value) && value >= least && value < 2 ** 31
       ? undefined
-      : `must be a whole number, ${least} or more`;
+      : `must be a whole number of at least ${least}`;
 
 /** Runs the checks in order and returns the first problem. A later check can rely on the earlier ones. */
 export const allOf =
@@ -99,6 +100,6 @@ export function checkHttpUrl(url: string, show: Show, instead: string): string |
   if (login !== undefined) return login;
   if (!/^https?:\/\/[^/]/.test(url)) return `must start with http:// or https://${show(`, not "${url}"`)}`;
   return /[\s"\\\p{Cc}]/u.test(url)
-    ? "must have white space, quotes and backslashes as %20, %22 and %5C"
+    ? "must not contain white space, quotes or backslashes. Encode them as %20, %22 and %5C"
     : undefined;
 }

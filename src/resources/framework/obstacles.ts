@@ -99,15 +99,15 @@ export function showingUnsafePath(
   const isUnsafePath = ({ failureCause }: Diagnostic) => failureCause === "unsafe-path";
   if (checked.some(isUnsafePath)) return checked.map((one) => (isUnsafePath(one) ? lasting(one) : one));
   if (found.state !== "unreadable" || found.cause !== "unsafe-path") return checked;
-  const detail = `${what} ${found.why}. The step fails unless that is changed before: write the path without links, or choose another one.`;
-  return [...checked, warningDiagnostic("unsafe-path", "Path is not safe", detail)];
+  const detail = `${what} ${found.why}. The step will fail unless this is fixed first. Use a path without symbolic links, or choose another location.`;
+  return [...checked, warningDiagnostic("unsafe-path", "Unsafe path", detail)];
 }
 
 /** @param what the object, as the subject of a sentence */
 export const cannotRead = (what: string, found: Found<unknown>): Refusal => ({
   do: "refuse",
   code: "host-read-failed",
-  summary: "Cannot be read on the host",
+  summary: "Failed to read from the host",
   detail: `${what} ${found.state === "unreadable" ? found.why : "does not exist"}.`,
 });
 
@@ -129,7 +129,7 @@ export const unknownNames = (
         setting,
         "referenced-object-not-found",
         `Unknown ${what}`,
-        `${setting}: there is no ${what} ${quoted(name)}.${didYouMean(name, existing)}`,
+        `The ${what} ${quoted(name)} in ${setting} does not exist.${didYouMean(name, existing)}`,
       ),
-      withoutValues: `${setting}: there is no such ${what}.`,
+      withoutValues: `The ${what} in ${setting} does not exist.`,
     }));

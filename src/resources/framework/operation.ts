@@ -53,6 +53,8 @@ export interface ScriptOperation {
   readonly script: Script;
   /** What it does, for errors: `create the directory /srv/web`. */
   readonly purpose: string;
+  /** See {@link CommandOperation.subject}. */
+  readonly subject?: string;
   /** Whether it may take long or leave processes behind: it then gets a channel of its own. */
   readonly own: boolean;
   /** Whether it shares a round trip with its neighbours that say the same; it still runs after them. Not with `own`. */
@@ -78,6 +80,11 @@ export interface CommandOperation {
   readonly timeout?: number;
   /** What it does, for errors: `run the command`. */
   readonly purpose: string;
+  /**
+   * The name of the command in errors, as a noun phrase: `the create script`. Set it if running the command is the whole purpose,
+   * so that a failure is not reported as "could not run".
+   */
+  readonly subject?: string;
   /** What it works on, as a text that stays the same: see `RunRequest.work`. Unset: the script itself. */
   readonly work?: string;
   /** Statuses that are no failure. */

@@ -10,4 +10,4 @@ c3x_has() { command -v "$1" >/dev/null 2>&1; }
 
 # c3x_need PROGRAM
 # Exits with 1 and a message unless PROGRAM is installed.
-c3x_need() { c3x_has "$1" || c3x_fail "the host has no $1: install it in an earlier step"; }
+c3x_need() { c3x_has "$1" || c3x_fail "$1 is not installed: install it in an earlier step"; }

@@ -13,7 +13,7 @@ export const missingProgram = (setting: string, program: string, from = "it"): D
     setting,
     "program-not-installed",
     "Program is not installed",
-    `The host has no ${program}. Install ${from} in an earlier step.`,
+    `${program} is not installed on the host. Install ${from} in an earlier step.`,
   );
 
 /** `c3x_fail LINE…` ends a script with a message, `c3x_has PROGRAM` tests for a program, `c3x_need PROGRAM` fails without it. */

@@ -23,7 +23,7 @@ export function compile(source: string): GoRegExp {
 /** What is wrong with a regular expression; undefined when it is fine. */
 export function badRegexp(source: string, show: Show): string | undefined {
   const regexp = goRegExp(source);
-  return isGoRegExp(regexp) ? undefined : `must be a regular expression${show(`: ${regexp.problem}`)}`;
+  return isGoRegExp(regexp) ? undefined : `must be a valid regular expression${show(`: ${regexp.problem}`)}`;
 }
 
 /** `\1` to `\9`, `\g<10>`, `\g<name>`, and `\\` for a backslash: no digit that follows is ever part of a reference. */
@@ -71,4 +71,4 @@ export function compileGlob(pattern: string): GoRegExp {
 export const badGlob = (pattern: string, show: Show): string | undefined =>
   pattern !== "" && isGoRegExp(globRegExp(pattern))
     ? undefined
-    : `must be written as for fileset, with all brackets closed${show(`, not "${pattern}"`)}`;
+    : `must be a glob pattern in the syntax of fileset, with all brackets closed${show(`, not "${pattern}"`)}`;

@@ -73,7 +73,7 @@ export function takeRecords(
   const boundary = stdout.subarray(0, boundaryLength);
   const find = (from: number): number => {
     const index = stdout.indexOf(boundary, from);
-    if (index < from) throw new AnswerError("could not be read: the host's answer is incomplete");
+    if (index < from) throw new AnswerError("could not be read: the host's response is incomplete");
     return index;
   };
   const records: Sections[] = [];

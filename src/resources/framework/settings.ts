@@ -14,18 +14,18 @@ import {
 
 /** Who owns what of an object; of kinds that read something from the host. */
 export const driftBlock: BlockSchema = {
-  description: "What to do about settings that somebody changed on the host.",
+  description: "Controls how Conn3x handles drift, which is a change made on the host outside of Conn3x.",
   hostEffect: false,
   attributes: {
     mode: oneOf(["enabled", "warn", "disabled"], {
       optional: true,
       description:
-        "`enabled` (default) reverts drift, `warn` reports it and leaves it, `disabled` does not read the host.",
+        "How drift is handled. `enabled` (the default) reverts it, `warn` reports it without reverting it, and `disabled` does not read the host.",
     }),
     ignore: stringList({
       optional: true,
       description:
-        "Settings that somebody else owns: written when the object is created, and neither compared nor written later.",
+        "The names of externally managed settings. Conn3x sets them when it creates the object, but does not compare or update them afterwards.",
     }),
   },
   blocks: {},
@@ -45,24 +45,25 @@ export function hostResource(
       when: bool({
         optional: true,
         hostEffect: false,
-        description: `False leaves this instance out: nothing is read or changed on its host. ${"on_remove" in attributes ? "Turning false removes the object, as `on_remove` says." : "Turning false does nothing there."}`,
+        description: `Whether this instance is applied. If false, the instance is skipped and its host is neither read nor changed. ${"on_remove" in attributes ? "Changing it from true to false removes the object according to `on_remove`." : "Changing it from true to false does not affect the host."}`,
       }),
       skipped: bool({
         computed: true,
         hostEffect: false,
-        description: "Whether `when` leaves this instance out; null without one.",
+        description:
+          "Whether this instance is skipped because `when` is false. It is null if `when` is not set.",
       }),
       applied: bool({
         computed: true,
         hostEffect: false,
         description:
-          "Whether it is in effect on its host, or was until `when` turned false; null without one.",
+          "Whether this instance is applied on its host, or was applied before `when` became false. It is null if `when` is not set.",
       }),
-      id: string({ computed: true, description: "What identifies the object on its host." }),
+      id: string({ computed: true, description: "The identifier of the object on its host." }),
       revision: string({
         computed: true,
         description:
-          "16 hexadecimal characters, renewed by each apply that changes something on the host for this instance.",
+          "A string of 16 hexadecimal characters that changes whenever an apply of this instance changes the host.",
       }),
     },
     blocks: readsHost ? { drift: driftBlock, ssh: sshBlock } : { ssh: sshBlock },
@@ -91,7 +92,7 @@ export const onRemove = oneOf(["delete", "keep"], {
   optional: true,
   hostEffect: false,
   description:
-    "What removing the step does on the host. Unset: an object that Conn3x created is deleted, one that existed before is kept.",
+    "The action on the host when the step is removed: `delete` or `keep`. By default, an object that Conn3x created is deleted, and an object that already existed is kept.",
 });
 
 /** `on_remove`, of kinds whose removal can hurt: nothing is removed unless it is asked for. @param what is then done */
@@ -99,7 +100,7 @@ export const onRemoveUnused = (what: string) =>
   oneOf(["delete", "keep"], {
     optional: true,
     hostEffect: false,
-    description: `What removing the step does on the host: with \`delete\` ${what}; \`keep\` (default) leaves it as it is.`,
+    description: `The action on the host when the step is removed. With \`delete\`, ${what}. With \`keep\` (the default), the host is not changed.`,
   });
 
 /** The setting `state`. @param absent what `absent` does, as the rest of a sentence */
@@ -110,8 +111,8 @@ export const presence = (absent?: string) =>
     observed: true,
     description:
       absent === undefined
-        ? "`present` (default) or `absent`."
-        : `\`present\` (default), or \`absent\`: ${absent}`,
+        ? "The desired state: `present` (the default) or `absent`."
+        : `The desired state: \`present\` (the default) or \`absent\`. With \`absent\`, ${absent}`,
   });
 
 /** The hooks `import` of kinds whose import id is the setting `name`, after the slash that follows the host. */

@@ -96,6 +96,6 @@ export function leftRunningBy(path: string): HostLook | undefined {
 const stillRuns = (path: string, unit: string): Diagnostic =>
   warningDiagnostic(
     "unit-running-without-file",
-    "A unit still runs without its file",
-    `${unit} runs. Removing ${path} does not stop it, and no service step of this run does; afterwards it cannot be started again. Stop it with a service step first (running = false, enabled = false; one that goes as well stops it with on_remove = "delete"), or run \`systemctl disable --now ${unit}\` on the host.`,
+    "Unit keeps running without its unit file",
+    `${unit} is running, and neither removing ${path} nor any service step in this run stops it. Without the file, the unit cannot be started again. Stop it first with a service step (running = false and enabled = false, or on_remove = "delete" if you are removing that step too), or run \`systemctl disable --now ${unit}\` on the host.`,
   );

@@ -13,7 +13,7 @@ import type { ModifyRequest } from "./step-definition.ts";
 export const actionTriggers = dynamic({
   optional: true,
   description:
-    "A list with an entry for each step that notifies: its revision on the same host, or a map of its instances' revisions. The action runs again when it changes.",
+    "A list with one entry for each notifying step. An entry is the step's revision on the same host, or a map of the revisions of its instances. The action runs again when the list changes.",
 });
 
 /** The triggers of a step that runs something. */
@@ -21,7 +21,7 @@ export const stepTriggers = stringMap({
   optional: true,
   anyCharacter: true,
   description:
-    "Any values, by names of your choice, such as `{ config = step.config.revision }`. It runs again whenever one of them changes, also when drift is reverted.",
+    "A map of arbitrary values, such as `{ config = step.config.revision }`. The step runs again whenever one of the values changes, including when a revision changes because drift was reverted.",
 });
 
 /**

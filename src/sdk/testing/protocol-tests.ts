@@ -154,7 +154,7 @@ export function failureTests(fixture: Fixture): void {
     if (removed.diagnostics.length > 0) expect(removed.state).toEqual(state);
     if (row.edited === undefined || row.editedRunsNothing) return;
     const changed = await driver().apply(stored, { ...row.edited(root()), ssh: down });
-    expect(changed.diagnostics).toMatchObject([{ severity: "error", summary: "Host does not answer" }]);
+    expect(changed.diagnostics).toMatchObject([{ severity: "error", summary: "Host is unreachable" }]);
     expect(changed.state).toEqual(state);
   });
 
@@ -182,11 +182,11 @@ export function failureTests(fixture: Fixture): void {
     };
     const read = await driver().read(moved);
     expect(read.state).toEqual(moved.state);
-    const warning = { severity: "warning", summary: "Host does not answer" };
+    const warning = { severity: "warning", summary: "Host is unreachable" };
     expect(read.diagnostics).toMatchObject(row.isNeverRead ? [] : [warning]);
     if (row.needsNoHost) return;
     const failed = await driver().apply(undefined, { ...settings(), ssh: elsewhere });
     expect(isNull(failed.state)).toBe(true);
-    expect(failed.diagnostics).toMatchObject([{ severity: "error", summary: "Host does not answer" }]);
+    expect(failed.diagnostics).toMatchObject([{ severity: "error", summary: "Host is unreachable" }]);
   });
 }

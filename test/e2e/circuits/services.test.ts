@@ -233,7 +233,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
     ["postgresql", { "= 15": "= 16" }, "pg_upgradecluster first"],
     ["redis", { max_memory: "settings = { colour = 1 }\nmax_memory" }, "Bad directive"],
     ["node_exporter", { processes: "proceses" }, "unknown long flag"],
-    ["backup", { "var.backup_password": '"not the one that opens it"' }, "did not pass its validation"],
+    ["backup", { "var.backup_password": '"not the one that opens it"' }, "failed validation"],
   ])("%s refuses %j, and goes on working", async (name, edits, reason) => {
     const output = await configure({ [name]: edits }).run(1, "apply", "-auto-approve", `-step=${name}`);
     expect(output.replace(/[\s│]+/g, " ")).toContain(reason);

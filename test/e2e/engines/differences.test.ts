@@ -80,9 +80,9 @@ ${steps}
       await lab.hosts[1]!.cut();
       try {
         const { stdout } = await run(["plan", "-json", "-input=false"]);
-        expect(stdout.match(/"summary":"Host does not answer"/g)).toHaveLength(2);
+        expect(stdout.match(/"summary":"Host is unreachable"/g)).toHaveLength(2);
         const ours = await conn3x(directory, "plan", `-engine=${engine.program}`);
-        expect(ours.output.match(/Host does not answer/g)).toHaveLength(1);
+        expect(ours.output.match(/Host is unreachable/g)).toHaveLength(1);
       } finally {
         await lab.hosts[1]!.mend();
       }

@@ -120,7 +120,7 @@ ${fleetBlocks(lab.lab, lab.hosts)}
         address,
         `ssh://deploy:secret@${web1.address}/srv/other`,
       );
-      expect(withPassword.output).toContain("It has a password, and ids are shown.");
+      expect(withPassword.output).toContain("The import ID must not contain a password");
       const id = `ssh://${web1.address}/srv/other`;
       const { status, output } = await run("import", ...options, address, id);
       expect(status, output).toBe(0);
@@ -161,8 +161,8 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       for (const [what, to, from, problem] of [
         ["again", address, id, engine === "" ? "Address already in use" : "Resource already managed"],
         ["elsewhere", 'conn3x_file.web__other["web2"]', id, "Import target is not in the configuration"],
-        ["nothing", 'conn3x_file.web__more["web1"]', `${id}.not`, "Nothing to import"],
-        ["no host", 'conn3x_file.web__more["web1"]', "web/web7:/srv/other", "Import id cannot be used"],
+        ["nothing", 'conn3x_file.web__more["web1"]', `${id}.not`, "Cannot import non-existent object"],
+        ["no host", 'conn3x_file.web__more["web1"]', "web/web7:/srv/other", "Invalid import ID"],
       ] as const) {
         const refused = await importing(to, from);
         expect(refused, what).toMatchObject({ status: 1, output: expect.stringContaining(problem) });

@@ -74,7 +74,7 @@ describeLab.each(engines)("a rebuilt machine, %s", (_, engine) => {
     await first!.must(`echo ${other} >/etc/machine-id`);
     const planned = await plan();
     expect(planned.status).toBe(2);
-    expect(planned.output.replace(/\s+/g, " ")).toContain("Host is another machine");
+    expect(planned.output.replace(/\s+/g, " ")).toContain("Host has been replaced or reinstalled");
     expect(planned.output).toContain("Plan: 1 of 2 hosts will change.");
     const applied = await apply();
     expect([applied.status, applied.output]).toEqual([0, expect.any(String)]);
@@ -121,7 +121,7 @@ describeLab.each(engines)("a rebuilt machine, %s", (_, engine) => {
     const text = readFileSync(file, "utf8");
     writeFileSync(file, text.replace(second!.hostKey, `ssh-ed25519 ${key}`));
     const planned = await plan();
-    expect(planned.output.replace(/\s+/g, " ")).toContain("Host is another machine");
+    expect(planned.output.replace(/\s+/g, " ")).toContain("Host has been replaced or reinstalled");
     expect(planned.output).toContain("Plan: 1 of 2 hosts will change.");
     expect((await apply()).status).toBe(0);
     expect(await second!.must("wc -l </srv/setup")).toBe("3\n");

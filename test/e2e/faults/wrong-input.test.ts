@@ -94,19 +94,15 @@ describeLab("wrong input", () => {
     [
       "an unreachable host",
       () => ({ address: nobody() }),
-      [/Host does not answer/, /connect_timeout|did not answer|unreachable|no route/i],
+      [/Host is unreachable/, /connect_timeout|did not answer|unreachable|no route/i],
     ],
     [
       "a refused login",
       () => ({ keyFile: strangersKey }),
       [/Host refused the login/, /refused the login as deploy/, /SHA256:/],
     ],
-    ["a user without sudo", () => ({ user: "plain" }), [/Host refused to become another user/, /sudo/]],
-    [
-      "a missing key",
-      () => ({ keyFile: join(directory, "missing") }),
-      [/Login settings cannot be used/, /missing/],
-    ],
+    ["a user without sudo", () => ({ user: "plain" }), [/Privilege escalation failed/, /sudo/]],
+    ["a missing key", () => ({ keyFile: join(directory, "missing") }), [/Invalid login settings/, /missing/]],
   ])("%s: a warning when planning, an error when applying", async (_, circuit, messages) => {
     write(circuit());
     const planned = await conn3x(directory, "plan");

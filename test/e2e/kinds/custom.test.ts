@@ -128,7 +128,7 @@ describeLab("kinds that read by scripts", () => {
     await host().must(": >/run/fact");
     const read = await driver("custom_facts").read(stored);
     expect(object(read).facts).toBe(9007199254740993n);
-    expect(read.diagnostics).toMatchObject([{ detail: expect.stringContaining("not one JSON value") }]);
+    expect(read.diagnostics).toMatchObject([{ detail: expect.stringContaining("not a single JSON value") }]);
   });
 
   test("custom_facts hold no secret, in a key or a number either", async () => {

@@ -75,7 +75,7 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
           { severity: "warning", detail: expect.stringMatching(/logs in on port 22 from 10\./) },
         ]);
         expect(problem(await apply(kind, closing))).toMatch(
-          /would lock this run out.*The change was rolled back/s,
+          /would lock Conn3x out.*The change was rolled back/s,
         );
         expect(await open()).toEqual([true, true]);
       });

@@ -43,7 +43,7 @@ describeLab("kinds", () => {
       const settings = { path: "/etc/sudoers.d/web", mode: "0440", validate: "visudo -cf %s", backup: true };
       const first = await made("file", { ...settings, content: "deploy ALL=(ALL) NOPASSWD: ALL\n" });
       const refused = await apply("file", { ...settings, content: "deploy ALL=(ALL\n" }, first);
-      expect(problem(refused)).toMatch(/did not pass visudo -cf %s[\s\S]*syntax error/);
+      expect(problem(refused)).toMatch(/did not pass validation with "visudo -cf %s"[\s\S]*syntax error/);
       expect(await cat("/etc/sudoers.d/web")).toBe("deploy ALL=(ALL) NOPASSWD: ALL\n");
       await made("file", { ...settings, content: "# empty\n" }, first);
       expect(await host().must("cat /etc/sudoers.d/web.*~")).toBe("deploy ALL=(ALL) NOPASSWD: ALL\n");
@@ -79,7 +79,7 @@ describeLab("kinds", () => {
 
     test.each([
       ["mkdir", "a directory"],
-      ["mkfifo", "no regular file"],
+      ["mkfifo", "not a regular file"],
     ])("a plan tells what is in its place: %s", async (make, what) => {
       await host().must(`rm -rf /srv/place; ${make} /srv/place`);
       const settings = { path: "/srv/place", content: "" };
@@ -118,7 +118,7 @@ describeLab("kinds", () => {
       const directory = await made("directory", { path: "/srv/mounts", on_remove: "delete" });
       await host().must(`mkdir -p ${point} && mount --bind /srv/data ${point}`);
       const refused = await driver("directory").apply(directory, undefined);
-      expect(problem(refused)).toContain(`since this is mounted there:\n  ${point}\n`);
+      expect(problem(refused)).toContain(`because of these mount points:\n  ${point}\n`);
       expect(await cat("/srv/data/file")).toBe("precious\n");
       await host().must(`umount ${point}; touch /srv/mounts/file`);
       await driver("directory").apply(directory, undefined);
@@ -144,7 +144,7 @@ describeLab("kinds", () => {
 
     test("is not left behind without its owner", async () => {
       const settings = { ssh: ssh(), path: "/srv/dir/in", owner: "leaving" };
-      expect(await planProblems("directory", settings)).toMatchObject([{ summary: "No such user" }]);
+      expect(await planProblems("directory", settings)).toMatchObject([{ summary: "Unknown user" }]);
       // What the plan finds may be gone when its turn comes.
       await host().must("useradd leaving");
       const objects = schemaType(provider().schema.resources.get("conn3x_directory")!);
@@ -350,7 +350,7 @@ describeLab("kinds", () => {
 
     test("fails where it did not make what it should, in time, or at all", async () => {
       expect(problem(await apply("command", { run: "true", creates: "/srv/never" }))).toContain(
-        "it is not there",
+        "the path in creates does not exist",
       );
       expect(problem(await apply("command", { run: "sleep 20", timeout: 1 }))).toContain("longer than 1 s");
       expect(problem(await apply("command", { run: "no-such-tool" }))).toMatch(/status 127[\s\S]*not found/);
@@ -375,7 +375,7 @@ describeLab("kinds", () => {
       await made("wait_for", { path: "/srv/ready", timeout: 10 });
       await made("wait_for", { command: "test -e /srv/ready", timeout: 5 });
       const vain = await apply("wait_for", { path: "/srv/never", timeout: 2 });
-      expect(problem(vain)).toContain("waited 2 s for /srv/never to exist");
+      expect(problem(vain)).toContain("timed out after 2 s waiting for /srv/never to exist");
     });
   });
 

@@ -10,7 +10,7 @@ describeLab("a line in a directory of somebody else", () => {
     await host().must("cd /home/plain; chmod 600 .profile; install -m 600 /etc/shadow moved");
     await settled("line", { path: "/home/plain/.profile", line: "EDITOR=ed" });
     expect(await host().must("tail -1 /home/plain/.profile")).toBe("EDITOR=ed\n");
-    expect(problem(await apply("line", { path: "/home/plain/moved", line: "a" }))).toContain("is not read");
+    expect(problem(await apply("line", { path: "/home/plain/moved", line: "a" }))).toContain("was not read");
   });
 
   test("is written where a service's group may write, as in /etc/redis, while nobody else is in it", async () => {
@@ -19,7 +19,7 @@ describeLab("a line in a directory of somebody else", () => {
     await settled("line", { path: "/etc/cache/conf", line: "a" });
     for (const joins of ["-G cache", "-G '' -g cache"]) {
       await host().must(`usermod ${joins} plain`);
-      expect(problem(await apply("line", { path: "/etc/cache/conf", line: "b" }))).toContain("is not read");
+      expect(problem(await apply("line", { path: "/etc/cache/conf", line: "b" }))).toContain("was not read");
     }
     expect(await host().must("cat /etc/cache/conf")).toBe("a\n");
   });

@@ -135,7 +135,7 @@ describeLab("a recursion", () => {
     const { status, output } = await run("plan");
     expect([status, flat(output)]).toEqual([
       1,
-      expect.stringContaining("Recursion would change what another instance manages"),
+      expect.stringContaining("Recursion would change a managed path"),
     ]);
   });
 });

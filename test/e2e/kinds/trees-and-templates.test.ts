@@ -228,7 +228,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
     });
     const output = await run(1, "plan");
     expect(
-      output.match(/One file has two contents|Two instances manage one object|Purging would/g),
+      output.match(/Conflicting file contents|Object is managed more than once|Purge would/g),
     ).toHaveLength(4);
     expect(output).not.toContain("beside");
   });

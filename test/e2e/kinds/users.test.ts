@@ -357,7 +357,7 @@ END`);
   test.each([
     ["ln -s /root/.ssh .ssh", "symbolic link"],
     ["mkdir .ssh; ln -s /root/.ssh/authorized_keys .ssh/", "symbolic link"],
-    ["mkdir .ssh; mkfifo .ssh/authorized_keys", "no regular file"],
+    ["mkdir .ssh; mkfifo .ssh/authorized_keys", "not a regular file"],
   ])("a user gains nothing by %s", async (trick, reason) => {
     await sh(`useradd -m eve; su - eve -c 'rm -rf .ssh; ${trick}'`);
     expect(problem(await apply("authorized_key", { user: "eve", key: one }))).toContain(reason);

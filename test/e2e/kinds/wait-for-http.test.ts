@@ -47,7 +47,7 @@ describeLab("wait_for with http", () => {
     );
     expect(missing.status).toBe(1);
     expect(flat(missing.output)).toContain(`for http://${address}/nothing?… to answer with status 200`);
-    expect(flat(missing.output)).toContain("Last seen: it answered with status 404");
+    expect(flat(missing.output)).toContain("Last result: the server returned HTTP status 404");
     const gone = await apply(
       `http = "http://localhost/nothing"\n      http_status = [404]\n      timeout = 10`,
     );

@@ -93,7 +93,7 @@ describeLab.each(engines)("edited logins, %s", (_, engine) => {
     write(other!, deploy, "kept");
     const planned = await done("plan");
     expect(planned).toContain("Host address changed");
-    expect(planned).not.toContain("Host is another machine");
+    expect(planned).not.toContain("Host has been replaced or reinstalled");
     expect(planned.replace(/\s+/g, " ")).toContain(
       "kept file /srv/kept one will be created because its ssh.address changed in the configuration",
     );

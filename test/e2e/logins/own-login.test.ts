@@ -9,7 +9,7 @@ import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
 
-const lockout = { severity: "warning", summary: "Takes away what this run is logged in by" };
+const lockout = { severity: "warning", summary: "Change removes access for the current login" };
 
 describeLab("the run's own login", () => {
   const { host, ssh, made, apply, again, problem, planProblems, object, driver } = kindStage();
@@ -118,16 +118,14 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
       key: publicKey(1),
       exclusive: true,
     });
-    expect(diagnostics).toMatchObject([
-      { severity: "warning", summary: "The login of this run no longer works" },
-    ]);
+    expect(diagnostics).toMatchObject([{ severity: "warning", summary: "Current login no longer works" }]);
     await made("command", { run: "true" });
   });
 
   test.each([
-    [{ AllowUsers: "nobody" }, "ssh2", "would lock this run out"],
-    [{ AllowUsers: "nobody" }, "openssh", "would lock this run out"],
-    [{ ForceCommand: "/bin/true" }, "ssh2", "would lock this run out"],
+    [{ AllowUsers: "nobody" }, "ssh2", "would lock Conn3x out"],
+    [{ AllowUsers: "nobody" }, "openssh", "would lock Conn3x out"],
+    [{ ForceCommand: "/bin/true" }, "ssh2", "would lock Conn3x out"],
     [{ ListenAddress: "192.0.2.1" }, "ssh2", "could not change the settings"],
     [{ AuthorizedKeysCommand: "/bin/true" }, "ssh2", "without AuthorizedKeysCommandUser"],
   ])("sshd with %j is put back (%s)", async (settings, transport, reason) => {

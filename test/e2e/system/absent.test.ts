@@ -63,6 +63,6 @@ describeLab("absent", () => {
   test.each([path, `${path}/sub/new`])("a step that makes %s contradicts it", async (other) => {
     await prepare("true");
     const { run } = circuitStage(lab, `${step}step "new" {\ndirectory { path = "${other}" }\n}`);
-    expect(await run("plan", 1)).toContain("One path cannot be two things");
+    expect(await run("plan", 1)).toContain("Conflicting path types");
   });
 });

@@ -28,7 +28,7 @@ test("private data that is none of ours", async () => {
   writeFileSync(state(), text);
   const { status, stdout } = await conn3x("plan");
   expect(status).toBe(0);
-  expect(stdout).toContain("Part of the state cannot be read");
+  expect(stdout).toContain("Invalid private data in the state");
   writeFileSync(state(), good);
   expect((await conn3x("plan")).stdout).not.toContain("cannot be read");
 });

@@ -100,14 +100,14 @@ const reversed = (text: string): string => [...text].reverse().join("");
 test("X11: every command that asks hosts writes what it asked and what they answered, and nothing secret", async () => {
   site.write(circuit());
   for (const [args, says] of [
-    [["plan"], ["look at conn3x_file"]],
+    [["plan"], ["read conn3x_file"]],
     [
       ["apply", "-auto-approve"],
       ["open-command", "on-stderr", "only_if", "write", "standard input"],
     ],
     [["apply", "-auto-approve", "-replace", 'conn3x_command.web__guarded["web1"]'], ["only_if"]],
-    [["drift", "-json"], ["look at conn3x_file"]],
-    [["refresh"], ["look at conn3x_line"]],
+    [["drift", "-json"], ["read conn3x_file"]],
+    [["refresh"], ["read conn3x_line"]],
     [["run", "--", `cat ${site.host.root}/srv/content; echo ran`], ["ran"]],
     [["destroy", "-auto-approve"], ["status 0"]],
   ] as const) {

@@ -27,9 +27,9 @@ export interface TroubledSite {
   remove(): Promise<void>;
 }
 
-const unusable = "Login settings cannot be used";
+const unusable = "Invalid login settings";
 const refused = "Host refused the login";
-const away = "Host does not answer";
+const away = "Host is unreachable";
 
 export async function troubledSite(): Promise<TroubledSite> {
   const host = await startDemoHost();
@@ -51,13 +51,13 @@ export async function troubledSite(): Promise<TroubledSite> {
     changed: { settings: `host_key = "${other.public}"`, summary: "Host key has changed" },
     keydirectory: { settings: `private_key_file = "${directory}"`, summary: unusable },
     missingkey: { settings: `private_key_file = "${directory}/nothing"`, summary: unusable },
-    nobody: { settings: "become = true", summary: "Host refused to become another user" },
+    nobody: { settings: "become = true", summary: "Privilege escalation failed" },
     otherkey: { settings: `private_key_file = "${at("other", other.private)}"`, summary: refused },
     port: { settings: "port = 1", summary: away },
     proxy: { settings: 'proxy_command = "/nowhere/program"', summary: away },
     unknown: {
       settings: `host_key = null, known_hosts_file = "${at("none", "")}"`,
-      summary: "Host key is not known",
+      summary: "Unknown host key",
     },
   };
   const healthy = ["a1", "z1"] as const;

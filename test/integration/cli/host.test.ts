@@ -173,7 +173,7 @@ describe("the main job", () => {
     const applied = await conn3x("apply", "-auto-approve", "-var", "text=other");
     expect(applied.status).toBe(1);
     expect(applied.stdout).toMatch(/^ {2}HOST +STEP/m);
-    expect(applied.stdout).toMatch(/^ {2}web1 +site +Host does not answer +page and restart$/m);
+    expect(applied.stdout).toMatch(/^ {2}web1 +site +Host is unreachable +page and restart$/m);
     writeFileSync(join(directory, "web.circuit.hcl"), circuit());
   });
 
@@ -235,7 +235,7 @@ describe("what is not ours", () => {
     writeFileSync(join(host.root, "srv/site/theirs"), "");
     const { status, stdout } = await conn3x("destroy", "-auto-approve");
     expect(status).toBe(0);
-    expect(stdout).toContain("Warning: Something was left on the host");
+    expect(stdout).toContain("Warning: Object was not completely removed");
     expect(stdout).toContain("1 removed, 1 left on the host, 1 forgotten.");
     rmSync(join(host.root, "srv"), { recursive: true });
   });

@@ -116,7 +116,7 @@ describe("validate", () => {
     writeFileSync(join(directory, "web.circuit.hcl"), `${variables}${text}`);
     const { status, stderr } = await conn3x("validate");
     expect(status).toBe(1);
-    expect(stderr).toContain('path must be an absolute path, and "srv/site" does not start with "/".');
+    expect(stderr).toContain('path must be an absolute path, but "srv/site" does not start with "/".');
     expect(stderr.match(/^Error: /gm)).toHaveLength(1);
     const given = await conn3x("validate", "-var", "hosts={ a = 1 }", "-var", "nmae=x");
     expect(given.stderr).toContain('Did you mean "name"?');

@@ -40,7 +40,7 @@ describe("run", () => {
     site.write(site.circuit.replace(`port = ${site.host.port}`, "port = 1"));
     const { status, stdout, stderr } = await conn3x("run", "--", "true");
     expect([status, stdout]).toEqual([1, "web1: not run\n"]);
-    expect(stderr).toContain("Error: Host does not answer");
+    expect(stderr).toContain("Error: Host is unreachable");
     site.write(site.circuit);
   });
 
@@ -63,7 +63,7 @@ describe("run", () => {
     site.write(site.circuit.replace(`port = ${site.host.port}`, "port = 1"));
     const down = await json("--", "true");
     expect(down).toMatchObject({ exit: 1, hosts: [{ ...host, status: null, stdout: "" }] });
-    expect(down.diagnostics).toMatchObject([{ summary: "Host does not answer" }]);
+    expect(down.diagnostics).toMatchObject([{ summary: "Host is unreachable" }]);
     site.write(site.circuit);
   });
 

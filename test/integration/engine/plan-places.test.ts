@@ -36,6 +36,6 @@ async function planned(steps: string): Promise<readonly string[]> {
 test("a path that is known only when all is evaluated may be a file or a directory, and not both", async () => {
   const file = 'step "a" {\n file {\n path = "/srv/${host.name}"\n content = ""\n }\n}\n';
   const directoryAt = (path: string) => `step "b" {\n directory {\n path = "${path}"\n }\n}\n`;
-  expect(await planned(file + directoryAt("/srv/a"))).toEqual(["One path cannot be two things"]);
+  expect(await planned(file + directoryAt("/srv/a"))).toEqual(["Conflicting path types"]);
   expect(await planned(file + directoryAt("/srv/b"))).toEqual([]);
 });

@@ -190,7 +190,7 @@ describe("what is not known here", () => {
     expect(ofText).toEqual([]);
     expect(lines(values).map((line) => line.split("\n")[0])).toEqual([
       "Invalid value | port must be a whole number from 1 to 65535, not 0. | b | 0",
-      'Invalid value | path must be an absolute path, and "relative" does not start with "/".',
+      'Invalid value | path must be an absolute path, but "relative" does not start with "/".',
       'Invalid value | mode must be octal permission bits such as "0644", not "9".',
     ]);
   });
@@ -198,7 +198,7 @@ describe("what is not known here", () => {
   it("includes hosts of which nothing is known: a step is looked at once", () => {
     const text = `${others}${circuit("{ for k, v in terraform_data.d.output : k => v }").replace('"/a"', '"a"')}`;
     expect(lines(validate(text).values)).toEqual([
-      'Invalid value | path must be an absolute path, and "a" does not start with "/". | "a"',
+      'Invalid value | path must be an absolute path, but "a" does not start with "/". | "a"',
     ]);
   });
 
@@ -260,9 +260,9 @@ circuit "none" {
     ]);
     expect(lines(found.values).map((line) => line.split(" | ")[1])).toEqual([
       "port must be a whole number from 1 to 65535, not 0.",
-      'path must be an absolute path, and "a" does not start with "/".',
+      'path must be an absolute path, but "a" does not start with "/".',
       'mode must be octal permission bits such as "0644", not "9".',
-      'path must be an absolute path, and "none" does not start with "/".',
+      'path must be an absolute path, but "none" does not start with "/".',
     ]);
   });
 
@@ -350,7 +350,7 @@ describe("steps of one object", () => {
   it("that want it differently are told of, in one circuit or in two", () => {
     // A circuit with one step is 10 lines long, after 3 of a variable.
     const detail = (first: string, second: string, line: number) =>
-      `${first} (main.circuit.hcl:6) and ${second} (main.circuit.hcl:${line}) both manage /a on 10.0.0.1, and want another content: each would undo what the other did. Leave it to one of them.`;
+      `${first} (main.circuit.hcl:6) and ${second} (main.circuit.hcl:${line}) both manage /a on 10.0.0.1 with different values for content, so they would revert each other's changes in every run. Manage the object in only one place.`;
     const beside = circuits(file("a", '"x"') + file("b", '"y"'), "", "{}");
     expect(lines(validate(beside).values)).toEqual([
       expect.stringContaining(detail("web / a on web1", "web / b on web1", 12)),
@@ -391,7 +391,7 @@ describe("steps of one path", () => {
     expect(lines(validate(circuit(first, second)).values)).toEqual([
       expect.stringMatching(
         new RegExp(
-          `^One path cannot be two things \\| On 10.0.0.1, .*s0\\["web1"\\] \\(main.circuit.hcl:\\d+\\) wants /srv/x to be ${one}, and .*s1\\["web1"\\] \\(main.circuit.hcl:\\d+\\) wants it to be ${other}\\.`,
+          `^Conflicting path types \\| On 10.0.0.1, .*s0\\["web1"\\] \\(main.circuit.hcl:\\d+\\) requires /srv/x to be ${one}, but .*s1\\["web1"\\] \\(main.circuit.hcl:\\d+\\) requires it to be ${other}\\.`,
         ),
       ),
     ]);
@@ -406,7 +406,7 @@ describe("steps of one path", () => {
 
   it("are not where one writes the whole file and another changes a line of it", () => {
     const line = 'line {\n path = "/srv//x"\n line = "not in it"\n}';
-    expect(validate(circuit(file, line)).values).toMatchObject([{ summary: "One file has two contents" }]);
+    expect(validate(circuit(file, line)).values).toMatchObject([{ summary: "Conflicting file contents" }]);
   });
 });
 
@@ -658,15 +658,11 @@ describe("numbers that cannot be stored", () => {
       'output "x" {\n  value = [1, { a = 1 / 0 }]\n}\n',
       'Output "x" contains an infinite number',
     ],
-    [
-      "a setting",
-      ofStep("port = 1 / 0"),
-      "Invalid value | port must be a finite number, and is an infinity.",
-    ],
+    ["a setting", ofStep("port = 1 / 0"), "Invalid value | port must be a finite number, not infinity."],
     [
       "a setting that takes fractions",
       ofStep("port = 80\n      timeout = -1 / 0"),
-      "Invalid value | timeout must be a finite number, and is an infinity.",
+      "Invalid value | timeout must be a finite number, not infinity.",
     ],
     [
       "a host's setting",

@@ -166,7 +166,7 @@ test("a write-only value is not stored, and its edit, its drift and a failure to
   };
   expect([await actionFor("one"), await actionFor("two")]).toEqual(["none", "update"]);
   const idle = await run({ ...answers, Operate: () => ({}) }).apply(made, settings({ word: "two" }));
-  expect(idle.diagnostics).toMatchObject([{ summary: "Host does not show what was done" }]);
+  expect(idle.diagnostics).toMatchObject([{ summary: "Failed to verify the change" }]);
   writeFileSync(path, "other");
   expect(await actionFor("one")).toBe("update");
 });
@@ -251,8 +251,8 @@ describe("a plug-in is not believed", () => {
   });
 
   test.each([
-    ["Operate", "its word is another"],
-    ["Remove", "it is still there"],
+    ["Operate", 'afterwards "word" is "one" instead of "two"'],
+    ["Remove", "the object still exists"],
   ])("when %s claims that nothing is to be done", async (method, problem) => {
     const made = await create();
     const wanted = method === "Remove" ? undefined : settings({ word: "two" });
@@ -274,7 +274,7 @@ describe("a plug-in is not believed", () => {
 test.each([
   ["Operate", false, /^Because of \(sensitive value\)\.\s+This step made no changes to the host/],
   ["Operate", true, /reports that the host is in an unsafe state/],
-  ["Observe", false, /This step has changed the host/],
+  ["Observe", false, /This step changed the host/],
 ])(
   "an error in %s says how the host was left (reported as unsafe: %s)",
   async (method, hostUnsafe, detail) => {

@@ -235,7 +235,7 @@ describe("StopProvider", () => {
       $typeName: "tfplugin6.StopProviderResponse",
       error: "",
     });
-    expect((await applied).diagnostics).toMatchObject([{ summary: "Stopped" }]);
+    expect((await applied).diagnostics).toMatchObject([{ summary: "Run interrupted" }]);
   });
 });
 

@@ -77,7 +77,7 @@ afterAll(() => {
 
 const reworded = (script: string): string =>
   script.replace(
-    /may not search|user cannot access|which is not followed|has an unsafe path|both podman and docker/g,
+    /may not search|cannot access|which is not followed|has an unsafe path|both podman and docker/g,
     "is reworded",
   );
 
@@ -216,7 +216,7 @@ describe.each([
   test.each(routes.filter(([name]) => ["file", "directory", "link", "download", "tree"].includes(name)))(
     "an apply of %s does not advise removing a %s that it could not inspect",
     async (name, _, settings) => {
-      expect(await apply(name, settings(`${locked}/a/b`))).toContain("Nothing was changed there.");
+      expect(await apply(name, settings(`${locked}/a/b`))).toContain("The path was not changed.");
       expect(await apply(name, settings(unsafe))).toContain("Remove it or choose another path.");
     },
   );
@@ -230,7 +230,7 @@ describe.each([
       object,
       "act",
     );
-    expect(await detailOfFailure(kind.operate(object, found))).toContain("Nothing was changed there.");
+    expect(await detailOfFailure(kind.operate(object, found))).toContain("The path was not changed.");
   });
 
   test("a follow-up query passes on the cause of its script", async () => {

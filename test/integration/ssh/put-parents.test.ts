@@ -77,6 +77,18 @@ it.each<[string, string, Partial<FilePut>, string]>([
   expect(readdirSync(join(dir, "there"))).toEqual([]);
 });
 
+it.each([
+  ["no-such-program %s", "not-started"],
+  ["false %s", undefined],
+])(
+  "distinguishes a validation command that cannot start from one that fails: %s",
+  async (validate, cause) => {
+    const { code, failureCause, message } = await refused(put("f", "x", { validate }));
+    expect([code, failureCause]).toEqual(["invalid", cause]);
+    expect(message.includes("could not be started")).toBe(cause !== undefined);
+  },
+);
+
 it("what somebody else put into one meanwhile stays", async () => {
   const validate = `touch '${dir}/a/theirs'; false %s`;
   await refused(put("a/b/f", "x", { validate }));

@@ -21,7 +21,7 @@ test("an error that several hosts have is reported once, and names them", () => 
 test("what differs, and what is about no setting, stays", () => {
   const all = [
     warningDiagnostic("test-problem", "Look", "Here."),
-    errorDiagnostic("host-unreachable", "Host does not answer", "No.", { host: "h1" }),
+    errorDiagnostic("host-unreachable", "Host is unreachable", "No.", { host: "h1" }),
     invalid("h2"),
     invalid("h3", "Too long."),
   ];

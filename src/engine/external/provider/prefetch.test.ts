@@ -127,7 +127,7 @@ describe("a configured login", () => {
   });
 
   test("that leads elsewhere is told of, in place of there being another machine", async () => {
-    const another = warningDiagnostic("machine-changed", "Host is another machine", "");
+    const another = warningDiagnostic("machine-changed", "Host has been replaced or reinstalled", "");
     const answer = { state: object("b", "/1"), private: new Uint8Array(), diagnostics: [another] };
     const rebuilt = { ...provider, readResource: async () => ({ ...answer, rebuilt: true }) };
     const same = { ...provider, readResource: async () => answer };

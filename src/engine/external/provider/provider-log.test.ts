@@ -24,7 +24,7 @@ const provider = {
     state: current,
     private: noBytes,
     diagnostics: [
-      { severity: "warning", code: "host-unreachable", summary: "Host does not answer", detail: "no" },
+      { severity: "warning", code: "host-unreachable", summary: "Host is unreachable", detail: "no" },
     ],
     unread: true,
   }),
@@ -60,7 +60,7 @@ describe("what the provider said", () => {
       log.isOfRead({
         severity: "warning",
         code: "host-unreachable",
-        summary: "Host does not answer",
+        summary: "Host is unreachable",
         detail: "no\n",
       }),
     ).toBe(true);
@@ -68,7 +68,7 @@ describe("what the provider said", () => {
       log.isOfRead({
         severity: "error",
         code: "host-unreachable",
-        summary: "Host does not answer",
+        summary: "Host is unreachable",
         detail: "no",
       }),
     ).toBe(false);

@@ -15,14 +15,14 @@ resource "conn3x_file" "web__a" {
 `);
 
 const sentCodes = new Map([
-  ["Host does not answer", { code: "host-unreachable" }],
+  ["Host is unreachable", { code: "host-unreachable" }],
   ["Host refused the login", { code: "login-refused" }],
 ]);
 
 function read(...lines: readonly unknown[]) {
   const events: Event[] = [];
   const subjects = subjectsOf(configuration);
-  const isOfHost = ({ summary }: { readonly summary: string }) => summary === "Host does not answer";
+  const isOfHost = ({ summary }: { readonly summary: string }) => summary === "Host is unreachable";
   const findUnsentFields = (summary: string) => sentCodes.get(summary);
   const ui = readUiLines({
     subjects,
@@ -75,12 +75,12 @@ test("a diagnostic names host and place; about a whole host it comes once and wi
   const address = 'conn3x_file.web__a["h1"]';
   const { ui, events } = read(
     diagnostic("error", "No", address),
-    diagnostic("warning", "Host does not answer", address),
-    diagnostic("warning", "Host does not answer", address),
+    diagnostic("warning", "Host is unreachable", address),
+    diagnostic("warning", "Host is unreachable", address),
   );
   expect(ui.diagnostics).toMatchObject([
     { severity: "error", summary: "No", address, host: "h1", range: { start: expect.any(Number) } },
-    { severity: "warning", summary: "Host does not answer", host: "h1" },
+    { severity: "warning", summary: "Host is unreachable", host: "h1" },
   ]);
   expect(ui.diagnostics[1]).not.toHaveProperty("address");
   expect(events).toHaveLength(2);

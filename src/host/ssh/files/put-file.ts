@@ -77,6 +77,16 @@ export function putResult(login: Login, files: readonly NewFilePut[], answer: An
 /** @returns with code `write` or `invalid` */
 export function putError(login: Login, request: FilePut, answer: Answer): HostError {
   const reported = (answer.merged ? answer.stdout : answer.stderr).toString("utf8").trim();
+  if (answer.status === invalidStatus && answer.cause === "not-started") {
+    return new HostError(
+      "invalid",
+      login.host,
+      `The validation command for ${request.path} on ${login.host} could not be started, so the file was not changed`,
+      `${reported}\nCheck the command (${request.validate}), or install its program in an earlier step.`.trimStart(),
+      false,
+      { failureCause: answer.cause },
+    );
+  }
   if (answer.status === invalidStatus) {
     return new HostError(
       "invalid",

@@ -33,7 +33,7 @@ test.each([
 });
 
 test("a plan warns of an anchor that matches nothing", () =>
-  expect(planned("1\n", { insert_after: "^2" })).toEqual(["No line to insert at"]));
+  expect(planned("1\n", { insert_after: "^2" })).toEqual(["Insertion point not found"]));
 
 test("an import reads the content", () =>
   expect(

@@ -28,7 +28,9 @@ test.each([
 ])("%s", (_, before, settings, after) => expect(edit(before, settings)).toBe(after));
 
 test("a value that would be read as a comment is refused", () =>
-  expect(edit("", { value: "a #b", inline_comments: true })).toContain("would not read back"));
+  expect(edit("", { value: "a #b", inline_comments: true })).toContain(
+    "would not contain the configured value",
+  ));
 
 test("an import reads one value or several", () => {
   expect(imported("[s]\nk=1\n", "/f:[s]k")).toMatchObject({

@@ -68,10 +68,10 @@ describe("facts", () => {
       read(Buffer.from("a\nb")),
       read(Buffer.from([0, 10, 255, 10])),
       read(Buffer.alloc(0)),
-      { state: "unreadable", why: `has more than ${largestContent} bytes` },
+      { state: "unreadable", why: `is larger than the limit of ${largestContent} bytes` },
       file(undefined),
-      { state: "unreadable", why: "is no regular file" },
-      { state: "unreadable", why: "is no regular file" },
+      { state: "unreadable", why: "is not a regular file" },
+      { state: "unreadable", why: "is not a regular file" },
       { ...read(Buffer.from("a\nb")), realNames: { [join(root, "link")]: join(root, "text") } },
       { ...file(undefined), realNames: { [join(root, "dangling")]: join(root, "nowhere") } },
     ]);
@@ -110,7 +110,7 @@ describe("a plan tells", () => {
   });
 
   test.each(["insert_before", "insert_after"])("that %s matches nothing", (name) => {
-    const warned = [["warning", "No line to insert at", expect.stringContaining(name)]];
+    const warned = [["warning", "Insertion point not found", expect.stringContaining(name)]];
     expect(reported({ line: "c", [name]: "^Match" }, "a\n")).toEqual(warned);
     expect(reported({ line: "c", [name]: "^a" }, "a\n")).toEqual([]);
     expect(reported({ line: "a", [name]: "^Match" }, "a\n")).toEqual([]);
@@ -249,7 +249,7 @@ describe("regular expressions", () => {
     for (const { check } of [setting, place] as {
       check?: (value: string, show: Show) => string | undefined;
     }[]) {
-      expect(check?.(regexp, showValues)).toMatch(/^must be a regular expression: ./);
+      expect(check?.(regexp, showValues)).toMatch(/^must be a valid regular expression: ./);
     }
   });
   test.each(["\\x{41}", "[[:alpha:]]", "(?P<a>x)", "(?<a>x)", "\\pL"])("%s is one", (regexp) => {

@@ -101,7 +101,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       const { status, stderr } = shell(removeExtra(want()).text);
       expect(status).not.toBe(0);
       expect(stderr.toString()).toBe(
-        `${tree}/users/moved is a directory of root or the acting user with something in it, where others can move it to. Nothing was removed: remove it by hand, or name it in keep.\n`,
+        `${tree}/users/moved is a non-empty directory of root or the effective user, and another user may have moved it here. Nothing was removed. Remove it manually, or add it to keep.\n`,
       );
       expect(left()).toEqual(before);
       run(removeExtra(want({ keep: ["users/moved"] })).text);
@@ -211,7 +211,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     symlinkSync(tree, join(root, "alias"));
     const settings = { path: `${join(root, "alias")}/`, managed: [join(root, "alias/ours")] };
     const { status, stderr } = shell(removeExtra(want(settings)).text);
-    expect([status, stderr.toString()]).toEqual([1, `${join(root, "alias")} is not a directory any more\n`]);
+    expect([status, stderr.toString()]).toEqual([1, `${join(root, "alias")} is no longer a directory\n`]);
     expect(left()).toEqual(["ours", "theirs"]);
     expect(purge({ ...settings, follow: true })).toEqual({ extra: ["theirs"], left: ["ours"] });
   });

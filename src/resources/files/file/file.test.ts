@@ -111,7 +111,7 @@ describe("operate", () => {
     const unowned = { ...want, content: null, sha256: null };
     expect(fileKind.operate({ ...unowned, owner: "app" }, shared)).toMatchObject([{ do: "refuse" }]);
     expect(fileKind.planCheck?.({ ...want, sha256: "other", unsafe_write: true }, shared)).toMatchObject([
-      { severity: "error", summary: "File cannot be written over safely" },
+      { severity: "error", summary: "File cannot be overwritten safely" },
     ]);
   });
 
@@ -326,7 +326,7 @@ describe("a path that ends with a slash", () => {
   test("is no path of a file", () => {
     const check = fileKind.schema.attributes.path!.check!;
     expect(check("/etc/x/", (words) => words)).toBe(
-      'must not end with "/", as "/etc/x/" does: that is a directory',
+      'must not end with "/", as "/etc/x/" does, because a trailing slash denotes a directory',
     );
     expect(check("/etc/x", (words) => words)).toBeUndefined();
   });

@@ -38,4 +38,4 @@ export const parseTrial = (sections: Sections): boolean => sections.has("trial")
 export const trialLock = (): string => trialDirectory;
 
 export const lockoutWarning = (setting: string, detail: string): Diagnostic =>
-  warningAt(setting, "login-access-removed", "Takes away what this run is logged in by", detail);
+  warningAt(setting, "login-access-removed", "Change removes access for the current login", detail);

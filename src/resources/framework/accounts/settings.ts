@@ -36,7 +36,7 @@ export const fileUnlessAbsent =
 export const badAccountName = (name: string, show: Show): string | undefined =>
   /^\w[\w.@-]*\$?$/.test(name) && !/^\d+$/.test(name)
     ? undefined
-    : `must be a name of letters, digits, "_", "." and "-" that is no number and does not start with "-"${show(`, not ${JSON.stringify(name)}`)}`;
+    : `must be a non-numeric name that consists of letters, digits, "_", "." and "-" and does not start with "-"${show(`, not ${JSON.stringify(name)}`)}`;
 
 /** 2³² − 1 means "none" to chown(2). */
 export const badAccountId = (id: number): string | undefined =>

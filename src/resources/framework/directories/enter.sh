@@ -6,5 +6,5 @@
 c3x_cd_entry() {
   [ "$c3x_name" != . ] || return 0
   if [ -d "./$c3x_name" ] && ! [ -L "./$c3x_name" ] && cd -P -- "./$c3x_name" && [ "$PWD" = "$c3x_reached/$c3x_name" ]; then :
-  else c3x_refuse 'is not a directory any more'; fi
+  else c3x_refuse 'is no longer a directory'; fi
 }

@@ -10,9 +10,9 @@ c3x_not_moved() (
   [ -n "$c3x_writer_uid" ] || exit 0
   # shellcheck disable=SC2046 # The output is two numbers for each path.
   set -- $(c3x_stat "$c3x_f_uid_mode" . ..)
-  [ $# -eq 4 ] || c3x_refuse 'was changed by somebody else meanwhile'
+  [ $# -eq 4 ] || c3x_refuse 'was modified during the operation'
   [ "$1" != "$c3x_writer_uid" ] && [ $((0x$4 & 0x200)) -eq 0 ] || exit 0
   c3x_is_empty ||
-    c3x_refuse "belongs to user $1, and somebody else can rename it: it may be another directory that was moved to there. Nothing was removed: give it to the owner of the directory above, or remove it by hand."
+    c3x_refuse "belongs to user $1, but another user can rename it and may have moved it here. Nothing was removed. Change its owner to the owner of its parent directory, or remove it manually."
   exit 0
 )

@@ -17,7 +17,7 @@ c3x_visit_entries() {
     if [ -d "$f" ] && ! [ -L "$f" ]; then c3x_act_inside "$f" || c3x_merge_status $?; else set -- "$@" "$f"; fi
   done
   [ $# -gt 0 ] || return "$c3x_status"
-  [ -d /proc/self/fd ] || { printf '%s\n' "what is in $c3x_here can be changed by others, and is not touched" >&2; return 1; }
+  [ -d /proc/self/fd ] || { printf '%s\n' "the entries of $c3x_here were not changed because other users can replace them" >&2; return 1; }
   (c3x_shared=y && c3x_mkdir 077 "./$c3x_private") || return 1
   ( c3x_act_on_links "$@" ) 8<. || c3x_merge_status $?
   rmdir -- "./$c3x_private" 2>/dev/null
@@ -30,7 +30,7 @@ c3x_merge_status() { [ "$c3x_status" -eq 1 ] || c3x_status=$1; }
 
 # c3x_report_skipped PATH
 # Prints PATH and $c3x_reason to standard error.
-c3x_report_skipped() { printf '%s %s. %s\n' "$1" "$c3x_reason" 'Set its owner and mode by hand, remove it, or name it in keep.' >&2; }
+c3x_report_skipped() { printf '%s %s. %s\n' "$1" "$c3x_reason" 'Set its owner and mode manually, remove it, or add it to keep.' >&2; }
 
 # c3x_act_inside NAME
 # Enters a directory, which cannot have a hard link, and calls "c3x_act .". Returns 3 if that is not safe.

@@ -44,4 +44,4 @@ c3x_visit_directory() {
 
 # c3x_fail_changed PATH
 # Reports that another process has modified PATH, and exits with 1.
-c3x_fail_changed() { printf '%s was changed by somebody else meanwhile\n' "$1" >&2; exit 1; }
+c3x_fail_changed() { printf '%s was modified during the operation\n' "$1" >&2; exit 1; }

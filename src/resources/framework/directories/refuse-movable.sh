@@ -8,7 +8,7 @@ c3x_act() {
   if c3x_is_trusted "${1%% *}" && [ $((0x${1#* } & 0x12)) -eq 0 ]; then return 0; fi
   shift
   for f do
-    printf '%s is a directory of root or the acting user with something in it, where others can move it to. Nothing was removed: remove it by hand, or name it in keep.\n' "$c3x_here/${f#./}" >&2
+    printf '%s is a non-empty directory of root or the effective user, and another user may have moved it here. Nothing was removed. Remove it manually, or add it to keep.\n' "$c3x_here/${f#./}" >&2
   done
   return 3
 }

@@ -31,10 +31,10 @@ fi`;
 const removeTree = (path: string): Script => script`c3x_remove_tree() {
   [ -d "./$c3x_name" ] && ! [ -L "./$c3x_name" ] || return 0
   if ! [ -d /proc/1 ]; then rm -rfx -- "./$c3x_name"; return; fi
-  [ -r /proc/self/mountinfo ] || { printf '%s\n' ${`what is mounted below ${path} is not known: /proc/self/mountinfo cannot be read. Nothing was deleted.`} >&2; return 1; }
+  [ -r /proc/self/mountinfo ] || { printf '%s\n' ${`Cannot check for mounts below ${path} because /proc/self/mountinfo is unreadable. Nothing was deleted.`} >&2; return 1; }
   m=$(c3x_print_mounts "$c3x_reached/$c3x_name") || return
   if [ -n "$m" ]; then
-    printf '%s\n' "nothing was deleted, since this is mounted there:" "$m" "Unmount it first." >&2
+    printf '%s\n' "Nothing was deleted because of these mount points:" "$m" "Unmount them first." >&2
     return 1
   fi
   ( cd -P -- "./$c3x_name" && [ "$PWD" = "$c3x_reached/$c3x_name" ] || exit

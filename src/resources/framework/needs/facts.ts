@@ -44,7 +44,7 @@ function parseNeeds(stdout: Buffer, subjects: readonly NeedSubject[]): readonly 
   const [users, groups, paths] = [of("user"), of("group"), of("space")];
   const named = [...users, ...groups];
   if (answers.length < named.length)
-    throw new AnswerError("the answer about users and groups ends too early");
+    throw new AnswerError("could not be read: the response about users and groups is incomplete");
   // After the heading.
   const spaces = answers.slice(named.length + 1);
   const found = new Map<NeedSubject, Found<NeedFacts>>();
@@ -60,7 +60,7 @@ function parseNeeds(stdout: Buffer, subjects: readonly NeedSubject[]): readonly 
   return subjects.map((subject) => found.get(subject) ?? unknown);
 }
 
-const unknown: Found<NeedFacts> = { state: "unreadable", why: "could not be looked at" };
+const unknown: Found<NeedFacts> = { state: "unreadable", why: "could not be read" };
 
 /** What is kept for the superuser counts as well: too much is better than an error that is none. */
 function space(line: string): Found<NeedFacts> {

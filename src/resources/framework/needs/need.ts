@@ -32,8 +32,8 @@ export function unmet<F>(
   if (need.what === "space") {
     if (facts.what !== "space" || need.bytes <= facts.bytes || need.isMet(object)) return [];
     const diagnostic = othersChange ? warningDiagnostic : errorDiagnostic;
-    const detail = `${need.path} takes ${size(need.bytes)}, and its file system on the host has ${size(facts.bytes)} left.`;
-    return [diagnostic("insufficient-space", "Not enough space", detail, attribute)];
+    const detail = `${need.path} requires ${size(need.bytes)}, but its file system on the host has only ${size(facts.bytes)} free. Free up space, or choose another path.`;
+    return [diagnostic("insufficient-space", "Not enough disk space", detail, attribute)];
   }
   if (facts.what === "space" || facts.exists) return [];
   if (/^\d+$/.test(need.name)) return facts.nearest === undefined ? [] : [hasName(need, facts.nearest)];
@@ -50,13 +50,15 @@ export function unmet<F>(
   const mayBeRight = othersChange || need.optional === true;
   if (mayBeRight && meant === undefined) return [];
   const advice =
-    meant === undefined ? "Name another, or let an earlier step make it." : suggestText(quoted(meant));
+    meant === undefined
+      ? "Create it in an earlier step, or use an existing one."
+      : suggestText(quoted(meant));
   const diagnostic = mayBeRight ? warningDiagnostic : errorDiagnostic;
   return [
     diagnostic(
       need.what === "user" ? "unknown-user" : "unknown-group",
-      `No such ${need.what}`,
-      `The host has no ${need.what} ${need.name}. ${advice}`,
+      `Unknown ${need.what}`,
+      `The ${need.what} ${need.name} does not exist on the host. ${advice}`,
       attribute,
     ),
   ];
@@ -66,11 +68,11 @@ export function unmet<F>(
 const hasName = ({ what, name, attribute }: NamedNeed, meant: string): Diagnostic => ({
   ...warningDiagnostic(
     "numeric-id-has-name",
-    `Number of a ${what} that has a name`,
-    `On the host, ${what} ${name} is ${quoted(meant)}; on another it may be somebody else. If that ${what} is meant, write ${attribute} = ${quoted(meant)}.`,
+    `Numeric ${what} ID has a name`,
+    `On this host, ${what} ID ${name} belongs to ${quoted(meant)}, but on other hosts it may belong to a different ${what}. If you mean that ${what}, set ${attribute} = ${quoted(meant)}.`,
     { attribute: at(attribute) },
   ),
-  withoutValues: `The host has a ${what} with the number in ${attribute}; on another it may be somebody else. If that ${what} is meant, write its name.`,
+  withoutValues: `On this host, the ID in ${attribute} belongs to a named ${what}, but on other hosts it may belong to a different ${what}. If you mean that ${what}, use its name.`,
 });
 
 /** `1.5 GiB` */

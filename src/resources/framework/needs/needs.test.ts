@@ -75,7 +75,7 @@ describe("the answer", () => {
   });
 
   test("is unknown where the tool is missing or prints something else", () => {
-    const unknown = { state: "unreadable", why: "could not be looked at" };
+    const unknown = { state: "unreadable", why: "could not be read" };
     const bin = join(folder, "none");
     mkdirSync(bin);
     expect(answer([space("/")], bin)).toEqual([unknown]);
@@ -117,15 +117,17 @@ describe("what is not met", () => {
       {
         severity: "error",
         code: "unknown-user",
-        summary: "No such user",
-        detail: "The host has no user www. Name another, or let an earlier step make it.",
+        summary: "Unknown user",
+        detail:
+          "The user www does not exist on the host. Create it in an earlier step, or use an existing one.",
         attribute: at("owner"),
       },
     ]);
     expect(unmet(large, left(1.5 * 1024 ** 3), absent, false)).toMatchObject([
       {
         severity: "error",
-        detail: "/srv/big takes 3.0 GiB, and its file system on the host has 1.5 GiB left.",
+        detail:
+          "/srv/big requires 3.0 GiB, but its file system on the host has only 1.5 GiB free. Free up space, or choose another path.",
         attribute: at("source"),
       },
     ]);
@@ -139,7 +141,7 @@ describe("what is not met", () => {
   test("is none where an earlier step makes it, and a warning where that makes one of nearly that name", () => {
     expect(unmet(owner, missing, absent, true, () => new Set(["www", "www2"]))).toEqual([]);
     expect(unmet(owner, missing, absent, true, () => new Set(["www2"]))).toMatchObject([
-      { severity: "warning", detail: 'The host has no user www. Did you mean "www2"?' },
+      { severity: "warning", detail: 'The user www does not exist on the host. Did you mean "www2"?' },
     ]);
   });
 
@@ -147,7 +149,7 @@ describe("what is not met", () => {
     const near = { state: "present", facts: { what: "user", exists: false, nearest: "www2" } } as const;
     expect(unmet(asOptional(owner), missing, absent, false)).toEqual([]);
     expect(unmet(asOptional(owner), near, absent, false)).toMatchObject([
-      { severity: "warning", detail: 'The host has no user www. Did you mean "www2"?' },
+      { severity: "warning", detail: 'The user www does not exist on the host. Did you mean "www2"?' },
     ]);
   });
 

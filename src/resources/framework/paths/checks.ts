@@ -8,7 +8,7 @@ export const unexpandedHome: Check<string> = (path, show) => {
   const home = /^(?:~([^/]*)|\$HOME)(\/.*)?$/s.exec(path);
   if (home === null) return undefined;
   const meant = `${home[1] === "root" ? "/root" : `/home/${home[1] || "USER"}`}${home[2] ?? ""}`;
-  return `no shell reads it, so "~" and "$HOME" are not expanded. Write the home directory out${show(`, such as "${meant}"`)}`;
+  return `"~" and "$HOME" are not expanded, because no shell processes the path. Use the full path of the home directory${show(`, such as "${meant}"`)}`;
 };
 
 /** Any absolute path. The other checks add to this one. */
@@ -16,18 +16,21 @@ export const anyPath: Check<string> = (path, show) => {
   const advice = unexpandedHome(path, show);
   if (advice !== undefined) return `must be an absolute path: ${advice}`;
   if (!path.startsWith("/"))
-    return `must be an absolute path${show(`, and "${path}" does not start with "/"`)}`;
+    return `must be an absolute path${show(`, but "${path}" does not start with "/"`)}`;
   return path.includes("\0") ? "must not contain a NUL character" : undefined;
 };
 
 /** For a path that identifies an object: two spellings of it would be two objects that undo each other's work. */
 export const canonicalPath = allOf(
   anyPath,
-  matching(/^(?!.*\/\.\.?(\/|$))/s, 'written without "." and ".." as parts'),
+  matching(/^(?!.*\/\.\.?(\/|$))/s, 'a path without "." or ".." components'),
 );
 
 /** For a path that is written into the system's files, such as passwd(5). */
 export const printablePath = allOf(canonicalPath, matching(/^\P{Cc}*$/u, "free of control characters"));
 
 /** For a path that is given to tools which read or print lines. */
-export const hostPath = allOf(anyPath, matching(/^\/[^\n]*[^\n/]\/*$/, 'a path below "/" in one line'));
+export const hostPath = allOf(
+  anyPath,
+  matching(/^\/[^\n]*[^\n/]\/*$/, 'a path below "/" without line breaks'),
+);

@@ -49,11 +49,11 @@ export function parseContents(
     position += size;
     // The hash was made before the content was printed: where they agree, nothing changed in between.
     if (createHash("sha256").update(content).digest("hex") !== sha256) {
-      throw new AnswerError("changed while it was read");
+      throw new AnswerError("changed while it was being read");
     }
     contents.set(one, content);
   }
-  if (position !== rest.length) throw new AnswerError("changed while it was read");
+  if (position !== rest.length) throw new AnswerError("changed while it was being read");
   return found.map((one) => {
     const content = contents.get(one);
     if (one.state !== "present" || one.facts.kind === "dangling" || content === undefined) return one;

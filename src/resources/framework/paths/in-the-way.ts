@@ -15,8 +15,8 @@ import { at } from "../../../values/path.ts";
 export const inTheWay = (problem: string): Diagnostic =>
   warningDiagnostic(
     "path-type-conflict",
-    "Something else is in its place",
-    `On the host, ${problem}, which is left as it is: the apply fails unless it is taken away before. Remove it or choose another path.`,
+    "Path is occupied by another object",
+    `On the host, ${problem}. Conn3x does not replace it, so the apply will fail unless it is removed first. Remove it or choose another path.`,
     { attribute: at("path") },
   );
 
@@ -29,7 +29,7 @@ export function refusedFor(problem: string, cause?: FailureCause): string {
   // The advice to remove the object would be wrong if the path could not even be inspected.
   const todo =
     cause === "query-failed" || cause === "search-denied"
-      ? "Nothing was changed there."
+      ? "The path was not changed."
       : "Remove it or choose another path.";
   return `On the host, ${problem}. ${todo}`;
 }

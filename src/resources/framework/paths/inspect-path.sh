@@ -42,12 +42,12 @@ c3x_inspect_path() (
     esac
   elif [ -d "$p" ]; then c3x_describe d
   elif [ -f "$p" ] && [ -r "$p" ]; then
-    c3x_reason='was changed while it was looked at'
+    c3x_reason='changed while it was being read'
     c3x_with_open_file c3x_describe_fd 2>/dev/null || c3x_print_unreadable
   elif [ -f "$p" ]; then c3x_describe n
   elif [ -e "$p" ]; then c3x_describe o
   elif [ -n "$c3x_linked" ]; then echo '!x'
-  elif ! [ -x . ]; then c3x_reason='is below a directory that the user may not search' c3x_cause=search-denied; c3x_print_unreadable
+  elif ! [ -x . ]; then c3x_reason='is in a directory that the user cannot access' c3x_cause=search-denied; c3x_print_unreadable
   else echo a; fi
 )
 
@@ -75,7 +75,7 @@ c3x_print_unreadable() { echo "!u $c3x_cause"; printf %s "$c3x_reason" | tr '\n'
 # Prints the description of the object $p without opening it.
 # shellcheck disable=SC2031 # It runs inside the subshell of c3x_inspect_path.
 c3x_describe() {
-  c3x_reason='was changed while it was looked at'
+  c3x_reason='changed while it was being read'
   if r=$(c3x_stat "$c3x_f_details" "$p"); then
     printf '%s\n' "!$1${c3x_linked:+l}${c3x_shared:+s}$c3x_squatted" "$r"
   else

@@ -38,12 +38,12 @@ t=${temporaryName(path)}
 trap 'rm -f -- "./$t"; c3x_remove_created' EXIT
 ${kind === "hard" ? linkTarget : script`ln -s -- ${target} "./$t"`}
 ${over === "directory" ? raw('rmdir -- "./$c3x_name"') : raw("")}
-${over === "new" ? raw('if [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ]; then c3x_refuse "is there by now"; fi') : raw("")}
+${over === "new" ? raw('if [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ]; then c3x_refuse "already exists"; fi') : raw("")}
 ${renameOver}
 c3x_rename "./$t" "./$c3x_name"
 rm -f -- "./$t"
 trap - EXIT`,
-    purpose: `make the link ${path}`,
+    purpose: `create the link ${path}`,
     own: false,
   };
 }
@@ -65,7 +65,7 @@ c3x_target=$c3x_name
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 [ -f "./$c3x_target" ] && ! [ -L "./$c3x_target" ] || c3x_refuse 'is not a file'
 if [ -n "$c3x_shared" ] && [ "$(c3x_stat %u "./$c3x_target")" != "$c3x_owner" ]; then
-  c3x_refuse 'is not linked to: it is in a directory that others can change, and belongs to somebody else than that'
+  c3x_refuse 'was not linked: other users can modify its directory, and it does not belong to the owner of that directory'
 fi
 exec 8<.
 if [ -d /proc/self/fd ]; then c3x_target=/proc/self/fd/8/$c3x_target; else c3x_target=$c3x_reached/$c3x_target; fi
@@ -74,7 +74,7 @@ ${exitOnRefusal(path)}`;
 const linkTarget = raw(`ln -- "$c3x_target" "./$t"
 exec 8<&-
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
-[ -f "./$t" ] && ! [ -L "./$t" ] || c3x_refuse 'is not made: what it is to be another name of was changed meanwhile'`);
+[ -f "./$t" ] && ! [ -L "./$t" ] || c3x_refuse 'was not created because its target changed during the operation'`);
 
 /** Only what is a link, or for a hard link a file. */
 export const removeLinkAt = (path: string, hard: boolean): Script => script`${begin(path)}

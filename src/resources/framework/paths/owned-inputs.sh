@@ -52,7 +52,7 @@ BEGIN { for (i = split(ENVIRON["acls"], rows, "\n"); i > 0; i--) if (substr(rows
   if (bad) { print path; exit }
 }') || exit
   [ -z "$found" ] || {
-    printf '%s\n' "$2 can be modified by another user, through $found. Use a path without users' links, in a directory that only root or the service can write to" >&2
+    printf '%s\n' "$2 can be modified by another user through $found. Use a directory that only root or the service can write to, and avoid other users' links" >&2
     exit 1
   }
 )

@@ -28,7 +28,7 @@ for path in ${paths}; do
   # shellcheck disable=SC2086 # The list is split at newlines only, and pathname expansion is off.
   owner=$(stat -c %u -- "$at") && link=$(find $ancestors -prune -type l ! -user 0 ! -user "$owner") || exit
   [ -z "$link" ] || {
-    printf '%s\n' "\${link%%"$IFS"*} is another user's symbolic link, and leads $path to files of another owner. If that is intended, use the link's target instead" >&2
+    printf '%s\n' "\${link%%"$IFS"*} is another user's symbolic link, which redirects $path to files of a different owner. If that is intended, use the link's target instead" >&2
     exit 1
   }
 done)`;

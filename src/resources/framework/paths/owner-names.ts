@@ -54,7 +54,8 @@ export function takeNames<F extends PathFacts>(
 ): { readonly facts: F; readonly rest: Buffer } {
   const first = stdout.indexOf("\n");
   const second = stdout.indexOf("\n", first + 1);
-  if (first < 0 || second < 0) throw new AnswerError("the answer about owners ends too early");
+  if (first < 0 || second < 0)
+    throw new AnswerError("could not be read: the response about owners is incomplete");
   const [owner, group] = [stdout.toString("utf8", 0, first), stdout.toString("utf8", first + 1, second)];
   return {
     facts: { ...facts, ...(owner === "" ? {} : { owner }), ...(group === "" ? {} : { group }) },

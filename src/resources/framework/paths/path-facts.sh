@@ -48,5 +48,5 @@ c3x_hash_all() {
     if [ $# -eq 1 ]; then sha256sum <"$1"; else sha256sum -- "$@"; fi
   elif command -v shasum >/dev/null; then shasum -a 256 -- "$@"
   elif command -v openssl >/dev/null; then for p do openssl dgst -sha256 -r <"$p"; done
-  else echo 'this host has none of sha256sum, shasum and openssl to compare files with' >&2; fi
+  else echo 'comparing files requires sha256sum, shasum or openssl on the host' >&2; fi
 }

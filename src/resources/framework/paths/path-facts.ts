@@ -47,7 +47,7 @@ export interface PathFacts {
 
 /** Why the content of a {@link PathFacts.hidden} file is not known. */
 export const notReadOn =
-  "is not read: others can write to its directory, its owner is another, and not everybody may read it";
+  "was not read for security reasons: it is not world-readable, and a user other than its owner can write to its directory";
 
 /** A link that is not followed, or that leads nowhere or round in a circle: neither absent nor there. */
 export interface DanglingLink {
@@ -110,7 +110,8 @@ export function parsePaths(
   hash: boolean,
 ): readonly Found<PathFacts | DanglingLink>[] {
   const { found, rest } = takePaths(stdout, subjects, hash);
-  if (rest.length > 0) throw new AnswerError("the answer about paths has lines left over");
+  if (rest.length > 0)
+    throw new AnswerError("could not be read: the response about paths has unexpected extra lines");
   return found;
 }
 
@@ -127,7 +128,7 @@ export function takePaths(stdout: Buffer, subjects: readonly PathSubject[], hash
   let position = 0;
   const next = () => {
     const end = stdout.indexOf("\n", position);
-    if (end < 0) throw new AnswerError("the answer about paths ends too early");
+    if (end < 0) throw new AnswerError("could not be read: the response about paths is incomplete");
     const line = stdout.toString("utf8", position, end);
     position = end + 1;
     return line;
@@ -200,8 +201,9 @@ function foundOf(
 ): Found<PathFacts | DanglingLink> {
   if (kind === "a") return { state: "absent" };
   if (kind === "x") return { state: "present", facts: { kind: "dangling", link: true } };
-  if (kind === "u") return unreadable("is below a directory that the user may not search", "search-denied");
-  if (facts === undefined) throw new AnswerError(`the answer about paths has an unknown kind "${kind}"`);
+  if (kind === "u") return unreadable("is in a directory that the user cannot access", "search-denied");
+  if (facts === undefined)
+    throw new AnswerError(`could not be read: the response about paths has the unknown file type "${kind}"`);
   return { state: "present", facts: sha256 === undefined ? facts : { ...facts, sha256 } };
 }
 
@@ -209,7 +211,7 @@ function parseStat(kind: string, numbers: string, owner: string, group: string):
   const fields = /^([0-7]+) (\d+) (\d+) (\d+) (\d+)$/.exec(numbers);
   if (fields === null || owner === "" || group === "") {
     throw new AnswerError(
-      `the answer about paths has "${numbers}" where mode, owner, group, size and links belong`,
+      `could not be read: expected the mode, owner, group, size and link count, but the host returned "${numbers}"`,
     );
   }
   return {
@@ -228,6 +230,7 @@ function parseStat(kind: string, numbers: string, owner: string, group: string):
 /** A backslash says that the name after it is escaped: sha256sum(1). */
 function parseHash(line: string): string {
   const hash = /^\\?([0-9a-f]{64})(?: |$)/.exec(line)?.[1];
-  if (hash === undefined) throw new AnswerError(`the answer about paths has "${line}" where a hash belongs`);
+  if (hash === undefined)
+    throw new AnswerError(`could not be read: expected a hash, but the host returned "${line}"`);
   return hash;
 }

@@ -15,9 +15,9 @@ export const removeFileAt = (path: string, { follow, size }: Removal): Script =>
 ${exitOnRefusal(path)}
 ${goTo(path, follow)}
 ${follow ? onlyFile : raw("")}
-${size === undefined ? raw("") : script`[ -n "$(find "./$c3x_name" -prune -size ${`${size}c`})" ] || c3x_refuse "was written meanwhile, and was not removed"`}
+${size === undefined ? raw("") : script`[ -n "$(find "./$c3x_name" -prune -size ${`${size}c`})" ] || c3x_refuse "was not removed because it has just been modified"`}
 rm -f -- "./$c3x_name"`;
 
 const onlyFile = raw(
-  'if [ -L "./$c3x_name" ] || ! [ -f "./$c3x_name" ]; then c3x_refuse "leads to what is no file any more, and nothing was removed"; fi',
+  'if [ -L "./$c3x_name" ] || ! [ -f "./$c3x_name" ]; then c3x_refuse "no longer points to a regular file, so nothing was removed"; fi',
 );

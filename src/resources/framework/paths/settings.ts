@@ -24,14 +24,14 @@ export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
     identity: true,
     occupies,
     equivalent: (a: string, b: string) => simplePath(a) === simplePath(b),
-    description: "Absolute path on the host. Another path is another object.",
+    description: "The absolute path on the host. Changing it forces replacement.",
     check: (path, show) => {
       const problem = canonicalPath(path, show);
       if (problem !== undefined) return problem;
       // The system has none but a directory there, whatever is to be made.
       const { what } = occupies(() => undefined) ?? {};
       if (path.length > 1 && path.endsWith("/") && what === "file")
-        return `must not end with "/"${show(`, as "${path}" does`)}: that is a directory`;
+        return `must not end with "/"${show(`, as "${path}" does`)}, because a trailing slash denotes a directory`;
       return path === "/" ? 'must not be the root directory "/"' : undefined;
     },
   });
@@ -78,7 +78,7 @@ export const fileMode = (standard: string) =>
     optional: true,
     computed: true,
     observed: true,
-    description: `Permission bits in octal: \`0640\`. Unset: a new one gets \`${standard}\`, independent of the umask, an existing one keeps its own.`,
+    description: `The permissions in octal, such as \`0640\`. If unset, a new object gets \`${standard}\` regardless of the umask, and an existing object keeps its permissions.`,
     check: (mode, show) =>
       isOctalMode(mode)
         ? ambiguousModeProblem(mode, show)
@@ -98,18 +98,19 @@ const principalSetting = {
 export const owner = string({
   ...principalSetting,
   description:
-    "User name or number. Unset: a new object belongs to the acting user, an existing one keeps its owner.",
+    "The name or numeric ID of the owner. If unset, a new object belongs to the effective user, and an existing object keeps its owner.",
   check: (name) => badPrincipal(name),
 });
 
 export const group = string({
   ...principalSetting,
-  description: "Group name or number. Unset: as with `owner`.",
+  description:
+    "The name or numeric ID of the group. If unset, a new object gets the host's default group for new files, and an existing object keeps its group.",
   check: (name) => badPrincipal(name),
 });
 
 const badPrincipal = (name: string): string | undefined =>
-  name === "" || /[:\n\0]/.test(name) ? "must be a name or a number, without a colon" : undefined;
+  name === "" || /[:\n\0]/.test(name) ? "must be a name or a numeric ID without a colon" : undefined;
 
 /** @throws RangeError for what is not octal; `check` lets no such mode through */
 export function parseMode(text: string): number {
@@ -236,7 +237,9 @@ export function adjustMetadata(
 ): readonly ScriptOperation[] {
   const change = metadataChange(settings, facts);
   if (change === undefined) return [];
-  return [{ do: "script", script: change.at(path), purpose: `set owner and mode of ${path}`, own: false }];
+  return [
+    { do: "script", script: change.at(path), purpose: `set the owner and mode of ${path}`, own: false },
+  ];
 }
 
 /** Five digits: with fewer, GNU `chmod` leaves a directory's set-id bits as they are. */

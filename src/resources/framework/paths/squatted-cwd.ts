@@ -10,10 +10,12 @@ import { quote } from "../../../host/shell/script.ts";
  * directory with the sticky bit.
  *
  * @param user the user whose entries are accepted besides root's. Default: the effective user.
+ * @param onFailure the shell command that ends the script instead of `exit 126`
  */
 export const requireUnsquattedCwd = (
   cwd: string,
   user?: string,
+  onFailure = "exit 126",
 ): string => `(entry="" rest=${quote(`${posix.resolve(cwd).slice(1)}/`)}
 while [ -n "$rest" ]; do
   parent=$entry/ entry=$entry/\${rest%%/*} rest=\${rest#*/}
@@ -26,7 +28,7 @@ while [ -n "$rest" ]; do
   target=$(readlink "$entry") || exit
   case $target in /*) entry= ;; *) entry=\${parent%/} ;; esac
   rest=\${target#/}/$rest
-done) || exit 126`;
+done) || ${onFailure}`;
 
 const squattedCwd =
   "is in a directory that every user can write to, and its owner may have created it in advance. Remove it, choose another cwd, or run the command as its owner. If tar gave it to that owner, remove it and add --no-same-owner.";

@@ -95,7 +95,7 @@ c3x_trace() {
       [ ! -d "$at/" ] || [ -x "$at/" ] || {
         # This is a cause line: see diagnostics/failure-cause.ts.
         printf '\036cause=search-denied\n' >&2
-        c3x_fail_unverifiable "$1" "$(id -un) may not search $at"
+        c3x_fail_unverifiable "$1" "$(id -un) cannot access $at"
       }
       at=${at:-/}
       return 1

@@ -72,7 +72,7 @@ export const isFile = (facts: FileFacts, settings: PathSettings): boolean =>
 export function describeNonFile(path: string, settings: PathSettings, facts: FileFacts): string | undefined {
   if (facts.kind === "file" || facts.kind === "dangling") return undefined;
   if (facts.link && !follows(settings)) return undefined;
-  return `${path} is ${facts.kind === "directory" ? "a directory" : "no regular file"}`;
+  return `${path} is ${facts.kind === "directory" ? "a directory" : "not a regular file"}`;
 }
 
 /** Returns the error for a problem with a path. `cause` is that of a failed read. */

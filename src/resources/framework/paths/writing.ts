@@ -13,11 +13,12 @@ export const validate = string({
   optional: true,
   hostEffect: false,
   description:
-    "A command that checks the new file before it takes its place, such as `visudo -cf %s`. `%s` stands for the path of the new file, already quoted; `%%` for a percent sign. If it fails, the old file stays and the apply fails.",
+    "A command that validates the new file before it replaces the old one, such as `visudo -cf %s`. `%s` is replaced with the quoted path of the new file, and `%%` with a percent sign. If the command fails, the old file is kept and the apply fails.",
   check: (command) => {
     const unescaped = command.replaceAll("%%", "");
-    if (!unescaped.includes("%s")) return "must contain %s, which stands for the path of the new file";
-    if (/["']%s|%s["']/.test(unescaped)) return "must have %s without quotes around it: it is quoted already";
+    if (!unescaped.includes("%s")) return "must contain %s as a placeholder for the path of the new file";
+    if (/["']%s|%s["']/.test(unescaped))
+      return "must not have quotes around %s, because Conn3x already quotes the path";
     return undefined;
   },
 });
@@ -27,21 +28,21 @@ export const follow = (then: string) =>
   bool({
     optional: true,
     default: false,
-    description: `Whether a symbolic link at the path is followed: ${then} It is followed only where root or the acting user owns it and nobody else can change the directory that it is in. Default false.`,
+    description: `Whether to follow a symbolic link at the path. If true, ${then} A link is followed only if root or the effective user owns it and no other user can modify its directory. Defaults to \`false\`.`,
   });
 
 export const backup = bool({
   optional: true,
   hostEffect: false,
   description:
-    "Whether a replaced file is kept as `PATH.YYYY-MM-DDTHHMMSSZ-RANDOM~`, with the time in UTC. Nothing removes these backups. Default false.",
+    "Whether to keep a backup of a replaced file as `PATH.YYYY-MM-DDTHHMMSSZ-RANDOM~`, with the time in UTC. Conn3x never deletes these backups. Defaults to `false`.",
 });
 
 export const unsafeWrite = bool({
   optional: true,
   hostEffect: false,
   description:
-    "Whether an existing file is overwritten in place instead of being replaced by a new one: it stays the same file for hard links, for a mount of its own (like `/etc/hosts` in a container) and for programs that have it open. Readers may see a part of it meanwhile, and after a crash of the host only a part may remain until the next apply. Default false.",
+    "Whether to overwrite an existing file in place instead of replacing it atomically. The file keeps its inode, which matters for hard links, bind mounts (such as `/etc/hosts` in a container) and programs that have it open. Readers may see partial content during the write, and a crash of the host may leave the file incomplete until the next apply. Defaults to `false`.",
 });
 
 type InPlaceSettings = { readonly path: string; readonly unsafe_write?: OptionalSetting<boolean> };
@@ -52,8 +53,8 @@ export function otherNames(settings: InPlaceSettings, names: number): readonly D
   return [
     warningDiagnostic(
       "file-has-hard-links",
-      "File has other names",
-      `On the host, ${settings.path} is one of ${names} hard links to the same file. It is replaced by a new file, and the other names keep the old content. Set unsafe_write = true to write into the file itself.`,
+      "File has other hard links",
+      `On the host, ${settings.path} is one of ${names} hard links to the same file. It will be replaced by a new file, so the other links will keep the old content. Set unsafe_write = true to overwrite the file in place.`,
       { attribute: at("path") },
     ),
   ];
@@ -68,8 +69,8 @@ export function noWritingInPlace(
   return [
     errorDiagnostic(
       "unsafe-file-overwrite",
-      "File cannot be written over safely",
-      `On the host, others than root and the acting user can change the directory of ${settings.path}, or one above it, and could turn the name to another file meanwhile. Leave out unsafe_write: the file is then replaced.`,
+      "File cannot be overwritten safely",
+      `On the host, users other than root and the effective user can modify a parent directory of ${settings.path}, so they could redirect the write to another file. Remove unsafe_write to replace the file atomically instead.`,
       { attribute: at("unsafe_write") },
     ),
   ];

@@ -4,11 +4,11 @@
 import { string } from "../../../values/schema/schema.ts";
 import { entries, matching } from "../checks.ts";
 
-export const accountName = matching(/^\w[\w.@-]*\$?$/, "the name of a user");
+export const accountName = matching(/^\w[\w.@-]*\$?$/, "a valid user name");
 
 export const environmentVariables = entries(
-  matching(/^[A-Za-z_]\w*$/, "a name of letters, digits and underscores"),
-  matching(/^.*$/, "one line"),
+  matching(/^[A-Za-z_]\w*$/, "a name that consists of letters, digits and underscores"),
+  matching(/^.*$/, "a single line"),
 );
 
 /** The flags of a computed attribute that records the identity of a device. */
@@ -23,5 +23,5 @@ export const recordedIdentity = {
 export const deviceUuid = string({
   ...recordedIdentity,
   description:
-    "The UUID on the device, if the device has a name that can change, such as `/dev/sdb`; otherwise null. Another UUID under that name is an error.",
+    "The UUID of the device if its name is not stable, such as `/dev/sdb`, and null otherwise. Conn3x reports an error if it later finds a different UUID under that name.",
 });

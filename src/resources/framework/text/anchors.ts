@@ -41,7 +41,7 @@ export function insertionIndex(lines: readonly TextLine[], anchors: Anchors): nu
 export const nothingMatches = (path: string, setting: keyof Anchors, what: "line" | "block"): Diagnostic =>
   warningDiagnostic(
     "insertion-anchor-not-found",
-    "No line to insert at",
-    `On the host, ${path} has no line that ${setting} matches: the new ${what} is added at the end, where it may mean something else (as below a Match in sshd_config).`,
+    "Insertion point not found",
+    `On the host, no line in ${path} matches ${setting}. The new ${what} will be added at the end of the file, where it may have a different effect (for example, inside a Match block in sshd_config). Check the regular expression.`,
     { attribute: at(setting) },
   );

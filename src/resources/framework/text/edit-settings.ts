@@ -16,7 +16,7 @@ import { presence } from "../settings.ts";
 export const partPresence = (absent?: string) => ({ ...presence(absent), inheritsHostValue: true }) as const;
 
 export const writeSettings = {
-  follow: follow("its target is then read and edited, and the link stays. False: a link is an error."),
+  follow: follow("the link's target is read and edited, and the link is kept. If false, a link is an error."),
   validate,
   backup,
   unsafe_write: unsafeWrite,
@@ -30,14 +30,17 @@ export const createSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether a missing file is created, with its directories; it is removed with the step if nothing else is in it. Default false: that is an error.",
+      "Whether to create the file and its parent directories if the file is missing. A file created this way is deleted with the step if it has no other content. Defaults to `false`, which makes a missing file an error.",
   }),
   create_mode: ofNewFile(
     fileMode("0644"),
-    "Permission bits of a file that is created, in octal. Default `0644`.",
+    "The permissions of a newly created file, in octal. Defaults to `0644`.",
   ),
-  create_owner: ofNewFile(owner, "Owner of a file that is created. Default: the acting user."),
-  create_group: ofNewFile(group, "Group of a file that is created. Default: that of the acting user."),
+  create_owner: ofNewFile(owner, "The owner of a newly created file. Defaults to the effective user."),
+  create_group: ofNewFile(
+    group,
+    "The group of a newly created file. Defaults to the effective user's group.",
+  ),
 };
 
 const anchor = (word: "EOF" | "BOF", description: string) =>
@@ -52,18 +55,18 @@ const anchor = (word: "EOF" | "BOF", description: string) =>
 export const anchorSettings = (what: "line" | "block") => ({
   insert_after: anchor(
     "EOF",
-    `A regular expression: a new ${what} is inserted after the last matching line, or, with a warning, at the end of the file if none matches. \`EOF\` (default): at the end.`,
+    `A regular expression that positions a new ${what} after the last matching line. If no line matches, the ${what} is added at the end of the file with a warning. The special value \`EOF\` (the default) means the end of the file.`,
   ),
   insert_before: anchor(
     "BOF",
-    `A regular expression: a new ${what} is inserted before the first matching line, or, with a warning, at the end of the file if none matches. \`BOF\`: at the beginning.`,
+    `A regular expression that positions a new ${what} before the first matching line. If no line matches, the ${what} is added at the end of the file with a warning. The special value \`BOF\` means the beginning of the file.`,
   ),
 });
 
 /** A `check` of a name that has to be found again in a line of a file. */
 export const badName = (name: string): string | undefined =>
   name === "" || name !== name.trim() || hasLineBreak(name)
-    ? "must be one line that is not empty, without white space around it"
+    ? "must be a single non-empty line without leading or trailing white space"
     : undefined;
 
 /**

@@ -168,7 +168,7 @@ function editContent<L, V>(part: FilePart<L, V>, content: Buffer, desired: Known
   const result = desired.state === "absent" ? part.unset(content, desired) : part.set(content, desired);
   if (isUpToDate(part, result, desired)) return result;
   throw new EditError(
-    "would not read back as configured: a value has characters that mean something else in it",
+    "would not contain the configured value after the edit, because the value has characters with a special meaning in this file format",
   );
 }
 
@@ -197,8 +197,8 @@ export const refuseEdit = (path: string, { message }: EditError): Refusal =>
 const noSuchFile = (path: string): Refusal => ({
   do: "refuse",
   code: "file-not-found",
-  summary: "No such file",
-  detail: `There is no file ${path} on the host to edit. Make it in an earlier step, or set create = true.`,
+  summary: "File not found",
+  detail: `The file ${path} does not exist on the host. Create it in an earlier step, or set create = true.`,
 });
 
 function checkPlan<L, V>(
@@ -285,7 +285,7 @@ export function checkPresence<C extends Pick<FileSettings, "state">>(
   names: readonly (keyof C & string)[],
 ): readonly Diagnostic[] {
   if (config.state !== "present" || names.some((name) => config[name] !== null)) return [];
-  const detail = `Set ${names.join(" or ")}, or state = "absent" to remove it from the file.`;
+  const detail = `Set ${names.join(" or ")}, or set state = "absent" to remove the entry from the file.`;
   return [errorDiagnostic("missing-argument", `Missing ${names[0]}`, detail, { attribute: at(names[0]!) })];
 }
 

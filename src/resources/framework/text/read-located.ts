@@ -40,6 +40,6 @@ export function parseTextFile(record: Sections, path: string, name = "text"): Fo
   if (one.state !== "present" || one.facts.kind !== "file" || printed.length === 0) return asTextFile(one);
   // After the empty line that announces it.
   const content = printed.subarray(1);
-  if (content.length !== one.facts.size) throw new AnswerError("changed while it was read");
+  if (content.length !== one.facts.size) throw new AnswerError("changed while it was being read");
   return asTextFile({ ...one, facts: { ...one.facts, content } });
 }

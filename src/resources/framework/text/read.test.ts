@@ -39,7 +39,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(facts.parse(run(facts.ask(names)), names)).toEqual([
       { state: "present", facts: ["", "a\n\0b", "<empty>"] },
       { state: "present", facts: [undefined, "a\n\0b", "<missing>"] },
-      { state: "unreadable", why: `needs ${root}/fifo, which is no regular file` },
+      { state: "unreadable", why: `depends on ${root}/fifo, which is not a regular file` },
     ]);
   });
 

@@ -140,7 +140,7 @@ function combined<F, S extends Plain, A>(
   const files: TextFile[] = [];
   for (const [i, one] of found.entries()) {
     if (one.state === "unreadable") {
-      const why = `needs ${pathOf(query.files(subject)[i]!)}, which ${one.why}`;
+      const why = `depends on ${pathOf(query.files(subject)[i]!)}, which ${one.why}`;
       return unreadable(query.advice ? `${why}. ${query.advice(subject)}` : why, one.cause);
     }
     files.push(one.state === "present" ? one.facts : { content: undefined });

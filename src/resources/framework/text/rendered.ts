@@ -29,7 +29,12 @@ import { refuseUnreadableFile, removeText, type WriteOptions, writeText } from "
 
 /** The attribute `rendered`. @param from the settings that it is rendered from: it is as sensitive as they are */
 export const renderedText = <N extends string>(from: readonly N[]) =>
-  string({ computed: true, observed: true, follows: from, description: "The text of the file on the host." });
+  string({
+    computed: true,
+    observed: true,
+    follows: from,
+    description: "The content of the file on the host.",
+  });
 
 /** Describes how the text follows from the settings `K` of the declarations `S`. */
 export interface TextRendering<S, K extends SettingName<S>> {

@@ -57,12 +57,12 @@ function classify(found: Found<ContentFacts>): Found<TextFile> {
     return facts.followed
       ? missing
       : unreadable("is a symbolic link, which is followed only with follow = true");
-  if (facts.kind !== "file") return unreadable("is no regular file");
+  if (facts.kind !== "file") return unreadable("is not a regular file");
   const { content, ...file } = facts;
   if (content !== undefined) return { state: "present", facts: { content, file } };
   if (facts.hidden) return unreadable(notReadOn);
-  if (facts.size > largestContent) return unreadable(`has more than ${largestContent} bytes`);
-  return unreadable("must not be read by the user that acts");
+  if (facts.size > largestContent) return unreadable(`is larger than the limit of ${largestContent} bytes`);
+  return unreadable("is not readable by the effective user");
 }
 
 /** An edit that must not be made to the content. Its message continues a sentence that begins with the file's path, and quotes nothing of the content. */
@@ -83,6 +83,6 @@ export function attempt<T>(edit: () => T): T | EditError {
 /** @throws EditError for bytes that would not survive being decoded */
 export function decodeUtf8(content: Buffer): string {
   if (!isUtf8(content))
-    throw new EditError("is not UTF-8 text, and an edit would damage it. Convert it first");
+    throw new EditError("is not valid UTF-8, so editing it would corrupt it. Convert it to UTF-8 first");
   return content.toString("utf8");
 }

@@ -156,5 +156,5 @@ export const cannotEdit = (name: string, found: Found<unknown>): Refusal => ({
   do: "refuse",
   code: "file-edit-blocked",
   summary: "Cannot edit the file",
-  detail: `On the host, ${name} ${found.state === "unreadable" ? found.why : "cannot be seen"}.`,
+  detail: `On the host, ${name} ${found.state === "unreadable" ? found.why : "was not found"}.`,
 });

@@ -23,7 +23,7 @@ export function checkCommand({
   );
   if (run === null && script === null) {
     return [
-      errorDiagnostic("missing-argument", "Missing command", "A command needs run or script.", {
+      errorDiagnostic("missing-argument", "Missing command", "Set either run or script.", {
         attribute: at("run"),
       }),
     ];
@@ -32,8 +32,8 @@ export function checkCommand({
     return [
       errorDiagnostic(
         "interpreter-requires-script",
-        "Interpreter without a script",
-        "run is for /bin/sh. Write the text as script.",
+        "Interpreter requires a script",
+        "interpreter applies only to script, because run always uses /bin/sh. Use script instead of run, or remove interpreter.",
         {
           attribute: at("interpreter"),
         },
@@ -44,8 +44,8 @@ export function checkCommand({
     return [
       errorDiagnostic(
         "stdin-conflict",
-        "Standard input is taken",
-        "The interpreter reads the script from standard input, so it cannot read anything else there.",
+        "Standard input is already in use",
+        "stdin cannot be combined with interpreter, because the interpreter reads the script from standard input. Remove one of them, or pass the data in environment or secret_environment.",
         { attribute: at("stdin") },
       ),
     ];
@@ -58,7 +58,7 @@ const hasCarriageReturns = (text: unknown): boolean => typeof text === "string" 
 const carriageReturns = (name: string): Diagnostic =>
   warningDiagnostic(
     "carriage-returns-in-script",
-    "Line ends with carriage returns",
-    `${name} has lines that end with CRLF, and a shell takes the CR as part of the last word. Save the file with LF.`,
+    "Script has Windows line endings",
+    `${name} has CRLF line endings, and the shell treats the CR as part of the last word on each line. Save the file with LF line endings.`,
     { attribute: at(name) },
   );

@@ -19,15 +19,23 @@ export const commandData = defineDataSource({
     address = "db1.example.org"
   }
 }`,
-  description: "The output of a command. Every plan runs it, so it must change nothing.",
+  description:
+    "Runs a command on a host and returns its output. The command runs during every plan, so it must not change anything.",
   settings: {
     ...commandSettings(),
     stdout: {
       ...stdout,
-      description: "Standard output, at most the last 256 KiB; null if `sensitive` is set.",
+      description:
+        "The standard output of the command, limited to the last 256 KiB. It is null if `sensitive` is set.",
     },
-    stderr: { ...stderr, description: "Standard error, like `stdout`." },
-    exit_code: { ...exit_code, description: "Exit status: one of `success_codes`." },
+    stderr: {
+      ...stderr,
+      description: "The standard error of the command, with the same limits as `stdout`.",
+    },
+    exit_code: {
+      ...exit_code,
+      description: "The exit status of the command, which is one of `success_codes`.",
+    },
   },
   validate: checkCommand,
   query: nothingToRead,

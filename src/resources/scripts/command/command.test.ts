@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { takeCauseLines } from "../../../diagnostics/failure-cause.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { showValues } from "../../../values/schema/schema.ts";
 import type { CommandAnswer } from "../../framework/operation.ts";
@@ -51,10 +52,28 @@ describe("operate", () => {
 });
 
 test("is not run when its guards did not tell", () => {
-  const unseen = { state: "unreadable", why: "could not be looked at in time" } as const;
+  const unseen = { state: "unreadable", why: "could not be read in time" } as const;
   expect(commandKind.operate(want({ unless: "sleep 9" }), unseen)).toMatchObject([
-    { do: "refuse", detail: "On the host, what it depends on could not be looked at in time." },
+    { do: "refuse", detail: "On the host, the command's condition could not be read in time." },
   ]);
+});
+
+test.each([
+  [{ cwd: "/no/such/directory" }, true],
+  [{ user: "nosuchuser" }, true],
+  [{ cwd: "/" }, false],
+])("reports the cause not-started only if the preparation for %j fails", (settings, isReported) => {
+  const { status, stderr } = spawnSync("/bin/sh", ["-c", invocation(settings, "exit 126")], {
+    encoding: "utf8",
+  });
+  expect([status, takeCauseLines(stderr).cause]).toEqual([126, isReported ? "not-started" : undefined]);
+});
+
+test.each([
+  [{ created: false }, "the path in creates does not exist"],
+  [{ unless: 3 }, "unless still exits with status 3"],
+])("names the guard that is still unmet after a successful run: %j", (facts, cause) => {
+  expect(commandKind.explainMismatch?.(want({}), found(facts), showValues)).toContain(cause);
 });
 
 describe("isOurs", () => {
@@ -218,9 +237,9 @@ describe("in a shell", () => {
 describe("check", () => {
   test.each<[string, PlainObject]>([
     ["Missing command", { run: null }],
-    ["Interpreter without a script", { interpreter: ["bash"] }],
-    ["Standard input is taken", { run: null, script: "x", interpreter: ["bash"], stdin: "in" }],
-    ["Line ends with carriage returns", { run: "a\r\nb" }],
+    ["Interpreter requires a script", { interpreter: ["bash"] }],
+    ["Standard input is already in use", { run: null, script: "x", interpreter: ["bash"], stdin: "in" }],
+    ["Script has Windows line endings", { run: "a\r\nb" }],
   ])("%s", (summary, settings) => {
     expect(commandKind.check!(want(settings))).toMatchObject([{ summary }]);
   });

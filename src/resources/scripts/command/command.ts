@@ -19,6 +19,7 @@ import {
 } from "../../framework/index.ts";
 import { checkCommand } from "./check.ts";
 import {
+  explainUnmetGuards,
   findUntrustedResult,
   type GuardFacts,
   guardCommands,
@@ -36,7 +37,7 @@ const condition = runsWhenChanged(commandStepSettings, ["stdout", "stderr", "exi
 export const commandKind = defineStep({
   name: "command",
   description:
-    "A command that runs once, and again whenever its settings or `triggers` change. With `creates` or `unless` it also runs again when its result is gone. Removing it does nothing on the host.",
+    "Runs a command once, and again whenever its settings or `triggers` change. With `creates` or `unless`, the command also runs again if its result disappears. Removing the step does not change the host.",
   example: `step "database" {
   command {
     run     = "createdb app"
@@ -59,8 +60,8 @@ export const commandKind = defineStep({
     values: () => ({}),
     onFailure({ settings, failure, phase }) {
       if (phase !== "apply") return [];
-      const cause = failure.state === "absent" ? "cannot be seen" : failure.why;
-      const detail = `On the host, ${definite(settings.creates) ?? "what it depends on"} ${cause}.`;
+      const cause = failure.state === "absent" ? "was not found" : failure.why;
+      const detail = `On the host, ${definite(settings.creates) ?? "the command's condition"} ${cause}.`;
       return [{ do: "refuse", code: "command-blocked", summary: "Cannot run the command", detail }];
     },
   },
@@ -75,7 +76,9 @@ export const commandKind = defineStep({
   execution: {
     result: recordOutput,
     explainMismatch: ({ settings, after }) =>
-      after.state === "present" ? findUntrustedResult(after.facts, settings) : undefined,
+      after.state === "present"
+        ? (findUntrustedResult(after.facts, settings) ?? explainUnmetGuards(after.facts))
+        : undefined,
   },
 });
 

@@ -89,6 +89,17 @@ export function findUntrustedResult(
   );
 }
 
+/** Explains why the guards still call for a run after the command has succeeded. Returns undefined if they do not. */
+export function explainUnmetGuards({ created, unless }: GuardFacts): string | undefined {
+  const causes = [
+    ...(created === false ? ["the path in creates does not exist"] : []),
+    ...(unless ? [`unless still exits with status ${unless}`] : []),
+  ];
+  return causes.length === 0
+    ? undefined
+    : `The command succeeded, but ${causes.join(" and ")}, so it would run again in every apply. Correct the command or its condition.`;
+}
+
 /** A link counts as well, wherever it leads to. */
 const itself = (path: string): PathSubject => [path, false];
 
@@ -133,7 +144,9 @@ export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
     if (!stdout.toString("utf8").endsWith(`${end}\n`)) {
       // The output of the guards is discarded, so this is the reason why they could not start, such as a refused cwd.
       const reason = stderr.toString("utf8").trim().replace(/\.$/, "");
-      throw new AnswerError(`could not be checked: ${reason || "unless or only_if did not come to an end"}`);
+      throw new AnswerError(
+        `could not be checked: ${reason || "the unless or only_if script did not finish"}`,
+      );
     }
     const unless = reported.get("unless");
     const onlyIf = reported.get("only_if");

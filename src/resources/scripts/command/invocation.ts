@@ -33,12 +33,18 @@ export function commandText({ run, script, interpreter }: CommandSource): string
   return interpreter?.length ? `printf '%s\\n' ${quote(text)} | ${interpreter.map(quote).join(" ")}` : text;
 }
 
+/** Ends the script before the user's text has run. The cause line lets the error distinguish that from a failed command. */
+const notStarted = "{ printf '\\036cause=not-started\\n' >&2; exit 126; }";
+
 /** `text` in the environment, the directory and as the user that the settings say. */
 export function invocation(settings: Surroundings, text: string): string {
   // The check comes first, because the environment may replace PATH.
-  const lines = typeof settings.cwd === "string" ? [requireUnsquattedCwd(settings.cwd)] : [];
+  const lines =
+    typeof settings.cwd === "string" ? [requireUnsquattedCwd(settings.cwd, undefined, notStarted)] : [];
   lines.push(...exports(settings.environment), ...exports(settings.secret_environment));
-  lines.push(typeof settings.cwd === "string" ? `cd -- ${quote(settings.cwd)} || exit 126` : "cd || cd /");
+  lines.push(
+    typeof settings.cwd === "string" ? `cd -- ${quote(settings.cwd)} || ${notStarted}` : "cd || cd /",
+  );
   lines.push(text);
   const script = lines.join("\n");
   return typeof settings.user === "string" ? forUser(settings.user, script) : script;
@@ -70,8 +76,8 @@ function forUser(user: string, script: string): string {
   return `conn3x_text=${quote(script)}
 if [ "$(id -un)" = ${user} ]; then eval "$conn3x_text"
 else
-  if [ "$(id -u)" != 0 ]; then echo "only root can run a command as ${user}: set become in the ssh block" >&2; exit 126; fi
-  if ! id -- ${user} >/dev/null 2>&1; then echo "there is no user ${user}" >&2; exit 126; fi
+  if [ "$(id -u)" != 0 ]; then echo "only root can run a command as ${user}: set become = true in the ssh block" >&2; ${notStarted}; fi
+  if ! id -- ${user} >/dev/null 2>&1; then echo "the user ${user} does not exist" >&2; ${notStarted}; fi
   HOME=~${user} USER=${user} LOGNAME=${user}
   export HOME USER LOGNAME
   exec 3<&0

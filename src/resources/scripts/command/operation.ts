@@ -32,6 +32,7 @@ export function runCommand(settings: Command): CommandOperation {
     // What makes the same is the same work, though its text was edited meanwhile.
     ...(typeof settings.creates === "string" ? { work: `creates ${settings.creates}` } : {}),
     purpose: "run the command",
+    subject: "the command",
     accept: codes ?? [0],
     shown: masker(settings),
   };

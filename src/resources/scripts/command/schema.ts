@@ -20,39 +20,41 @@ export const commandStepSettings = {
     occupies: () => ({ what: "anything", followsLinks: true }),
     hostEffect: false,
     description:
-      "Absolute path of something that the command creates. If it exists the command is not run; if it is missing the plan shows that the command will run, and afterwards it must exist. In a directory such as `/tmp`, it must belong to root or to the user that runs the command.",
+      "The absolute path of a file or directory that the command creates. If the path exists, the command is skipped. If it is missing, the plan shows that the command will run, and the path must exist afterwards. In a world-writable directory such as `/tmp`, the path must belong to root or to the user that runs the command.",
     check: anyPath,
   }),
   unless: guard(
-    "Script for `/bin/sh` that reports whether everything is done already: with status 0 the command is not run. Every plan runs it once the command is in the state, and every apply before the command, so it must change nothing; after the command it must give status 0.",
+    "A `/bin/sh` script that checks whether the command's work is already done. If it exits with status 0, the command is skipped. The script must not change anything, because it runs before the command in every apply, and in every plan once the step is in the state. It must exit with status 0 after the command has run.",
   ),
   only_if: guard(
-    "Script for `/bin/sh` that reports whether the command can run now: with a status other than 0 it is not run, until a later apply gets status 0. Each plan may run it, so it must change nothing.",
+    "A `/bin/sh` script that checks whether the command can run now. If it exits with a non-zero status, the command is postponed until the script succeeds in a later apply. The script must not change anything, because any plan may run it.",
   ),
   changed_when: string({
     optional: true,
     hostEffect: false,
     description:
-      "A regular expression (RE2's, as in the language's `regex`): an update whose standard output does not match keeps its `revision`, and so runs no handler. (OpenTofu and Terraform run a handler that the plan said will run.) Unset: each run is a change.",
+      "A regular expression in RE2 syntax, as for the `regex` function. If the command runs again and its standard output does not match, the step keeps its `revision` and notifies no handlers. OpenTofu and Terraform still run handlers that the plan has announced. By default, every run counts as a change.",
     check: badRegexp,
   }),
   stdout: string({
     computed: true,
     follows: whatIsRun,
     description:
-      "Standard output of the last run, at most the last 256 KiB; null if it has not run, or if `sensitive` is set.",
+      "The standard output of the last run, limited to the last 256 KiB. It is null if the command has not run or if `sensitive` is set.",
   }),
   stderr: string({
     computed: true,
     follows: whatIsRun,
-    description: "Standard error of the last run, like `stdout`.",
+    description: "The standard error of the last run, with the same limits as `stdout`.",
   }),
   exit_code: number({
     computed: true,
-    description: "Exit status of the last run, 128 + N for signal N; null if it has not run.",
+    description:
+      "The exit status of the last run, or 128 + N if signal N ended the command. It is null if the command has not run.",
   }),
   ran: bool({
     computed: true,
-    description: "Whether it has run; false if `creates`, `unless` or `only_if` prevented that.",
+    description:
+      "Whether the command has run. It is false if `creates`, `unless` or `only_if` caused the command to be skipped.",
   }),
 };

@@ -19,7 +19,7 @@ const badNames = (environment: { readonly [name: string]: unknown }, show: Show)
   const bad = Object.keys(environment).find((name) => !/^[A-Za-z_][A-Za-z0-9_]*$/.test(name));
   return bad === undefined
     ? undefined
-    : `has ${show(`"${bad}", which is `) || "what is "}no name of a variable: letters, digits and underscores, not starting with a digit`;
+    : `has an invalid variable name${show(` "${bad}"`)}. A name must consist of letters, digits and underscores, and must not start with a digit`;
 };
 
 export const notEmpty = (text: string): string | undefined =>
@@ -37,7 +37,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     optional: true,
     oneOf: "text",
     description:
-      "Script for the host's `/bin/sh`, of one or more lines. Exactly one of `run` and `script` is needed.",
+      "The command to run with the host's `/bin/sh`. It may have several lines. Exactly one of `run` and `script` is required.",
     check: notEmpty,
   }),
   script: string({
@@ -45,7 +45,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     optional: true,
     oneOf: "text",
     description:
-      'Text for `interpreter`, which reads it from standard input: nothing is written to the host. `file("setup.sh")` takes it from a local file.',
+      'A script that `interpreter` reads from standard input, so no file is written to the host. Use `file("setup.sh")` to load it from a local file.',
     check: notEmpty,
   }),
   interpreter: stringList({
@@ -53,13 +53,14 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     ...flags,
     optional: true,
     description:
-      'Program that `script` is for, with its arguments, such as `["bash", "-eu"]` or `["python3", "-"]`. Default `["/bin/sh"]`.',
+      'The program that runs `script`, with its arguments, such as `["bash", "-eu"]` or `["python3", "-"]`. Defaults to `["/bin/sh"]`.',
     check: (words) => (words.length === 0 || words[0] === "" ? "must name a program" : undefined),
   }),
   environment: stringMap({
     ...flags,
     optional: true,
-    description: "Variables in addition to those of the host. One with a null value is left out.",
+    description:
+      "Environment variables to set in addition to the host's environment. Variables with a null value are omitted.",
     check: badNames,
   }),
   secret_environment: stringMap({
@@ -67,7 +68,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     optional: true,
     sensitive: true,
     description:
-      "As `environment`, for secrets: the values are masked wherever output is shown or stored. The setting itself is in the state; a file that the script reads on the host is not.",
+      "Environment variables that contain secrets. Their values are masked wherever output is shown or stored, but the setting itself is stored in the state. To keep a secret out of the state, let the script read it from a file on the host.",
     check: badNames,
   }),
   cwd: string({
@@ -75,44 +76,47 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     ...flags,
     optional: true,
     description:
-      "Working directory. Default: the home directory of the user that it runs as. In a directory such as `/tmp`, it must belong to root or to that user.",
+      "The working directory. Defaults to the home directory of the user that runs the command. In a world-writable directory such as `/tmp`, it must belong to root or to that user.",
     check: anyPath,
   }),
   user: string({
     ...flags,
     optional: true,
-    description: "User that it runs as, if not the acting user; this needs root, so `become`.",
+    description:
+      "The user to run the command as. Defaults to the effective user. Switching to another user requires root privileges, for example through `become`.",
     check: (name, show) =>
       /^[A-Za-z_][A-Za-z0-9_.-]*\$?$/.test(name)
         ? undefined
-        : `must be the name of a user${show(`, not "${name}"`)}`,
+        : `must be a valid user name${show(`, not "${name}"`)}`,
   }),
   stdin: string({
     ...flags,
     optional: true,
     anyCharacter: true,
     sensitive: true,
-    description: "Its standard input. Default: empty. Masked wherever output is shown or stored.",
+    description:
+      "The standard input of the command, which is empty by default. It is masked wherever output is shown or stored.",
   }),
   sensitive: bool({
     optional: true,
     hostEffect: false,
-    description: "Whether its output is secret: it is then neither shown nor stored. Default false.",
+    description:
+      "Whether the output of the command is sensitive. Sensitive output is neither shown nor stored. Defaults to `false`.",
   }),
   success_codes: numberList({
     optional: true,
     hostEffect: false,
-    description: "Exit statuses that mean success. Default `[0]`.",
+    description: "The exit statuses that count as success. Defaults to `[0]`.",
     check: (codes) =>
       codes.length > 0 && codes.every((code) => Number.isInteger(code) && code >= 0 && code <= 255)
         ? undefined
-        : "must be whole numbers from 0 to 255",
+        : "must be a non-empty list of whole numbers from 0 to 255",
   }),
   timeout: number({
     optional: true,
     hostEffect: false,
     description:
-      "Seconds after which it is killed with all of its children, and fails. Default: `command_timeout` of the `ssh` block.",
-    check: (seconds) => (seconds > 0 ? undefined : "must be more than 0: it is a number of seconds"),
+      "The time limit in seconds. When it expires, the command and all its child processes are killed, and the step fails. Defaults to `command_timeout` in the `ssh` block.",
+    check: (seconds) => (seconds > 0 ? undefined : "must be a number of seconds greater than 0"),
   }),
 });

@@ -24,7 +24,7 @@ handler "rebuild" {
   }
 }`,
   description:
-    "Runs a command when it is created, and again whenever `triggers` change; changing the command alone runs nothing. What handlers of circuits compile to. Nothing is read from the host, and removing it does nothing there.",
+    "Runs a command when the resource is created, and again whenever `triggers` changes. Changing only the command does not run it. Handlers with a `command` block compile to this resource. It reads nothing from the host, and removing it does not change the host.",
   settings: { ...commandSettings({ hostEffect: false }), triggers: actionTriggers },
   validate: checkCommand,
   id: { from: [], format: () => "command" },

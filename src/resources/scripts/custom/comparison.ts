@@ -24,13 +24,13 @@ export const comparisonSettings = (standard: "text" | "json" | "json_subset") =>
   compare: oneOf(["text", "json", "json_subset"], {
     optional: true,
     default: standard,
-    description: `\`text\`: equal but for line ends at the end. \`json\`: equal as JSON, whatever the layout and the order of members. \`json_subset\`: the same, and members that only the host has are left to it. Default \`${standard}\`.`,
+    description: `How the desired state is compared with the state on the host. \`text\` compares strings and ignores trailing line breaks. \`json\` compares JSON values and ignores formatting and key order. \`json_subset\` also ignores and preserves keys that exist only on the host. Defaults to \`${standard}\`.`,
   }),
   ignore: stringList({
     optional: true,
     default: [],
     description:
-      'Paths in the JSON that somebody else owns, such as `updated_at`, `items[*].id` or `labels["a.b"]`: they are not compared, and an update keeps the values of the host.',
+      'The paths of externally managed values in the JSON, such as `updated_at`, `items[*].id` or `labels["a.b"]`. These values are not compared, and an update preserves them.',
     check: (paths, show) => paths.map((path) => badPath(path, show)).find(Boolean),
   }),
 });
@@ -118,14 +118,14 @@ export function checkComparison<N extends string>(
           obstacle(
             "ignore",
             "comparison-paths-require-json",
-            "Text has no paths",
-            'ignore names parts of JSON: set compare = "json".',
+            "Ignored paths require a JSON comparison",
+            'ignore lists paths in a JSON document, but compare is "text". Set compare = "json", or remove ignore.',
           ),
         ];
   }
   const wanted = config[setting];
   if (typeof compare !== "string" || typeof wanted !== "string" || tryParseJson(wanted) !== undefined)
     return [];
-  const detail = `${setting} is compared as JSON, and is none. Write it with jsonencode(), or set compare = "text".`;
+  const detail = `${setting} is compared as JSON, but it is not valid JSON. Build it with jsonencode(), or set compare = "text".`;
   return [obstacle(setting, "invalid-json", "Invalid JSON", detail)];
 }

@@ -52,7 +52,7 @@ type CustomSubject = Pick<Stored<CustomSettings>, (typeof readSettings)[number]>
 export const customKind = defineStep({
   name: "custom",
   description:
-    "Anything that a script can read, with plan and drift. Scripts are for `/bin/sh` and get `$CONN3X_NAME`; those that change something also get `$CONN3X_WANT` and `$CONN3X_PRESENT`, each up to 100 kB. There are [ten worked cases](../../custom.md). Imported by the name; the next apply is the first to read it.",
+    "Manages any object that a script can read, with plans and drift detection. The scripts run with `/bin/sh` and receive `$CONN3X_NAME`. Scripts that make changes also receive `$CONN3X_WANT` and `$CONN3X_PRESENT`, each up to 100 kB. See the [ten worked examples](../../custom.md). An object is imported by its name, and is first read during the next apply.",
   example: `step "default_target" {
   custom {
     name   = "default target"
@@ -84,7 +84,7 @@ export const customKind = defineStep({
   display: {
     json: ["want"],
     removal: ({ settings }) =>
-      settings.delete === null ? "stays on the host: it has no delete script" : undefined,
+      settings.delete === null ? "stays on the host because it has no delete script" : undefined,
   },
   execution: { explainMismatch: ({ settings, after, show }) => explainMismatch(settings, after, show) },
 });
@@ -96,7 +96,7 @@ function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems 
         "create",
         "missing-argument",
         "Missing script",
-        "Set create, update or both: one of them has to bring the wanted state about.",
+        "Set create, update or both. Conn3x needs one of these scripts to bring the object into the desired state.",
       ),
     ];
   if (config.on_remove === "delete" && config.delete === null)
@@ -105,13 +105,13 @@ function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems 
         "on_remove",
         "missing-argument",
         "Missing script",
-        "Removing the object takes a script: set delete.",
+        'on_remove = "delete" requires a script that deletes the object. Set delete, or remove on_remove.',
       ),
     ];
   if (typeof config.secret_want === "string" && config.compare === "json_subset") {
     const detail =
-      "secret_want is not stored, so a refresh cannot know its members. Compare all of the JSON, and name the others in ignore.";
-    return [obstacle("compare", "partial-secret-comparison", "A secret cannot be compared in part", detail)];
+      'compare = "json_subset" cannot be used with secret_want, because the secret is not stored and a refresh cannot determine which keys to compare. Set compare = "json", and list the other keys in ignore.';
+    return [obstacle("compare", "partial-secret-comparison", "Unsupported comparison for a secret", detail)];
   }
   return checkComparison(config, config.secret_want === null ? "want" : "secret_want");
 }
@@ -136,11 +136,11 @@ function asCommand(subject: CustomSubject, states: Readonly<Record<string, strin
 function interpret(result: ScriptResult, settings: CustomSubject): Found<CustomFacts> {
   const { status, stdout: printed } = result;
   if (status === 1) return { state: "present", facts: null };
-  if (status !== 0) return failedRead("read", result, asCommand(settings));
+  if (status !== 0) return failedRead("the read script", result, asCommand(settings));
   if (printed.includes("\0"))
     return {
       state: "unreadable",
-      why: "could not be read: read printed bytes that are not text. Pipe them through base64",
+      why: "could not be read: the read script printed binary data. Pipe its output through base64",
     };
   return { state: "present", facts: { printed, canonical: comparisonOf(settings).canonical(printed) } };
 }
@@ -182,11 +182,13 @@ function run(
     written: runCommand({ ...asCommand(settings), ...text }).written,
     stdin: Buffer.from(action === "delete" ? present : wanted),
     purpose: `run the ${action} script`,
+    subject: `the ${action} script`,
   };
 }
 
 function explainMismatch(settings: Stored<CustomSettings>, after: Found<CustomFacts>, show: Show): string {
-  const rule = "After create and update, read has to end with status 0 and print what is wanted.";
+  const rule =
+    "After create or update has run, the read script must exit with status 0 and print the desired state.";
   if (after.state !== "present" || after.facts === null || settings.want === null) return rule;
   const printed = observe(after.facts, settings).want ?? settings.want;
   return `${rule}${show(` It printed ${quoted(printed.slice(0, 500))}.`)}`;

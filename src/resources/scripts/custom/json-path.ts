@@ -25,7 +25,7 @@ export function parsePath(text: string): JsonPath | undefined {
 
 export const badPath = (text: string, show: Show): string | undefined =>
   parsePath(text) === undefined
-    ? `must be written like spec.ports[0].name, items[*].id or labels["a.b"]${show(`, not "${text}"`)}`
+    ? `must be a JSON path such as spec.ports[0].name, items[*].id or labels["a.b"]${show(`, not "${text}"`)}`
     : undefined;
 
 export function child(json: Json | undefined, step: JsonPath[number]): Json | undefined {

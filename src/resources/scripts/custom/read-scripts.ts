@@ -71,7 +71,7 @@ function parseResults(answer: Buffer, count: number): readonly ScriptResult[] {
       stderr: record.get("stderr") ?? "",
     }));
   } catch (cause) {
-    throw new AnswerError("could not be read: its script did not come to an end", { cause });
+    throw new AnswerError("could not be read: its script did not finish", { cause });
   }
 }
 
@@ -79,8 +79,6 @@ function parseResults(answer: Buffer, count: number): readonly ScriptResult[] {
 export function failedRead(what: string, { status, stderr }: ScriptResult, settings: Secrets): Found<never> {
   const { text, cause } = takeCauseLines(stderr);
   const errors = masker(settings)(text).trim().split("\n").slice(-3).join("; ").replace(/\.$/, "");
-  return unreadable(
-    `could not be read: ${what} ended with status ${status}${errors && `: ${errors}`}`,
-    cause,
-  );
+  const outcome = cause === "not-started" ? "could not be started" : `failed with exit status ${status}`;
+  return unreadable(`could not be read: ${what} ${outcome}${errors && `: ${errors}`}`, cause);
 }

@@ -16,7 +16,7 @@ export const scriptSettings = {
   user,
   timeout: {
     ...timeout,
-    description: `Seconds after which a script is killed with all of its children. Default: ${readTimeout} for reading, else \`command_timeout\` of the \`ssh\` block.`,
+    description: `The time limit in seconds for each script. When it expires, the script and all its child processes are killed. Defaults to ${readTimeout} for \`read\`, and to \`command_timeout\` in the \`ssh\` block for other scripts.`,
   },
 };
 
@@ -33,47 +33,53 @@ export const customSettings = {
   name: string({
     required: true,
     identity: true,
-    description:
-      "What the object is called, unique on its host. With another name the old one is deleted and a new one created.",
+    description: "The name of the object, which must be unique on its host. Changing it forces replacement.",
     check: notEmpty,
   }),
   read: string({
     required: true,
     description:
-      "Prints the present state. Status 1 means that the object is absent; a higher one is a failure, after which nothing is changed. Every plan runs it, so it must change nothing.",
+      "A script that prints the current state of the object. Exit status 1 means that the object does not exist. A higher status is an error, and nothing is changed. The script runs during every plan, so it must not change anything.",
     check: notEmpty,
   }),
   want: string({
     optional: true,
     observed: true,
     oneOf: "want",
-    description: "What `read` is to print. Without this and `secret_want` the object only has to exist.",
+    description:
+      "The desired state, which is the expected output of `read`. If neither `want` nor `secret_want` is set, the object only has to exist.",
   }),
   secret_want: string({
     optional: true,
     sensitive: true,
     writeOnly: "secret_intact",
     oneOf: "want",
-    description: "As `want`, but in no plan or state. May be ephemeral. Implies `sensitive`.",
+    description:
+      "The desired state as a secret, which never appears in a plan or in the state. It accepts ephemeral values and implies `sensitive`.",
   }),
   ...comparisonSettings("text"),
-  create: action("Creates the object, with the wanted state on standard input. Default: `update`."),
-  update: action("Changes the object, with the wanted state on standard input. Default: `create`."),
+  create: action(
+    "A script that creates the object. It receives the desired state on standard input. Defaults to `update`.",
+  ),
+  update: action(
+    "A script that updates the object. It receives the desired state on standard input. Defaults to `create`.",
+  ),
   delete: action(
-    "Removes the object, with the present state on standard input. Unset: it stays on the host.",
+    "A script that deletes the object. It receives the current state on standard input. If unset, the object stays on the host when the step is removed.",
   ),
   ...scriptSettings,
   sensitive: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether what the scripts print is secret: it is neither shown nor stored, and a plan only says that it differs. A wanted state that is secret goes into `secret_want`. Default false.",
+      "Whether the output of the scripts is sensitive. Sensitive output is neither shown nor stored, and a plan reports only that it differs. Use `secret_want` if the desired state is secret. Defaults to `false`.",
   }),
   secret_intact: bool({
     computed: true,
     observed: true,
     follows: ["secret_want"],
-    description: "Whether `read` still prints `secret_want`. Null without that.",
+    description:
+      "Whether the output of `read` still matches `secret_want`. It is null if `secret_want` is not set.",
   }),
   on_remove: onRemove,
 };

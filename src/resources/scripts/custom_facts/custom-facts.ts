@@ -41,7 +41,7 @@ const customFactsSettings = {
   read: string({
     required: true,
     description:
-      "Script for `/bin/sh` that prints one JSON value. Every plan runs it, so it must change nothing.",
+      "A `/bin/sh` script that prints a single JSON value. It runs during every plan, so it must not change anything.",
     check: notEmpty,
   }),
   ...scriptSettings,
@@ -51,7 +51,7 @@ const customFactsSettings = {
     observed: true,
     volatile: true,
     reveals: ["read", "environment"],
-    description: "What the script printed, decoded.",
+    description: "The decoded JSON output of the script.",
   }),
 };
 
@@ -62,7 +62,7 @@ type FactsSubject = Pick<Stored<CustomFactsSettings>, (typeof readSettings)[numb
 export const customFactsKind = defineStep({
   name: "custom_facts",
   description:
-    "Facts of your own, from a script that prints JSON. They are first known when the step has been applied, so that earlier steps can install what the script needs; from then on each refresh reads them again, and keeps the stored ones if that fails.",
+    "Gathers custom facts from a script that prints JSON. The facts are unknown until the step is first applied, so earlier steps can install the script's dependencies. After that, every refresh reads them again, and keeps the stored facts if the script fails.",
   example: `step "site" {
   custom_facts {
     read = "cat /etc/site.json"
@@ -95,10 +95,13 @@ step "motd" {
 });
 
 function interpret(result: ScriptResult, settings: FactsSubject): Found<Plain> {
-  if (result.status !== 0) return failedRead("read", result, settings);
+  if (result.status !== 0) return failedRead("the read script", result, settings);
   const json = tryParseJson(result.stdout);
   return json === undefined
-    ? { state: "unreadable", why: "could not be read: what read printed is not one JSON value" }
+    ? {
+        state: "unreadable",
+        why: "could not be read: the output of the read script is not a single JSON value",
+      }
     : { state: "present", facts: plainOf(json, masker(settings)) };
 }
 

@@ -37,7 +37,7 @@ type CurlSettings = Pick<Stored<HttpRequestSettings>, (typeof curlSettings)[numb
 
 /** Prints the body of the response, a line feed, and its status. */
 export const curl = (settings: CurlSettings, request: Request): Script =>
-  script`command -v curl >/dev/null 2>&1 || { echo 'the host has no curl: install it in an earlier step' >&2; exit 127; }
+  script`command -v curl >/dev/null 2>&1 || { echo 'curl is not installed: install it in an earlier step' >&2; exit 127; }
 ${requireTrustedPaths(settings)}
 ${withHeadersOf(
   settings.headers_file,

@@ -41,7 +41,7 @@ type HttpSubject = Pick<Stored<HttpRequestSettings>, (typeof readSettings)[numbe
 export const httpRequestKind = defineStep({
   name: "http_request",
   description:
-    "An object in an HTTP API, as seen from the host. It is read with `GET`, written only when it differs, and removed with `DELETE`; status 404 or 410 means that it is absent. The host needs `curl`. Redirections are not followed.",
+    "Manages an object in an HTTP API by sending requests from the host. The object is read with `GET`, written only if it differs, and removed with `DELETE`. Status 404 or 410 means that it does not exist. The host must have `curl` installed. Redirects are not followed.",
   example: `step "checkout_flag" {
   http_request {
     url  = "http://localhost:8080/flags/checkout"
@@ -92,13 +92,13 @@ function interpret(result: ScriptResult, settings: HttpSubject): Found<Present> 
   if (settings.compare === "text" && settings.select === null) return { state: "present", facts: body };
   const json = tryParseJson(body);
   if (json === undefined)
-    return { state: "unreadable", why: "could not be read: what GET returned is not JSON" };
+    return { state: "unreadable", why: "could not be read: the response to GET is not valid JSON" };
   if (typeof settings.select !== "string") return { state: "present", facts: body };
   const part = parsePath(settings.select)!.reduce(child, json);
   if (part === undefined)
     return {
       state: "unreadable",
-      why: "could not be read: what GET returned has nothing at the path in select",
+      why: "could not be read: the response to GET has no value at the path in select",
     };
   return {
     state: "present",
@@ -134,13 +134,15 @@ const send = (settings: HttpSubject, request: Request): Operation => ({
   script: curlOrFail(settings, request).text,
   written: `${request.method} ${request.url}`,
   purpose: `send the ${request.method} request`,
+  subject: `the ${request.method} request`,
   timeout: settings.timeout ?? readTimeout,
   accept: [0],
   shown: masker(secretsOf(settings)),
 });
 
 function explainMismatch(settings: Stored<HttpRequestSettings>, after: Found<Present>, show: Show): string {
-  if (after.state !== "present" || after.facts === null) return "url has to be where GET returns the object.";
+  if (after.state !== "present" || after.facts === null)
+    return "Check that a GET request to url returns the object.";
   const returned = quoted(observedBody(after.facts, settings).slice(0, 500));
-  return `Name in ignore what the server rewrites or does not return, and set select if it wraps the object.${show(` It returned ${returned}.`)}`;
+  return `Add the values that the server rewrites or omits to ignore, and set select if the response wraps the object.${show(` The server returned ${returned}.`)}`;
 }

@@ -23,13 +23,13 @@ import { scriptSettings } from "../custom/schema.ts";
 const methods = ["PUT", "PATCH", "POST"];
 
 const badAddress = (url: string, show: Show): string | undefined =>
-  checkHttpUrl(url, show, "put an Authorization header into secret_headers");
+  checkHttpUrl(url, show, "set an Authorization header in secret_headers instead");
 
 /** RFC 9110, section 5. */
 const badHeaders = (headers: Readonly<Record<string, string>>): string | undefined =>
   Object.entries(headers).every(([name, value]) => /^[\w!#$%&'*+.^`|~-]+$/.test(name) && !hasLineBreak(value))
     ? undefined
-    : "must have names without blanks or colons, and values of one line";
+    : "must have header names without spaces or colons, and values without line breaks";
 
 /** How the server is spoken to is no change of what it has. */
 const transport = { optional: true, hostEffect: false } as const;
@@ -37,64 +37,77 @@ const transport = { optional: true, hostEffect: false } as const;
 export type HttpRequestSettings = typeof httpRequestSettings;
 
 export const httpRequestSettings = {
-  url: string({ required: true, identity: true, description: "URL of the object.", check: badAddress }),
-  body: string({ required: true, observed: true, description: "What is sent, and what `GET` is to return." }),
+  url: string({ required: true, identity: true, description: "The URL of the object.", check: badAddress }),
+  body: string({
+    required: true,
+    observed: true,
+    description: "The request body, which is also the expected response to `GET`.",
+  }),
   ...comparisonSettings("json_subset"),
   select: string({
     optional: true,
-    description: "Path of the object in the JSON that `GET` returns, where that wraps it: `data`.",
-    check: (path, show) => (/(^|[.[])\*/.test(path) ? "must name one part" : badPath(path, show)),
+    description:
+      "The path of the object within the JSON response to `GET`, such as `data`. Set it if the response wraps the object.",
+    check: (path, show) => (/(^|[.[])\*/.test(path) ? "must not contain wildcards" : badPath(path, show)),
   }),
   method: oneOf(methods, {
     ...transport,
     description:
-      "`PUT` (default), `PATCH` or `POST`. Since `PUT` replaces the object, it also sends back the members that are left to the host.",
+      "The HTTP method for updates: `PUT` (the default), `PATCH` or `POST`. Because `PUT` replaces the whole object, its request also includes the current values of ignored and unmanaged keys.",
   }),
   create_url: string({
     ...transport,
-    description: "Where an absent object is created. Default: `url`.",
+    description: "The URL to which the request that creates a missing object is sent. Defaults to `url`.",
     check: badAddress,
   }),
   create_method: oneOf(methods, {
     ...transport,
-    description: "How it is created. Default: `POST` with `create_url`, else `method`.",
+    description:
+      "The HTTP method that creates a missing object. Defaults to `POST` if `create_url` is set, and to `method` otherwise.",
   }),
   headers: stringMap({
     ...transport,
     description:
-      "Headers of every request. `Content-Type` and `Accept` default to `application/json`, unless text is compared.",
+      "The headers to send with every request. `Content-Type` and `Accept` default to `application/json` unless `compare` is `text`.",
     check: allOf(rejectNullValues, badHeaders),
   }),
   secret_headers: stringMap({
     ...transport,
     sensitive: true,
     description:
-      "As `headers`, for tokens: masked wherever output is shown. They are in the state, since a refresh needs them; those of `headers_file` are not.",
+      "Headers that contain secrets, such as tokens. Their values are masked wherever output is shown, but they are stored in the state because a refresh needs them. Use `headers_file` to keep them out of the state.",
     check: allOf(rejectNullValues, badHeaders),
   }),
   headers_file: string({
     ...transport,
     description:
-      "File on the host with further headers, one `Name: value` on each line: for tokens that are to be in no state. A `file` step with `secret_content` can write it. Set `sensitive` if the server repeats them.",
+      "The path of a file on the host that contains additional headers, one `Name: value` per line. Use it for tokens that must not be stored in the state. A `file` step with `secret_content` can write the file. Set `sensitive` if the server echoes these headers.",
     check: anyPath,
   }),
   unix_socket: string({
     optional: true,
     description:
-      "Socket on the host to connect to instead of the URL's address. It may belong to a service's user. A path that any user can create or redirect, such as a user's socket in `/tmp`, is refused.",
+      "The path of a Unix socket on the host to connect to instead of the URL's address. The socket may belong to a service account. Conn3x rejects a path that any user can create or redirect, such as a user's socket in `/tmp`.",
     check: anyPath,
   }),
   ca_file: string({
     ...transport,
     description:
-      "File on the host with the certificates to trust. It is refused if anyone but root, the effective user and system accounts can modify it. Default: the host's own.",
+      "The path of a file on the host that contains the CA certificates to trust. Conn3x rejects the file if users other than root, the effective user and system accounts can modify it. Defaults to the host's trust store.",
     check: anyPath,
   }),
-  insecure: bool({ ...transport, description: "Whether any certificate is accepted. Default false." }),
+  insecure: bool({
+    ...transport,
+    description: "Whether to skip verification of the server's TLS certificate. Defaults to `false`.",
+  }),
   sensitive: bool({
     ...transport,
-    description: "Whether responses are secret: they are then neither shown nor stored. Default false.",
+    description:
+      "Whether responses are sensitive. Sensitive responses are neither shown nor stored. Defaults to `false`.",
   }),
-  timeout: { ...scriptSettings.timeout, description: `Seconds for each request. Default ${readTimeout}.` },
+  timeout: {
+    ...scriptSettings.timeout,
+    description: `The time limit in seconds for each request. Defaults to ${readTimeout}.`,
+  },
   on_remove: onRemove,
 };

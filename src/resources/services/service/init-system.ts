@@ -32,6 +32,8 @@ export interface ServiceFacts {
   readonly also?: readonly string[];
   /** systemd's word for how its file is installed, `UnitFileState` in systemctl(1): `static`, `generated` … */
   readonly fileState?: string;
+  /** The output of {@link InitSystem.askLastRun}. It is only read if a service is not running after it was started. */
+  readonly lastRun?: string;
 }
 
 /** Scripts that do one thing with one service each; a status other than 0 is a failure. */
@@ -47,6 +49,8 @@ export interface InitSystem {
   readonly parse: (answer: string, units: readonly string[]) => readonly ServiceFacts[];
   /** Prints names of units that are to be enabled instead of one that cannot be. Absent where there is no such thing. */
   readonly askAlso?: (unit: string) => Script;
+  /** Prints the properties of the service's last run, an empty line, and its last log lines. */
+  readonly askLastRun?: (unit: string) => Script;
   readonly start: (unit: string) => Script;
   readonly stop: (unit: string) => Script;
   readonly restart: (unit: string) => Script;

@@ -20,25 +20,34 @@ import {
 import { observeService, serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
+import { explainStoppedService, isDown } from "./last-run.ts";
 import { findSshLockout } from "./lockout.ts";
 import { changeService, checkService, startsService, stoppedState } from "./operate.ts";
 import { type ServiceSettings, serviceSettings } from "./schema.ts";
 
-/** Finds the units to enable instead of one that cannot be enabled, for the error message. */
-const unitsToEnable: FollowUpHooks<ServiceSettings, ServiceFacts> = {
-  ask({ facts: { init, enabled, canEnable, fileState }, settings, purpose }) {
+/**
+ * Reads details for an error message: the last run of a service that is down after an apply, or the units to enable instead of one
+ * that cannot be enabled.
+ */
+const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
+  ask({ facts, settings, purpose }) {
+    const { init, enabled, canEnable, fileState } = facts;
+    const system = initSystems.find(({ name }) => name === init);
+    if (purpose === "verify" && isDown(facts, settings)) {
+      const script = system?.askLastRun?.(settings.name);
+      return script && { ask: "script", script, hidesAnswer: true };
+    }
     if (!isOfPlan(purpose) && purpose !== "act") return undefined;
     if (settings.enabled !== true || enabled || canEnable || fileState !== "indirect") return undefined;
-    const script = initSystems.find(({ name }) => name === init)?.askAlso?.(settings.name);
+    const script = system?.askAlso?.(settings.name);
     return script === undefined ? undefined : { ask: "script", script };
   },
-  parse: ({ response: { stdout }, facts }) => ({
-    ...facts,
-    also: stdout
-      .toString("utf8")
-      .split(/\s+/)
-      .filter((name) => name !== ""),
-  }),
+  parse({ response, facts }) {
+    const text = response.stdout.toString("utf8");
+    // Only the response about the last run has properties. The other one is a list of unit names.
+    if (/^ExecMainCode=|^ConditionResult=/m.test(text)) return { ...facts, lastRun: text };
+    return { ...facts, also: text.split(/\s+/).filter((name) => name !== "") };
+  },
 };
 
 export const serviceKind = defineStep({
@@ -60,7 +69,7 @@ export const serviceKind = defineStep({
   },
   read: {
     query: serviceFacts,
-    followUp: unitsToEnable,
+    followUp: errorDetails,
     isPresent: ({ facts }) => facts.exists,
     values: ({ settings, facts }) => observeService(facts, settings),
     onFailure({ settings, failure, phase }) {
@@ -91,6 +100,10 @@ export const serviceKind = defineStep({
   import: nameImport,
   execution: {
     started: ({ settings, before, after, prior }) => startsService(settings, before, after, prior),
+    explainMismatch: ({ settings, after, show }) =>
+      after.state === "present" && isDown(after.facts, settings)
+        ? explainStoppedService(settings.name, after.facts, show)
+        : undefined,
   },
 });
 

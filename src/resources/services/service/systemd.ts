@@ -59,6 +59,15 @@ systemctl ${verb} -- "\${id#Id=}"`;
 /** How many of the last journal lines of a failed unit are reported. */
 const linesOfJournal = 10;
 
+const lastRunProperties = [
+  "ExecMainCode",
+  "ExecMainStatus",
+  "ExecMainStartTimestampMonotonic",
+  "ExecMainExitTimestampMonotonic",
+  "ConditionResult",
+  "ConditionTimestampMonotonic",
+];
+
 /** What failed before, or too often, is no reason any more not to start when that is wanted. */
 const forgiven = (units: Script | string): Script =>
   script`systemctl reset-failed -- ${units} 2>/dev/null || true`;
@@ -168,6 +177,12 @@ export const systemd: InitSystem = {
   // Also where a drop-in is; systemd takes nothing for the installation from those (systemd.unit(5)).
   askAlso: (unit) => script`f=$(systemctl show -p FragmentPath -- ${unit})
 sed -n 's/^[[:space:]]*Also[[:space:]]*=//p' "\${f#*=}"`,
+  askLastRun: (
+    unit,
+  ) => script`systemctl show ${lastRunProperties.map((name) => `--property=${name}`)} -- ${unit}
+echo
+id=$(systemctl show -p Id -- ${unit})
+{ journalctl --sync; journalctl -q --no-pager -o cat -n ${linesOfJournal} -u "\${id#Id=}"; } 2>/dev/null`,
   start: (unit) => script`${current(unit)}
 ${forgiven(unit)}
 systemctl start -- ${unit} || exit

@@ -138,6 +138,7 @@ ${words[0] === "remote-add" && desired.remote_url !== null ? requireTrustedRemot
 umask 022
 flatpak ${words}`,
     purpose: `run flatpak ${words[0]} for ${desired.name}`,
+    subject: `flatpak ${words[0]} for ${desired.name}`,
     own: true,
     timeout: timeoutOf(desired),
     work: "flatpak",

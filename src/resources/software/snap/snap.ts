@@ -143,6 +143,7 @@ ${patiently}
 export LC_ALL=C.UTF-8
 c3x_try snap ${words}`,
     purpose: `run snap ${words[0]} for ${desired.name}`,
+    subject: `snap ${words[0]} for ${desired.name}`,
     own: true,
     timeout: timeoutOf(desired),
     work: "snap",

@@ -1,0 +1,36 @@
+/**
+ * @module Explains why a service is not running although its start command succeeded.
+ */
+
+import { propertiesOf, quoted, rowsOf, type Show } from "../../framework/index.ts";
+import type { ServiceFacts } from "./init-system.ts";
+
+/** `CLD_EXITED` in waitid(2). Any other non-zero `ExecMainCode` means that a signal ended the process. */
+const exitedNormally = 1;
+
+/** Returns whether the service is down although the settings require it to run. A finished oneshot unit is not down. */
+export const isDown = ({ running, idle }: ServiceFacts, settings: { readonly running: unknown }): boolean =>
+  settings.running === true && !running && idle !== true;
+
+/** Returns the cause in complete sentences, followed by the last log lines if `show` permits them. */
+export function explainStoppedService(name: string, { lastRun = "" }: ServiceFacts, show: Show): string {
+  const [properties = "", ...rest] = lastRun.split("\n\n");
+  const log = rowsOf(rest.join("\n")).map((line) => `\n  ${line}`);
+  const logText = log.length === 0 ? "" : show(`Its last log lines follow.${log.join("")}`);
+  return `Service ${quoted(name)} ${describeEnd(properties)}. ${logText || "Check its log on the host."}`;
+}
+
+function describeEnd(text: string): string {
+  const properties = propertiesOf(text);
+  const number = (name: string) => Number(properties.get(name) ?? 0);
+  if (properties.get("ConditionResult") === "no" && number("ConditionTimestampMonotonic") > 0)
+    return "was skipped by systemd because a start condition in its unit file is not met";
+  const [code, status] = [number("ExecMainCode"), number("ExecMainStatus")];
+  const microseconds = number("ExecMainExitTimestampMonotonic") - number("ExecMainStartTimestampMonotonic");
+  // systemd discards these properties when it unloads an inactive unit, and other init systems do not have them.
+  if (code === 0 || microseconds < 0) return "did not keep running after it was started";
+  const when = `${(microseconds / 1e6).toFixed(1)} s after it started`;
+  return code === exitedNormally
+    ? `exited ${when} (status ${status})`
+    : `was killed ${when} (signal ${status})`;
+}
