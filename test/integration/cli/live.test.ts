@@ -35,7 +35,7 @@ test.runIf(hasScript)("an apply shows what each host is at, and leaves only what
   expect(status, stdout).toBe(0);
   expect(stdout).toContain("Enter a value:");
   // Drawn while it ran, with colours, and taken away again.
-  expect(stdout).toMatch(/Hosts:\S* 0 done, 1 running of 1; steps: 1 of 5; /);
+  expect(stdout).toMatch(/Hosts:\S* 0 of 1 done, 1 running; steps: 1 of 5; /);
   expect(stdout).toMatch(/ {2}web \/ slow on web1 \(0\.\ds\)/);
   // From the first column: after the echo of a ^C, half a word would stay otherwise.
   expect(stdout.replaceAll("\x1b", "␛")).not.toMatch(/[^\r]␛\[\d+A/);
