@@ -40,7 +40,7 @@ test.runIf(hasScript)("an apply shows what each host is at, and leaves only what
   // From the first column: after the echo of a ^C, half a word would stay otherwise.
   expect(stdout.replaceAll("\x1b", "␛")).not.toMatch(/[^\r]␛\[\d+A/);
   const shown = screen(stdout);
-  expect(shown).not.toContain("running of");
+  expect(shown).not.toContain("running; steps");
   expect(shown).toMatch(/web \/ page on web1: Created after \d\.\ds\n/);
   expect(shown).not.toContain("Creating...");
   expect(shown).toMatch(/\nApply complete! 1 of 1 host changed\. 3 created; 1 command and 1 handler ran\.\n/);
