@@ -83,7 +83,7 @@ const settled = settleLine("conn3x_file.a", "x");
 const removed = removeLine("conn3x_file.a", "x");
 
 test.each([
-  ["from its beginning", "nonsense\n", ["mv ", ".journal.damaged"], "head"],
+  ["from its beginning", "nonsense\n", ["mv ", ".journal.damaged"], "head -n"],
   [
     "somewhere inside",
     `${headerLine({ lineage: "x", serial: 7, hash: "y" })}${settled}nonsense\n${removed}`,

@@ -93,7 +93,10 @@ test("a saved plan asks for it again, and takes what it is then", async () => {
     expect.stringContaining("The variable is ephemeral, so its value is not stored in the saved plan"),
   ]);
   const narrowed = await run(before, "apply", "-var=text=third", "tfplan");
-  expect([narrowed.status, narrowed.stderr]).toEqual([1, expect.stringContaining("takes no -var")]);
+  expect([narrowed.status, narrowed.stderr]).toEqual([
+    1,
+    expect.stringContaining("Cannot use -var with a saved plan"),
+  ]);
   const applied = await program.run(["apply", `-var=secret=${before}`, "-var=text=other", "tfplan"], {
     cwd: site.directory,
   });

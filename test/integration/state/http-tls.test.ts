@@ -121,7 +121,7 @@ describe("a server that wants a certificate", () => {
   });
 
   test("refuses none", async () => {
-    expect(await read(strict(), ca())).toBe("it wants a certificate of ours, or another one.");
+    expect(await read(strict(), ca())).toBe("the server requires a valid client certificate.");
     expect(server?.seen).toEqual([]);
   });
 
