@@ -98,7 +98,7 @@ function reportUndeclared(input: VariableInput, names: Iterable<string>, problem
   const hint = near === undefined ? "Declare the variable, or remove the value." : suggestName(near);
   const summary = `Value for undeclared variable ${quoted(name)}`;
   // What is given may be a secret that another configuration has for it: only its location is reported.
-  const detail = `${locationOfInput(input)} sets a variable that the configuration does not declare. ${hint}`;
+  const detail = `${locationOfInput(input)} sets a variable that is not declared. ${hint}`;
   problems.report(
     range === undefined
       ? errorDiagnostic("undeclared-variable", summary, detail)
