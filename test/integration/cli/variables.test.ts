@@ -133,7 +133,7 @@ describe("a wrong value", () => {
 
 describe("a mistake in a variables file", () => {
   it.each([
-    ["a block", "block {\n}\n", ["Unexpected block in variables file"]],
+    ["a block", "misplaced {\n}\n", ["Unexpected block in variables file"]],
     ["a value", "secret = [,]\n", ["Invalid expression"]],
     ["a line", "secret\n", ["Attribute or block expected"]],
   ])("hides neither the values beside it nor the configuration: %s", async (_, text, summaries) => {
