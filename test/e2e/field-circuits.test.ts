@@ -92,7 +92,7 @@ ${running(service)}${handler("reload", "nginx", "reload")}`;
       write(circuit("nginxx"));
       expect(await run("plan")).toMatchObject({
         status: 1,
-        output: expect.stringContaining("No such service"),
+        output: expect.stringContaining("Service not found"),
       });
     });
   });

@@ -176,11 +176,11 @@ describeLab("kinds", () => {
     test("a typo fails a plan of a host where nothing else is to change, and no other", async () => {
       const settings = { name: "lab-webb", running: true };
       expect(await planProblems("service", settings)).toMatchObject([
-        { severity: "error", summary: "No such service" },
+        { severity: "error", summary: "Service not found" },
       ]);
       expect(await planProblems("file", { path: "/srv/x", content: "" })).toEqual([]);
       expect(await planProblems("service", settings)).toEqual([]);
-      expect(problem(await apply("service", settings))).toContain("There is no service lab-webb");
+      expect(problem(await apply("service", settings))).toContain("The service lab-webb does not exist");
     });
 
     test("starts by the unit file as it is now", async () => {

@@ -167,7 +167,7 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       write("broken");
       const failed = await run("apply", "-auto-approve");
       expect(failed.status).toBe(1);
-      expect(failed.output).toContain("does not run any more 1 second after");
+      expect(failed.output).toContain("was no longer running after 1 second");
       write("mended");
       await done("apply", "-auto-approve");
       expect(await served()).toBe("mended\n");

@@ -53,12 +53,12 @@ systemd-run --unit=passing sleep 1000`,
     ["pipe.socket", undefined],
     ["tpl@a", undefined],
     ["linked", undefined],
-    ["names", "only names what is enabled with it; enable own.service and own.timer instead"],
+    ["names", "only refers to other units. Enable own.service and own.timer instead"],
     ["static", "no [Install] section"],
     ["pipe", "no [Install] section"],
-    ["srv-gen.mount", "a generator made it"],
-    ["passing", "made by a running program"],
-    ["nosuch", "There is no service nosuch"],
+    ["srv-gen.mount", "it is a generated unit"],
+    ["passing", "it is a transient unit"],
+    ["nosuch", "The service nosuch does not exist"],
   ])("whether %s can be enabled is known to a plan", async (name, why) => {
     const said = await planProblems("service", { name, enabled: true });
     expect(said.map(({ severity }) => severity)).toEqual(why === undefined ? [] : ["error"]);
@@ -84,8 +84,7 @@ systemd-run --unit=passing sleep 1000`,
     const action = { name, action: "reload", triggers: ["x"] };
     const said = await planProblems("service_action", action);
     expect(said.map((one) => one.severity)).toEqual(severity === undefined ? [] : [severity]);
-    if (severity === "warning")
-      expect(said[0]!.detail).toContain(`${name} runs on the host and knows no reload`);
+    if (severity === "warning") expect(said[0]!.detail).toContain(`${name} does not support reloading`);
     // And so it is: systemd's word for it.
     const { status } = await host().exec(`systemctl is-active -q '${name}' && systemctl reload '${name}'`);
     if (severity === "warning") expect(status).not.toBe(0);

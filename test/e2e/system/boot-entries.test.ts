@@ -29,11 +29,19 @@ wipefs -a ${a} ${b} && mkfs.ext4 -L data ${a}`);
   });
 
   test.each<[string, PlainObject, string]>([
-    ["another type", { type: "xfs" }, "holds ext4, not xfs"],
-    ["another type with nofail", { type: "xfs", options: ["nofail"] }, "holds ext4, not xfs"],
-    ["a misspelled type", { type: "ext5" }, "holds ext4, not ext5"],
-    ["another type while unmounting", { type: "xfs", mounted: false }, "holds ext4, not xfs"],
-    ["a missing source", { source: "LABEL=nosuch" }, "no LABEL=nosuch"],
+    ["another type", { type: "xfs" }, "contains ext4, but the configured type is xfs"],
+    [
+      "another type with nofail",
+      { type: "xfs", options: ["nofail"] },
+      "contains ext4, but the configured type is xfs",
+    ],
+    ["a misspelled type", { type: "ext5" }, "contains ext4, but the configured type is ext5"],
+    [
+      "another type while unmounting",
+      { type: "xfs", mounted: false },
+      "contains ext4, but the configured type is xfs",
+    ],
+    ["a missing source", { source: "LABEL=nosuch" }, "LABEL=nosuch does not exist"],
     ["an invalid option", { options: ["nosuchoption"] }, "/etc/fstab was not changed"],
   ])("keeps the entry of a mounted step that is changed to %s", async (_, edit, error) => {
     const stored = await settled("mount", data);
@@ -44,13 +52,13 @@ wipefs -a ${a} ${b} && mkfs.ext4 -L data ${a}`);
   });
 
   test.each<[PlainObject, string]>([
-    [{ source: "LABEL=nosuch" }, "no LABEL=nosuch"],
-    [{ source: "UUID=0a0a0a0a-0000-4000-8000-000000000000" }, "No such source"],
-    [{ source: "PARTUUID=0a0a0a0a-01" }, "No such source"],
-    [{ source: "/dev/nosuch" }, "No such source"],
-    [{ source: "/srv/nosuch", type: "none", options: ["bind"] }, "No such source"],
+    [{ source: "LABEL=nosuch" }, "LABEL=nosuch does not exist"],
+    [{ source: "UUID=0a0a0a0a-0000-4000-8000-000000000000" }, "Mount source not found"],
+    [{ source: "PARTUUID=0a0a0a0a-01" }, "Mount source not found"],
+    [{ source: "/dev/nosuch" }, "Mount source not found"],
+    [{ source: "/srv/nosuch", type: "none", options: ["bind"] }, "Mount source not found"],
     [{ source: "/etc/hosts", type: "none", options: ["bind"] }, "can be mounted at boot"],
-    [{ source: "LABEL=data", type: "xfs" }, "holds ext4, not xfs"],
+    [{ source: "LABEL=data", type: "xfs" }, "contains ext4, but the configured type is xfs"],
     [{ source: b }, "can be mounted at boot"],
     [{ options: ["nosuchoption"] }, "can be mounted at boot"],
     [{ source: "tmpfs", type: "tmpfs", options: ["size=large"] }, "can be mounted at boot"],
@@ -92,7 +100,7 @@ wipefs -a ${a} ${b} && mkfs.ext4 -L data ${a}`);
     async (option) => {
       const required = { ...unmounted, source: "LABEL=nosuch" };
       const optional = { ...required, options: [option] };
-      expect(await planText("mount", optional)).toMatch(/^warning: The host has no LABEL=nosuch/);
+      expect(await planText("mount", optional)).toMatch(/^warning: LABEL=nosuch does not exist/);
       const stored = await settled("mount", optional);
       expect(await forcedApplyErrors("mount", required, stored)).toContain("next boot would fail");
       await must(`findmnt --fstab -O ${option} /mnt/data`);
@@ -100,8 +108,13 @@ wipefs -a ${a} ${b} && mkfs.ext4 -L data ${a}`);
   );
 
   test.each<[string, PlainObject, string, string]>([
-    ["a changed label", { ...unmounted, source: "LABEL=data" }, `e2label ${a} other`, "no LABEL=data"],
-    ["a reformatted source", { ...unmounted, source: "LABEL=data" }, `mkswap -L data ${a}`, "holds swap"],
+    [
+      "a changed label",
+      { ...unmounted, source: "LABEL=data" },
+      `e2label ${a} other`,
+      "LABEL=data does not exist",
+    ],
+    ["a reformatted source", { ...unmounted, source: "LABEL=data" }, `mkswap -L data ${a}`, "contains swap"],
   ])("fails the plan of an existing entry after %s", async (_, settings, change, error) => {
     const stored = await settled("mount", settings);
     await must(change);
@@ -113,7 +126,7 @@ wipefs -a ${a} ${b} && mkfs.ext4 -L data ${a}`);
     await must("sed -i s/ext4/xfs/ /etc/fstab; ! findmnt --verify 2>&1 | grep -q Success");
     const wrong = { ...(await driver("mount").read(stored)), private: new Uint8Array() };
     expect(await refreshedPlanErrors("mount", { ...data, type: "xfs" }, wrong)).toContain(
-      "holds ext4, not xfs",
+      "contains ext4, but the configured type is xfs",
     );
     await settled("mount", data, wrong);
     await expectBootable();
@@ -137,7 +150,7 @@ step "entry" {\nmount {\npath = "/mnt/data"\nsource = "LABEL=new"\ntype = "ext4"
   });
 
   test.each<[string, PlainObject, string]>([
-    ["tmpfs", { source: "LABEL=nosuch" }, "no LABEL=nosuch"],
+    ["tmpfs", { source: "LABEL=nosuch" }, "LABEL=nosuch does not exist"],
     ["overlay", { options: ["lowerdir=/etc:/nosuch"] }, "/nosuch is not a directory"],
   ])("writes no entry for a mounted %s with %j", async (type, settings, error) => {
     const options = type === "overlay" ? ["lowerdir=/etc:/srv"] : [];
@@ -170,7 +183,7 @@ step "entry" {\nmount {\npath = "/mnt/data"\nsource = "LABEL=new"\ntype = "ext4"
     await must(`uuid=$(blkid -p -s UUID -o value ${a}); echo "${entry}" >/etc/fstab
 command -v mkfs.vfat || ln -s /bin/false /usr/local/sbin/mkfs.vfat`);
     const text = await planText("filesystem", { device: a, type: "ext4", ...settings });
-    expect(text.includes("next boot fails"), text).toBe(warns);
+    expect(text.includes("next boot will fail"), text).toBe(warns);
   });
 
   test("replaces the label in the entry of a swap file that is created again", async () => {

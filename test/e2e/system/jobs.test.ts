@@ -120,7 +120,7 @@ END`);
         apply("systemd_unit", { ...dropIn, content: `[Service]\n${line}\n` }, made);
       expect(problem(await edit("ExecStart=/bin/true"))).toContain("more than one ExecStart=");
       const misspelled = await edit("Nise=7");
-      expect(problem(misspelled)).toMatch(/^systemd has objections.*Nise/s);
+      expect(problem(misspelled)).toMatch(/^systemd reported problems.*Nise/s);
       await removed("systemd_unit", misspelled);
       expect(await must("systemctl is-active cron; ! [ -e /etc/systemd/system/cron.service.d ]")).toBe(
         "active\n",
@@ -180,7 +180,7 @@ END`);
 
     test.each([
       [{ name: "wrong", on_calendar: "dayly", interval: "1d" }, "Failed to parse calendar specification"],
-      [{ name: "ssh", interval: "1d" }, "the host has a service of this name"],
+      [{ name: "ssh", interval: "1d" }, "a service with this name already exists"],
     ])("%j writes nothing", async (settings, text) => {
       expect(await applyText("timer", { ...settings, command: "true" })).toContain(text);
       await must(`! ls /etc/systemd/system/${settings.name}.*`);

@@ -52,7 +52,7 @@ describeLab("kinds of the kernel", () => {
     test("what the kernel adjusts is one warning, and drift is still seen", async () => {
       const ports = { name: "net.ipv4.ip_local_reserved_ports", value: "9002,9001,9000" };
       const applied = await apply("sysctl", ports);
-      expect(problem(applied)).toContain("was set to 9002,9001,9000 and is 9000-9002");
+      expect(problem(applied)).toContain("was set to 9002,9001,9000, but the kernel reports 9000-9002");
       expect(await again("sysctl", ports, applied)).toBe("none");
       await must(`sysctl -w ${ports.name}=9000`);
       expect(await again("sysctl", ports, applied)).toBe("update");
@@ -101,7 +101,7 @@ describeLab("kinds of the kernel", () => {
       const name = "usb-storage";
       const loaded = await settled("kernel_module", { name });
       const changed = await apply("kernel_module", { name, options: { quirks: "a b" } }, loaded);
-      expect(problem(changed)).toContain("quirks changes when usb-storage is loaded again");
+      expect(problem(changed)).toContain("the change to quirks takes effect when usb-storage is next loaded");
       expect(await imported("kernel_module", name)).toMatchObject({
         state: null,
         options: { quirks: "a b" },
@@ -131,11 +131,13 @@ describeLab("kinds of the kernel", () => {
 
     test("disabled waits for a reboot, and the way back leads through permissive", async () => {
       expect(await planText("selinux", { mode: "disabled" })).toContain(
-        "permissive until the host boots again",
+        "permissive until the host is rebooted",
       );
       const disabled = await settled("selinux", { mode: "disabled" });
       await must("rm /sys/fs/selinux/enforce");
-      expect(await planText("selinux", { mode: "enforcing" })).toContain('error: Apply mode = "permissive"');
+      expect(await planText("selinux", { mode: "enforcing" })).toContain(
+        'error: This step requires SELinux to be enabled. First apply mode = "permissive"',
+      );
       await settled("selinux", { mode: "permissive" }, disabled);
       await must("grep -x SELINUX=permissive /etc/selinux/config && [ -f /.autorelabel ]");
     });

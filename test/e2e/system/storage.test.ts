@@ -66,7 +66,9 @@ describeLab("kinds of storage", () => {
         source: data.source,
         options: data.options,
       });
-      expect(await planText("mount", { ...data, path: "/mnt/twice" })).toContain("is mounted on /mnt/data");
+      expect(await planText("mount", { ...data, path: "/mnt/twice" })).toContain(
+        "is already mounted on /mnt/data",
+      );
       const id = await must("touch /mnt/data/kept; findmnt -no ID /mnt/data");
       const renamed = await settled("mount", { ...data, source: a, options: ["ro"] }, made);
       expect(await must("findmnt -no ID -O ro,relatime /mnt/data")).toBe(id);
@@ -105,7 +107,7 @@ describeLab("kinds of storage", () => {
     test("what was mounted before keeps its data, and stays mounted", async () => {
       await must("touch /dev/shm/kept");
       expect(await planText("mount", { path: "/dev/shm", source: a, type: "ext4" })).toContain(
-        "error: tmpfs (tmpfs) is mounted on",
+        "error: tmpfs (tmpfs) is already mounted on",
       );
       await removed(
         "mount",
@@ -226,7 +228,7 @@ describeLab("kinds of storage", () => {
       await must(`mkfs.ext4 -b 4096 ${a} 100M`);
       const grown = await settled("filesystem", { ...ext4, grow: true, on_remove: "delete" });
       await must(`dumpe2fs -h ${a} | grep 'Block count: *${404 * 256}' && mkfs.ext4 -F ${a}`);
-      expect(await refreshedPlanErrors("filesystem", undefined, grown)).toContain("Nothing is removed");
+      expect(await refreshedPlanErrors("filesystem", undefined, grown)).toContain("Nothing was removed");
       await must(`blkid -p ${a}`);
     });
   });
@@ -236,7 +238,7 @@ describeLab("kinds of storage", () => {
 
     test.each([
       [{ path: "/etc/passwd", size: "1M" }, "not a swap file"],
-      [{ path: a }, "holds ext2"],
+      [{ path: a }, "already contains data (ext2)"],
     ])("%j is not formatted", async (settings, text) => {
       await must(`mkfs.ext2 ${a} 4M`);
       expect(await planText("swap", settings)).toContain(text);
@@ -256,7 +258,7 @@ describeLab("kinds of storage", () => {
       await must("mkdir /small; mount -t tmpfs -o size=4M,mode=755 none /small");
       const small = { path: "/small/swap", size: "1M" };
       const made = await settled("swap", small);
-      expect(await applyText("swap", { ...small, size: "8M" }, made)).toContain("has 3 MiB left");
+      expect(await applyText("swap", { ...small, size: "8M" }, made)).toContain("has only 3 MiB free");
       expect(await again("swap", small, made)).toBe("none");
       await removed("swap", made);
       expect(await must("ls -A /small")).toBe("");
@@ -273,10 +275,12 @@ describeLab("kinds of storage", () => {
       const made = await settled("lvm", { ...group, volumes });
       expect(await sizes()).toBe("all 188.00m half 200.00m odd 12.00m\n");
       expect(await planText("lvm", { ...group, volumes: { odd: "1G" } })).toContain(
-        "need 1012M more, and data has 0 free",
+        "need an additional 1012M, but the volume group data has only 0 free",
       );
       const larger = { ...group, devices: [a, b], volumes: { half: "50%VG", odd: "4M" } };
-      expect(await planText("lvm", larger)).toContain("odd has 12M, more than 4M, and stays so");
+      expect(await planText("lvm", larger)).toContain(
+        "odd is 12M, which is larger than the configured 4M. Conn3x does not shrink",
+      );
       const grown = await settled("lvm", larger, made);
       expect(await sizes()).toBe("all 188.00m half 400.00m odd 12.00m\n");
       expect(problem(await driver("lvm").apply(grown, undefined))).toContain("was kept");
@@ -285,7 +289,9 @@ describeLab("kinds of storage", () => {
 
     test("a device with data does not join, and a removed group leaves its devices blank", async () => {
       await must(`mkfs.ext2 ${b} 4M`);
-      expect(await planText("lvm", { ...group, devices: [a, b] })).toContain(`error: ${b} holds ext2`);
+      expect(await planText("lvm", { ...group, devices: [a, b] })).toContain(
+        `error: ${b} already contains data (ext2)`,
+      );
       await removed("lvm", await settled("lvm", { ...group, volumes: { one: "4M" } }));
       await must(`! blkid -p ${a}`);
     });

@@ -24,7 +24,7 @@ handler "rebuild" {
   }
 }`,
   description:
-    "Runs a command when the resource is created, and again whenever `triggers` changes. Changing only the command does not run it. Handlers with a `command` block compile to this resource. It reads nothing from the host, and removing it does not change the host.",
+    "Runs a command. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. Changing only the command does not run the handler. The handler reads nothing from the host, and removing it does not change the host.",
   settings: { ...commandSettings({ hostEffect: false }), triggers: actionTriggers },
   validate: checkCommand,
   id: { from: [], format: () => "command" },

@@ -16,7 +16,7 @@ test.each([
   ["H * * * *", "minute"],
   ["0 22-2 * * *", "hour"],
   ["0 0 ? * *", "day of the month"],
-  ["0 0 1 0 *", "its month"],
+  ["0 0 1 0 *", "valid month field"],
   ["0 0 * * 1,", "day of the week"],
 ])("%s is not", (schedule, problem) => expect(checkSchedule(schedule, showValues)).toContain(problem));
 

@@ -39,7 +39,8 @@ import { type CronSettings, cronSettings } from "./schema.ts";
 
 export const cronKind = defineStep({
   name: "cron",
-  description: "A cron job: the file `/etc/cron.d/NAME`, or with `crontab` one line in a user's crontab.",
+  description:
+    "Manages a cron job. The job is written to `/etc/cron.d/NAME`, or to a user's crontab if `crontab` is set.",
   example: `step "cleanup" {
   cron {
     name        = "cleanup"
@@ -83,15 +84,22 @@ export const cronKind = defineStep({
 function validateJob({ config: { command, crontab, environment } }: ValidateRequest<CronSettings>): Problems {
   if (typeof crontab === "string" && entriesOf(environment).length > 0) {
     const detail =
-      "In a crontab they would apply to other jobs too. Write NAME=value before the command, or use user instead of crontab.";
+      'The setting "environment" cannot be used with "crontab", because variables in a crontab also apply to its other jobs. Write NAME=value before the command, or use "user" instead of "crontab".';
     return [
-      obstacle("environment", "cron-variables-require-file", "Variables need a file of their own", detail),
+      obstacle(
+        "environment",
+        "cron-variables-require-file",
+        "Unsupported environment variables in a crontab",
+        detail,
+      ),
     ];
   }
   if (typeof command !== "string" || !command.replace(/\\./g, "").includes("%")) return [];
   const detail =
-    'Cron ends the command at the first %, and passes the rest as its input. For a percent sign write \\%, in quotes "date +\\\\%F".';
-  return [warningAt("command", "percent-sign-in-cron-command", "Percent sign in a cron command", detail)];
+    'Cron ends the command at the first unescaped % and passes the remaining text as standard input. For a literal percent sign, write \\%. In a quoted string, double the backslash: "date +\\\\%F".';
+  return [
+    warningAt("command", "percent-sign-in-cron-command", "Unescaped percent sign in cron command", detail),
+  ];
 }
 
 function checkCronIsInstalled(
@@ -100,8 +108,9 @@ function checkCronIsInstalled(
 ): Problems {
   if (!hasCron) return [missingProgram("name", "crontab", "cron or cronie")];
   if (hasDirectory || crontab !== null) return [];
-  const detail = 'Its cron reads only the crontabs of users. Set crontab = "root".';
-  return [obstacle("name", "cron-directory-not-found", "Host has no /etc/cron.d", detail)];
+  const detail =
+    'The directory /etc/cron.d does not exist on the host. Set crontab = "root" to add the job to the root user\'s crontab instead.';
+  return [obstacle("name", "cron-directory-not-found", "Missing /etc/cron.d directory", detail)];
 }
 
 function writeJob({
@@ -138,7 +147,7 @@ const literalHash = /(\S|\\\s)#/;
 
 /** BusyBox's cron ends a line at any `#` (PARSE_EOL_COMMENTS in crond.c), so `rm -r /srv/#old` would run as `rm -r /srv/`. */
 const refuseBusyBox = script`case $(crontab --help 2>&1 </dev/null) in *BusyBox*)
-  echo "BusyBox's cron ends a command at the first #, and would run the part before it. Put the command into a script." >&2
+  echo "BusyBox cron truncates a command at the first # and would run only the part before it. Move the command into a script." >&2
   exit 1
 esac`;
 
@@ -157,7 +166,7 @@ table=$(cat)
 ${mayBeCut ? refuseBusyBox : raw("")}
 case $table in
   *${end}) table=\${table%${end}}; printf %s "$table" | c3x_crontab ${user} - ;;
-  *) echo 'the crontab did not arrive completely' >&2; exit 1 ;;
+  *) echo 'the crontab was truncated during the transfer' >&2; exit 1 ;;
 esac`;
   return {
     do: "command",

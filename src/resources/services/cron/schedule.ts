@@ -30,7 +30,7 @@ export function checkSchedule(schedule: string, show: Show): string | undefined 
   const wrong = fields.findIndex((field, i) => !words[i]!.split(",").every((range) => isRange(range, field)));
   if (wrong < 0) return undefined;
   const { name, least, most } = fields[wrong]!;
-  return `must have values, rising ranges and steps from ${least} to ${most} as its ${name}${show(`, not "${words[wrong]}"`)}`;
+  return `must have a valid ${name} field (values, ascending ranges or steps from ${least} to ${most})${show(`, not "${words[wrong]}"`)}`;
 }
 
 function isRange(text: string, { least, most, names = [] }: Field): boolean {

@@ -21,23 +21,23 @@ const longestCommand = 900;
 
 const checkCommand: Check<string> = (command, show) => {
   if (Buffer.byteLength(command) > longestCommand)
-    return `must have at most ${longestCommand} bytes: put it into a script`;
+    return `must be at most ${longestCommand} bytes long. Move a longer command into a script`;
   if (command.trim().endsWith("\\"))
-    return "must not end with a backslash: BusyBox's cron would append the next line to it";
+    return "must not end with a backslash, because BusyBox cron would append the next line to it";
   return singleLine(command.trim(), show);
 };
 
 const checkQuoting: Check<Readonly<Record<string, string>>> = (variables) =>
   Object.values(variables).every(canQuote)
     ? undefined
-    : "must not have a value with both kinds of quotes that starts with a quote, or starts or ends with white space: cron has no escapes. Set that variable in the command";
+    : "must not contain a value that cron cannot quote. A value that starts with a quote, or starts or ends with whitespace, cannot contain both single and double quotes. Set that variable in the command instead";
 
 /** Debian's cron silently truncates the line of a variable after 998 bytes. Three of them are for `=` and quotes. */
 const longestVariable = 995;
 
 const checkLengths: Check<Readonly<Record<string, string>>> = (variables) =>
   Object.entries(variables).some(([name, value]) => Buffer.byteLength(name + value) > longestVariable)
-    ? `must have at most ${longestVariable} bytes in a variable's name and value, because Debian's cron truncates longer ones. Set that variable in a script`
+    ? `must not contain a variable whose name and value together exceed ${longestVariable} bytes, because Debian's cron would truncate it. Set that variable in a script instead`
     : undefined;
 
 export type CronSettings = typeof cronSettings;
@@ -47,7 +47,7 @@ export const cronSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Name of the job: letters, digits, `_` and `-`.",
+    description: "The name of the job. It may contain letters, digits, `_` and `-`.",
     check: matching(
       /^\w[\w-]{0,79}$/,
       'up to 80 letters, digits, "_" and "-" (cron ignores files with other names)',
@@ -58,7 +58,7 @@ export const cronSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      "Minute, hour, day, month and weekday, such as `30 2 * * mon-fri`; or `@daily`, `@reboot` and the like.",
+      "The schedule of the job. Use the five cron fields (minute, hour, day, month and weekday), such as `30 2 * * mon-fri`, or a shortcut such as `@daily` or `@reboot`.",
     check: checkSchedule,
     equivalent: (a, b) => normalSchedule(a) === normalSchedule(b),
   }),
@@ -67,7 +67,7 @@ export const cronSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      "The command as in a crontab, where `%` begins its input and `\\%` is a percent sign. BusyBox's cron ends a command at any `#`, so a `#` within a word is an error there.",
+      "The command to run, in crontab syntax. The text after an unescaped `%` becomes standard input, so write `\\%` for a literal percent sign. On hosts with BusyBox cron, a `#` inside a word is an error, because BusyBox truncates the command there.",
     check: checkCommand,
     equivalent: (a, b) => a.trim() === b.trim(),
   }),
@@ -77,7 +77,7 @@ export const cronSettings = {
     inheritsHostValue: true,
     default: "root",
     oneOf: "account",
-    description: "The user that a job in `/etc/cron.d` runs as. Default `root`.",
+    description: "The user that runs a job in `/etc/cron.d`. Defaults to `root`.",
     check: accountName,
   }),
   crontab: string({
@@ -85,7 +85,7 @@ export const cronSettings = {
     identity: true,
     oneOf: "account",
     description:
-      "The user whose crontab holds the job; its other lines stay as they are. One's own needs no `become`, and BusyBox's cron reads nothing else.",
+      "The user whose crontab contains the job. Other lines in the crontab are left unchanged. Managing the login user's own crontab does not require `become`. This setting is required with BusyBox cron, which does not read `/etc/cron.d`.",
     check: accountName,
   }),
   environment: stringMap({
@@ -94,7 +94,7 @@ export const cronSettings = {
     inheritsHostValue: true,
     default: {},
     description:
-      "Variables such as `PATH` and `MAILTO`, which every user of the host can read. Not with `crontab`.",
+      "The environment variables of the job, such as `PATH` and `MAILTO`. Every user on the host can read them. This setting cannot be used with `crontab`.",
     check: allOf(environmentVariables, checkQuoting, checkLengths),
   }),
   enabled: bool({
@@ -103,7 +103,7 @@ export const cronSettings = {
     inheritsHostValue: true,
     default: true,
     description:
-      "False comments the job out. Default true. A file that cron ignores, for its owner, its mode or a missing final newline, reads as false.",
+      "Whether the job is active. If false, the job is commented out. Defaults to `true`. The job is also reported as disabled if cron ignores its file because of the owner, the mode or a missing final newline.",
   }),
   on_remove: onRemove,
 };

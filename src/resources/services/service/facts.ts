@@ -28,7 +28,8 @@ export const serviceFacts: FactQuery<ServiceFacts, string, { readonly name: stri
     const text = stdout.toString("utf8");
     const end = text.indexOf("\n");
     const init = initSystems.find(({ name }) => name === text.slice(0, Math.max(end, 0)));
-    if (init === undefined) throw new AnswerError("the host did not report what starts its services");
+    if (init === undefined)
+      throw new AnswerError("could not be read: the host did not report its init system");
     return init
       .parse(text.slice(end + 1), units)
       .map((facts, i) => foundAs({ state: "present", facts }, namedOtherwise(units[i]!, facts)));

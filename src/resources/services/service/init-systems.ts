@@ -16,6 +16,4 @@ c3x_init >/dev/null
 ${dispatch(raw("$c3x_init"), Object.entries(scripts), noneKnown)}`;
 }
 
-const noneKnown = raw(
-  "echo 'the host has no service manager that Conn3x knows: systemd, OpenRC, SysV init' >&2; false",
-);
+const noneKnown = raw("echo 'no supported init system was found (systemd, OpenRC or SysV init)' >&2; false");

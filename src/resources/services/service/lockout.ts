@@ -24,12 +24,12 @@ export function findSshLockout(
   if (setting === undefined) return [];
   const effect =
     setting === "running"
-      ? "stops, so new logins fail"
-      : "no longer starts, so logins fail after the next boot";
+      ? "will be stopped, so new logins will fail"
+      : "will no longer start at boot, so logins will fail after the next reboot";
   return [
     lockoutWarning(
       setting,
-      `This run logs in over SSH. The SSH server ${effect}, unless another unit provides it.`,
+      `Conn3x connects to this host over SSH. The SSH server ${effect} unless another unit provides SSH access.`,
     ),
   ];
 }

@@ -31,7 +31,7 @@ interface Obstacle {
 }
 
 export const noSuchService = (name: string, { similar }: ServiceFacts): string =>
-  `There is no service ${name} on the host.${similar === undefined ? "" : ` ${suggestName(similar)}`} Look for its name with \`systemctl list-unit-files\`, or install what brings it in an earlier step.`;
+  `The service ${name} does not exist on the host.${similar === undefined ? "" : ` ${suggestName(similar)}`} Check the name with \`systemctl list-unit-files\`, or install the service in an earlier step.`;
 
 function obstacle(desired: ServiceState, facts: ServiceFacts): Obstacle | undefined {
   const { name } = desired;
@@ -39,7 +39,7 @@ function obstacle(desired: ServiceState, facts: ServiceFacts): Obstacle | undefi
     return {
       attribute: "name",
       code: "service-not-found",
-      summary: "No such service",
+      summary: "Service not found",
       detail: noSuchService(name, facts),
     };
   }
@@ -49,7 +49,7 @@ function obstacle(desired: ServiceState, facts: ServiceFacts): Obstacle | undefi
       attribute: desired.running === true ? "running" : "enabled",
       code: "service-masked",
       summary: "Service is masked",
-      detail: `${name} is masked on the host: it can be neither started nor enabled. Set masked = false, or leave the others out.`,
+      detail: `${name} is masked on the host, so it cannot be started or enabled. Set masked = false, or remove "running" and "enabled".`,
     };
   }
   const starts = desired.running === true && !facts.running;
@@ -59,7 +59,7 @@ function obstacle(desired: ServiceState, facts: ServiceFacts): Obstacle | undefi
       attribute: starts ? "running" : "enabled",
       code: "service-runtime-masked",
       summary: "Service is masked until the next boot",
-      detail: `${name} is masked on the host until that boots again: it can be neither started nor enabled. Run \`systemctl unmask --runtime ${name}\` there, or leave these settings out.`,
+      detail: `${name} is masked until the next boot, so it cannot be started or enabled. Run \`systemctl unmask --runtime ${name}\` on the host, or remove "running" and "enabled".`,
     };
   }
   if (enables && !facts.canEnable) {
@@ -67,15 +67,15 @@ function obstacle(desired: ServiceState, facts: ServiceFacts): Obstacle | undefi
       attribute: "enabled",
       code: "service-enable-unsupported",
       summary: "Service cannot be enabled",
-      detail: `${name} cannot be started at boot by itself: ${whyNotEnabled(facts)}. Leave enabled out.`,
+      detail: `${name} cannot be enabled because ${whyNotEnabled(facts)}. Remove "enabled" from this step.`,
     };
   }
   if (desired.masked === true && systemOf(facts).mask === undefined) {
     return {
       attribute: "masked",
       code: "service-masking-unsupported",
-      summary: "Services cannot be masked here",
-      detail: `The host's services are started by ${facts.init}, which knows no masking. Use enabled = false.`,
+      summary: "Service masking is not supported",
+      detail: `The host's init system is ${facts.init}, but only systemd can mask services. Set enabled = false instead.`,
     };
   }
   return undefined;
@@ -85,19 +85,19 @@ function obstacle(desired: ServiceState, facts: ServiceFacts): Obstacle | undefi
 function whyNotEnabled({ fileState, also = [] }: ServiceFacts): string {
   switch (fileState) {
     case "static":
-      return "it has no [Install] section that says when; something else starts it when it is needed";
+      return "it has no [Install] section. Such a unit is started on demand by other units";
     case "indirect":
       return also.length === 0
-        ? "its [Install] section has no more than `Also=`; enable the unit that is named there"
-        : `its [Install] section only names what is enabled with it; enable ${also.join(" and ")} instead`;
+        ? "its [Install] section contains only `Also=`. Enable the units listed there instead"
+        : `its [Install] section only refers to other units. Enable ${also.join(" and ")} instead`;
     case "generated":
-      return "a generator made it, from a file of another kind, which says when it starts";
+      return "it is a generated unit, and its source file (such as /etc/fstab) determines when it starts";
     case "transient":
-      return "it was made by a running program, and is gone when it stops";
+      return "it is a transient unit, which exists only until it stops";
     case "alias":
-      return "it is another name of a unit; enable that one";
+      return "it is an alias of another unit. Enable that unit instead";
     default:
-      return "it has no [Install] section that says when, or something else starts it when it is needed";
+      return "it has no [Install] section, or is started on demand by other units";
   }
 }
 
@@ -164,7 +164,7 @@ const operation = (verb: string, name: string, script: Script): Operation => ({
   purpose: `${verb} the service ${name}`,
   own: true,
   work: `service ${name}`,
-  advice: `On the host, look at \`systemctl status ${name}\` and \`journalctl -u ${name}\`; without systemd, at its own log.`,
+  advice: `Check \`systemctl status ${name}\` and \`journalctl -u ${name}\` on the host. Without systemd, check the service's log file.`,
 });
 
 /** The state of a service whose step is removed with `on_remove = "delete"`. */

@@ -12,20 +12,20 @@ export const serviceSettings = {
     optional: true,
     computed: true,
     observed: true,
-    description: "Whether it runs. Unset: left as it is.",
+    description: "Whether the service is running. If unset, the service is neither started nor stopped.",
   }),
   enabled: bool({
     optional: true,
     computed: true,
     observed: true,
-    description: "Whether it starts at boot. Unset: left as it is.",
+    description: "Whether the service starts at boot. If unset, the service is neither enabled nor disabled.",
   }),
   masked: bool({
     optional: true,
     computed: true,
     observed: true,
     description:
-      "Whether it is masked, so that nothing can start it; only with systemd. Unset: left as it is.",
+      "Whether the service is masked, which prevents it from being started. Masking requires systemd. If unset, the service is neither masked nor unmasked.",
   }),
-  on_remove: onRemoveUnused("it is stopped and disabled"),
+  on_remove: onRemoveUnused("the service is stopped and disabled"),
 };

@@ -193,13 +193,13 @@ describe("operate", () => {
   });
 
   test.each<[string, PlainObject, Partial<ServiceFacts>]>([
-    ["No such service", { running: true }, { exists: false }],
+    ["Service not found", { running: true }, { exists: false }],
     ["Service is masked", { running: true }, { masked: true }],
     ["Service is masked", { enabled: true }, { masked: true }],
     ["Service cannot be enabled", { enabled: true }, { canEnable: false }],
     ["Service is masked until the next boot", { running: true }, { maskedUntilBoot: true }],
     ["Service is masked until the next boot", { enabled: true }, { maskedUntilBoot: true }],
-    ["Services cannot be masked here", { masked: true }, { init: "sysv" }],
+    ["Service masking is not supported", { masked: true }, { init: "sysv" }],
   ])("%s: found at plan, and refused", (summary, settings, found) => {
     expect(serviceKind.planCheck?.(want(settings), present(found))).toMatchObject([
       { severity: "error", summary },
@@ -208,11 +208,11 @@ describe("operate", () => {
   });
 
   test.each([
-    ["static", "has no [Install] section that says when"],
-    ["indirect", "has no more than `Also=`"],
-    ["generated", "a generator made it"],
-    ["transient", "made by a running program"],
-    ["alias", "another name of a unit"],
+    ["static", "has no [Install] section. Such a unit is started on demand"],
+    ["indirect", "contains only `Also=`"],
+    ["generated", "it is a generated unit"],
+    ["transient", "it is a transient unit"],
+    ["alias", "an alias of another unit"],
   ])("a unit that is %s is said to be that", (fileState, words) => {
     const [problem] = serviceKind.planCheck!(
       want({ enabled: true }),

@@ -53,7 +53,7 @@ const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
 export const serviceKind = defineStep({
   name: "service",
   description:
-    "Whether a service runs, and whether it starts at boot, with the host's systemd, OpenRC or SysV init. A unit of `Type=oneshot` that has run and succeeded counts as running.",
+    "Manages whether a service is running and whether it starts at boot. It supports systemd, OpenRC and SysV init. A unit with `Type=oneshot` counts as running once it has completed successfully.",
   example: `step "nginx" {
   service {
     name    = "nginx"
@@ -74,12 +74,12 @@ export const serviceKind = defineStep({
     values: ({ settings, facts }) => observeService(facts, settings),
     onFailure({ settings, failure, phase }) {
       if (phase !== "apply") return [];
-      const detail = `${settings.name} ${failure.state === "absent" ? "cannot be seen" : failure.why}.`;
+      const detail = `The service ${settings.name} ${failure.state === "absent" ? "was not found" : failure.why}.`;
       return [
         {
           do: "refuse",
           code: "service-management-unavailable",
-          summary: "Cannot manage the service",
+          summary: "Failed to read the service state",
           detail,
         },
       ];
@@ -112,8 +112,8 @@ function validateState({ config }: ValidateRequest<ServiceSettings>): Problems {
     return [
       errorDiagnostic(
         "conflicting-settings",
-        "Settings contradict each other",
-        "A masked service can be neither running nor enabled: leave these out, or set them to false.",
+        "Conflicting settings",
+        'A masked service cannot be running or enabled. Remove "running" and "enabled", or set them to false.',
         { attribute: at("masked") },
       ),
     ];
@@ -122,8 +122,8 @@ function validateState({ config }: ValidateRequest<ServiceSettings>): Problems {
   return [
     warningDiagnostic(
       "missing-argument",
-      "Service without a wish",
-      "None of running, enabled and masked is set, so nothing is ever done.",
+      "Missing service state",
+      'This step has no effect. Set at least one of "running", "enabled" and "masked".',
       { attribute: at("name") },
     ),
   ];

@@ -18,7 +18,7 @@ export const stillRuns = (
 ): Script => script`if ${isReliable}; then
   sleep ${moment}
   c3x_output=$(${status} </dev/null 2>&1) || {
-    printf '%s\n' ${`${unit} does not run any more ${moment} second after:`} "$c3x_output" >&2
+    printf '%s\n' ${`${unit} was no longer running after ${moment} second:`} "$c3x_output" >&2
     exit 1
   }
 fi`;

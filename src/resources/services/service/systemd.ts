@@ -211,7 +211,9 @@ function parseSystemd(answer: string, units: readonly string[]): readonly Servic
   const [links, ...rest] = answer.split("\n\n");
   const blocks = rest.map((block) => block.trim());
   if (links === undefined || blocks.length !== units.length || blocks.some((block) => block === "")) {
-    throw new AnswerError(`systemctl reported ${blocks.length} units and was asked about ${units.length}`);
+    throw new AnswerError(
+      `could not be read: systemctl reported ${blocks.length} units instead of ${units.length}`,
+    );
   }
   const linked = linkedNames(links);
   return units.map((unit, i) => {
@@ -223,7 +225,8 @@ function parseSystemd(answer: string, units: readonly string[]): readonly Servic
 
 function factsOf(show: Properties, linked: ReturnType<typeof linkedNames>, name: string): ServiceFacts {
   const loadState = show.get("LoadState");
-  if (loadState === undefined) throw new AnswerError("systemctl reported no LoadState");
+  if (loadState === undefined)
+    throw new AnswerError("could not be read: systemctl did not report its LoadState");
   const fileState = show.get("UnitFileState") ?? "";
   const notFound = loadState === "not-found";
   const id = show.get("Id");

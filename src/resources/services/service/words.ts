@@ -13,12 +13,13 @@ export function parseWords(
   const reported = rowsOf(answer);
   if (reported.length !== units.length) {
     throw new AnswerError(
-      `the host reported ${reported.length} services and was asked about ${units.length}`,
+      `could not be read: the host reported ${reported.length} services instead of ${units.length}`,
     );
   }
   return reported.map((line) => {
     const words = /^(exists|missing) (running|stopped) (enabled|disabled)$/.exec(line);
-    if (words === null) throw new AnswerError(`the host reported "${line}" of a service`);
+    if (words === null)
+      throw new AnswerError(`could not be read: the host reported the invalid service status "${line}"`);
     return {
       init,
       exists: words[1] === "exists",

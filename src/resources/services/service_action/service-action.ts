@@ -35,12 +35,12 @@ import { noSuchService } from "../service/operate.ts";
 type ActionSettings = typeof actionSettings;
 
 const actionSettings = {
-  name: { ...serviceName("Changing it alone runs nothing."), hostEffect: false },
+  name: { ...serviceName("Changing only this setting does not run the handler."), hostEffect: false },
   action: oneOf(["restart", "reload"], {
     required: true,
     hostEffect: false,
     description:
-      "`restart` or `reload`. `reload` does nothing for a service that is not running, because it reads its configuration when it starts, and for one that the same run has restarted if nothing else was done on the host since. With systemd, if a step of the same run has just started the service and nothing else was done on the host since, both only check that it stays up. A service that the host does not have is an error. A socket is restarted together with its service if that runs, and a service with its sockets if their files changed. Changing this setting alone runs nothing.",
+      "The action to perform: `restart` or `reload`. It is an error if the service does not exist. A reload is skipped if the service is not running, because the service reads its configuration when it starts. It is also skipped if the same run has just restarted the service and has done nothing else on the host since. With systemd, if a step has just started the service and nothing else was done on the host since, both actions only check that the service stays up. Restarting a socket also restarts its service if that is running, and restarting a service also restarts any of its sockets whose unit files changed. Changing only this setting does not run the handler.",
   }),
   triggers: actionTriggers,
 };
@@ -50,7 +50,7 @@ type Action = Settings<ActionSettings>;
 export const serviceActionKind = defineAction({
   name: "service",
   description:
-    "Restarts or reloads a service when it is created, and again whenever `triggers` change. Handlers of circuits compile to it. It fails if systemd reports within a second that the service failed. Nothing is read from the host, but for a plan that reloads: it warns of a service that knows no reload. Removing it does nothing there.",
+    "Restarts or reloads a service. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. The handler fails if systemd reports a failure of the service within one second. Planning reads the host only for a reload, to check that the service exists and supports reloading. Removing the handler does not change the host.",
   example: `step "config" {
   file {
     path    = "/etc/nginx/nginx.conf"
@@ -85,7 +85,7 @@ function checkReload({ config: { name, action } }: ValidateRequest<ActionSetting
     const { exists, running, canReload } = found.facts;
     if (!exists)
       return [
-        errorDiagnostic("service-not-found", "No such service", noSuchService(name, found.facts), {
+        errorDiagnostic("service-not-found", "Service not found", noSuchService(name, found.facts), {
           attribute: at("name"),
         }),
       ];
@@ -98,7 +98,7 @@ const cannotReload = (name: string): Diagnostic =>
   warningDiagnostic(
     "service-reload-unsupported",
     "Service cannot be reloaded",
-    `${name} runs on the host and knows no reload: its unit has no ExecReload=. Unless this run changes that, reloading it will fail. Use the action restart.`,
+    `${name} does not support reloading, because its unit has no ExecReload= setting. The reload will fail unless this run adds that setting. Set action = "restart" instead.`,
     { attribute: at("action") },
   );
 
@@ -134,6 +134,6 @@ function operation(
     purpose: `${settings.action} the service ${unit}`,
     own: true,
     work: `service ${unit}`,
-    advice: `On the host, look at \`systemctl status ${unit}\` and \`journalctl -u ${unit}\`; without systemd, at its own log.`,
+    advice: `Check \`systemctl status ${unit}\` and \`journalctl -u ${unit}\` on the host. Without systemd, check the service's log file.`,
   };
 }

@@ -37,6 +37,6 @@ export const unitFacts = <O>(subject: (settings: O) => UnitSubject): FactQuery<U
           : systemd.parse(stdout.toString("utf8"), namesOf(subjects)),
     },
     // The file of a masked unit is a link to /dev/null.
-    advice: ([unit]) => `If it is masked, run \`systemctl unmask ${unit}\``,
+    advice: ([unit]) => `If the unit is masked, run \`systemctl unmask ${unit}\``,
     combine: (files, unit) => ({ state: "present", facts: { files, unit } }),
   });

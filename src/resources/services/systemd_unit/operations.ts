@@ -24,10 +24,10 @@ export function unitObstacle(name: string, { unit, files }: UnitFacts): Diagnost
       "name",
       "systemd-not-running",
       "Host does not run systemd",
-      "Use file, service or cron steps there.",
+      `The unit ${name} requires systemd, which is not running on the host. Use a file, service or cron step for this host instead.`,
     );
   if (!files.some(({ file }) => file?.link)) return undefined;
-  const detail = `The file of ${name} in ${unitDirectory} is a symbolic link, and writing it would change another file. Name the unit that it leads to, use a drop-in, or remove the link.`;
+  const detail = `The unit file of ${name} in ${unitDirectory} is a symbolic link, so writing it would change another file. Set "name" to the unit that the link points to, use a drop-in, or remove the link.`;
   return obstacle("name", "unit-is-alias-or-link", "Unit is an alias or a link", detail);
 }
 
@@ -58,15 +58,15 @@ case $messages in
     printf '%s\n' "$messages" | sed "s|$d/||" >&2; exit 1 ;;
   *"$d/"*) printf '%s\n' "$messages" | sed -n "s|^$d/||p" >&2 ;;
 esac`,
-    { warns: "systemd has objections to the unit", advice: "No unit file was changed." },
+    { warns: "systemd reported problems in the unit file", advice: "No unit file was changed." },
   );
 }
 
-export const reloadUnits = slowScript("make systemd read its unit files", script`systemctl daemon-reload`);
+export const reloadUnits = slowScript("reload the systemd configuration", script`systemctl daemon-reload`);
 
 /** For files that are as wanted: an interrupted run may have written them, and not reloaded. */
 export const reloadIfStale = (unit: string): Operation =>
-  slowScript("make systemd read its unit files", current(loadableName(unit)));
+  slowScript("reload the systemd configuration", current(loadableName(unit)));
 
 /**
  * Stops and disables units while they still have their files, and removes those. A unit that a package also provides goes on

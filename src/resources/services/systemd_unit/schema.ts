@@ -10,35 +10,36 @@ export const unitSettings = {
     required: true,
     identity: true,
     description:
-      "Name of the unit with its type: `web.service`, `web.socket`, or a template such as `worker@.service`.",
+      "The name of the unit, including its type suffix, such as `web.service`, `web.socket` or the template `worker@.service`.",
     check: matching(
       /^[\w:\\][\w:.\\-]*(?:@[\w:.\\-]*)?\.(?:service|socket|timer|path|mount|automount|swap|slice|target)$/,
-      'the name of a unit with its type, such as "web.service"',
+      'a unit name with a type suffix, such as "web.service"',
     ),
   }),
   drop_in: string({
     optional: true,
     identity: true,
     description:
-      "Name of a drop-in, without `.conf`: `content` then adds to the unit instead of being all of it.",
+      "The name of a drop-in file, without `.conf`. If set, `content` extends the existing unit instead of replacing its unit file.",
     check: matching(/^\w[\w.-]*(?<!\.conf)$/, 'a name without ".conf", such as "override"'),
   }),
   content: string({
     required: true,
     observed: true,
     description:
-      "Text of the file. Every user of the host can read it: keep secrets in an `EnvironmentFile`.",
-    check: (content) => (/^\s*\[.+\]/m.test(content) ? undefined : "must have a section such as [Service]"),
+      "The content of the unit file or drop-in. Every user on the host can read it, so keep secrets in an `EnvironmentFile`.",
+    check: (content) =>
+      /^\s*\[.+\]/m.test(content) ? undefined : "must contain a section such as [Service]",
   }),
   enabled: bool({
     optional: true,
     observed: true,
-    description: "Whether the unit starts at boot. Unset: left as it is.",
+    description: "Whether the unit starts at boot. If unset, the unit is neither enabled nor disabled.",
   }),
   running: bool({
     optional: true,
     observed: true,
-    description: "Whether the unit runs. Unset: left as it is.",
+    description: "Whether the unit is running. If unset, the unit is neither started nor stopped.",
   }),
   on_remove: onRemove,
 };

@@ -52,7 +52,7 @@ const fileName = ({ name, drop_in }: Pick<Planned<UnitSettings>, "name" | "drop_
 export const systemdUnitKind = defineStep({
   name: "systemd_unit",
   description:
-    "A unit file or a drop-in in `/etc/systemd/system`. systemd verifies it before it is written, and reads it afterwards. To restart a running unit when its file changes, `notify` a handler. Removing a unit stops and disables it, unless a package provides it too; removing a drop-in does not.",
+    "Manages a unit file or drop-in in `/etc/systemd/system`. Conn3x verifies the file with `systemd-analyze` before writing it, and runs `systemctl daemon-reload` afterwards. To restart a running unit when its file changes, `notify` a handler. Removing a unit file stops and disables the unit, unless a package also provides that unit. Removing a drop-in does not stop or disable the unit.",
   example: `step "limits" {
   systemd_unit {
     name    = "cron.service"
@@ -137,13 +137,16 @@ function validateUnit({
     isTemplate(name) &&
     (typeof enabled === "boolean" || typeof running === "boolean")
   ) {
-    const detail = "Leave enabled and running out, and name each instance in a service step.";
-    return [obstacle("name", "template-unit-requires-instance", "Template cannot run by itself", detail)];
+    const detail =
+      'A template unit cannot be started or enabled without an instance name. Remove "enabled" and "running", and manage each instance with a service step.';
+    return [
+      obstacle("name", "template-unit-requires-instance", "Template unit requires an instance", detail),
+    ];
   }
   if (enabled !== true || drop_in !== null || typeof content !== "string" || installation(content) !== "")
     return [];
   const detail =
-    "Its content does not say when it starts. Add an [Install] section with WantedBy=multi-user.target.";
+    "The unit file does not specify when the unit starts. Add an [Install] section, for example with WantedBy=multi-user.target.";
   return [obstacle("enabled", "unit-enable-unsupported", "Unit cannot be enabled", detail)];
 }
 
@@ -174,14 +177,14 @@ function warnOfUnknownUnit(
       "name",
       "drop-in-unit-not-found",
       "Drop-in for an unknown unit",
-      `The host has no ${name} yet. ${suggestName(unit.similar)}`,
+      `The unit ${name} does not exist on the host yet. ${suggestName(unit.similar)}`,
     ),
   ];
 }
 
 function describeOverride({ drop_in }: Unit, { unit, files: [file] }: UnitFacts): readonly string[] {
   const overrides = drop_in === null && unit?.exists === true && file?.content === undefined;
-  return overrides ? ["overrides the unit of this name that the host has"] : [];
+  return overrides ? ["overrides an existing unit with the same name"] : [];
 }
 
 function installUnit({
@@ -201,7 +204,7 @@ function installUnit({
   else if (prior !== undefined) operations.push(reloadIfStale(name));
   const staysEnabled = desired.drop_in === null && unit!.enabled && desired.enabled !== false;
   if (staysEnabled && installation(content) !== installation(textOf(file!)))
-    operations.push(slowScript(`enable ${name} again`, script`systemctl reenable -- ${name}`));
+    operations.push(slowScript(`re-enable ${name}`, script`systemctl reenable -- ${name}`));
   return [...operations, ...changeService(serviceState(desired), onceWritten(desired, unit!), prior)];
 }
 

@@ -49,7 +49,7 @@ export const timerSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Name of both units, without a type.",
+    description: "The name of the timer and service units, without a type suffix.",
     check: matching(
       /^\w[\w.-]*(?<!\.timer|\.service)$/,
       'a name without ".timer" or ".service", such as "backup"',
@@ -58,65 +58,68 @@ export const timerSettings = {
   command: string({
     required: true,
     description:
-      "A script for `/bin/sh`, which gets it as it is written: `%`, `$` and quotes need no escaping for systemd.",
+      "The script to run with `/bin/sh`. It is passed to the shell unchanged, so you do not need to escape `%`, `$` or quotes for systemd.",
     check: matching(/\S/, "a command"),
   }),
   on_calendar: string({
     optional: true,
-    description: "When it runs, as in systemd.time(7): `daily`, `Mon..Fri 02:30`, `*:0/15`.",
+    description:
+      "The schedule as a calendar event, such as `daily`, `Mon..Fri 02:30` or `*:0/15`. See systemd.time(7) for the syntax.",
     check: matching(
       /^(?!(?:\S+ +){4}\S)[\w*][\w *:,./~+-]*$/,
-      'a calendar event of systemd such as "daily" or "Mon..Fri 02:30"',
+      'a systemd calendar event such as "daily" or "Mon..Fri 02:30"',
     ),
   }),
   interval: timeSpan(
-    "Time between the starts of two runs, and before the first: `15min`. systemd counts the time before the first anew whenever it reloads its units: for long intervals use `on_calendar`.",
+    "The time between the starts of consecutive runs, such as `15min`. It is also the delay before the first run. systemd restarts that delay whenever it reloads its configuration, so use `on_calendar` for long intervals.",
   ),
   on_boot: timeSpan(
-    "Time after a boot at which it runs. If that has passed when the timer starts, it runs at once.",
+    "The delay between booting the host and running the command. If this time has already passed when the timer starts, the command runs immediately.",
   ),
-  randomized_delay: timeSpan("Each run is delayed by up to this time, which spreads the load of many hosts."),
+  randomized_delay: timeSpan(
+    "The maximum random delay before each run. Use it to spread the load when many hosts have the same schedule.",
+  ),
   persistent: bool({
     optional: true,
     default: false,
     description:
-      "Whether a run of `on_calendar` that was missed while the host was off is made up for. Default false.",
+      "Whether to catch up on an `on_calendar` run that was missed while the host was powered off. Defaults to `false`.",
   }),
   user: string({
     optional: true,
-    description: "The user that it runs as. Default root.",
+    description: "The user that runs the command. Defaults to `root`.",
     check: accountName,
   }),
   cwd: string({
     optional: true,
     description:
-      "Its working directory. Below a directory such as `/tmp`, it must exist and belong to root or to `user`.",
+      "The working directory of the command. If it is inside a shared directory such as `/tmp`, it must already exist and be owned by root or by `user`.",
     check: allOf(
       anyPath,
       unitValue,
-      matching(/\S$/, "a path that does not end with white space, which systemd would drop"),
+      matching(/\S$/, "a path without trailing whitespace (systemd would strip it)"),
     ),
   }),
   environment: stringMap({
     optional: true,
-    description: "Its variables, which every user of the host can read.",
+    description: "The environment variables of the command. Every user on the host can read them.",
     check: environmentVariables,
   }),
   description: string({
     optional: true,
-    description: "What `systemctl` shows for it. Default: its name.",
+    description: "The description that `systemctl` shows for both units. Defaults to the value of `name`.",
     check: unitValue,
   }),
   enabled: bool({
     optional: true,
     observed: true,
     default: true,
-    description: "Whether the timer is active, now and after a boot. Default true.",
+    description: "Whether the timer is started and enabled at boot. Defaults to `true`.",
   }),
   rendered: {
     ...renderedText(renderedSettings.filter((name) => name !== "name")),
     reveals: ["name"],
-    description: "The text of both unit files on the host.",
+    description: "The content of the timer and service unit files on the host.",
   },
   on_remove: onRemove,
 };

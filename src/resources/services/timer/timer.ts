@@ -45,7 +45,7 @@ import { joinUnits, renderUnits, splitUnits, timerHeader, unitNames } from "./un
 export const timerKind = defineStep({
   name: "timer",
   description:
-    "A command that systemd runs on a schedule: `NAME.timer` and `NAME.service`. Runs never overlap, and their output is in `journalctl -u NAME`. Further settings of either unit go into a drop-in of `systemd_unit`.",
+    "Runs a command on a schedule, using the systemd units `NAME.timer` and `NAME.service`. Runs never overlap, and `journalctl -u NAME` shows their output. To set other options on either unit, add a drop-in with a `systemd_unit` step.",
   example: `step "backup" {
   timer {
     name             = "backup"
@@ -62,8 +62,8 @@ export const timerKind = defineStep({
           obstacle(
             "on_calendar",
             "missing-argument",
-            "Timer has no schedule",
-            "Set on_calendar, interval or on_boot.",
+            "Missing timer schedule",
+            'A timer requires a schedule. Set at least one of "on_calendar", "interval" and "on_boot".',
           ),
         ]
       : [],
@@ -150,9 +150,13 @@ function checkCwd(desired: Desired<TimerSettings>): readonly Operation[] {
   const { cwd } = desired;
   if (cwd === null) return [];
   return [
-    quickScript("check the timer's cwd", raw(requireUnsquattedCwd(cwd, desired.user ?? undefined)), {
-      advice: "Create the directory in an earlier step, preferably outside /tmp and /var/tmp.",
-    }),
+    quickScript(
+      "verify the timer's working directory",
+      raw(requireUnsquattedCwd(cwd, desired.user ?? undefined)),
+      {
+        advice: "Create the directory in an earlier step, preferably outside /tmp and /var/tmp.",
+      },
+    ),
   ];
 }
 
@@ -163,7 +167,10 @@ const requireFreeName = (service: string): Operation =>
     script`file=$(systemctl show -p FragmentPath -- ${service}) || exit
 file=\${file#*=}
 [ -f "$file" ] && ! grep -qxF ${timerHeader} "$file" || exit 0
-printf 'the host has a service of this name: %s\n' "$file" >&2
+printf 'a service with this name already exists: %s\n' "$file" >&2
 exit 1`,
-    { advice: "Give the timer another name. For a timer that starts an existing service, use systemd_unit." },
+    {
+      advice:
+        "Choose a different name for the timer. To create a timer that starts an existing service, use a systemd_unit step.",
+    },
   );

@@ -46,7 +46,7 @@ export function brokenEntryWarnings(
         isFormatted ? "overwrite" : "label",
         "fstab-entry-broken",
         `Change breaks an entry in ${fstabPath}`,
-        `${fstabPath} mounts ${quoted(source)} as ${quoted(type)} on ${quoted(path)}. After this change the next boot fails, unless a mount step of this run updates that entry.`,
+        `${fstabPath} mounts ${quoted(source)} as ${quoted(type)} on ${quoted(path)}. After this change, the next boot will fail unless a mount step in this run updates that entry.`,
       ),
     );
 }

@@ -53,7 +53,10 @@ ${lines(subjects.flatMap(measure))}`),
       if (device.state === "unknown") return { state: "unreadable", why: device.why };
       const room = device.state === "used" && device.type === measured ? roomOn(sections, path, measured) : 0;
       if (Number.isNaN(room))
-        return { state: "unreadable", why: `cannot be measured: is ${formats[measured]!.package} installed` };
+        return {
+          state: "unreadable",
+          why: `has a file system whose size could not be read. Check that ${formats[measured]!.package} is installed`,
+        };
       return { state: "present", facts: { device, available, hasRoom: room > remainder, fstab } };
     });
   },

@@ -45,7 +45,7 @@ export const filesystemKind = defineStorageStep(
   {
     name: "filesystem",
     description:
-      "A file system on a block device or in an image file. Only a blank device is formatted: another file system, a partition table, or a signature of LVM, RAID or LUKS is an error.",
+      "Manages a file system on a block device or in an image file. Conn3x formats only blank devices, unless `overwrite` is set. It reports an error if the device contains another file system, a partition table, or an LVM, RAID or LUKS signature.",
     example: `step "data" {
   filesystem {
     device = "/dev/disk/by-id/virtio-data"
@@ -119,7 +119,7 @@ function checkFormatLimits({ config: { type, label, grow } }: ValidateRequest<Fi
   const format = typeof type === "string" ? formats[type] : undefined;
   if (format === undefined) return [];
   if (typeof label === "string" && label.length > format.longestLabel) {
-    const detail = `A label of this type of file system has at most ${format.longestLabel} characters.`;
+    const detail = `Labels for this file system type are limited to ${format.longestLabel} characters. Choose a shorter label.`;
     return [obstacle("label", "label-too-long", "Label is too long", detail)];
   }
   if (grow !== true || format.growth !== undefined) return [];
@@ -127,8 +127,8 @@ function checkFormatLimits({ config: { type, label, grow } }: ValidateRequest<Fi
     obstacle(
       "grow",
       "filesystem-resize-unsupported",
-      "File system cannot grow",
-      "This type of file system keeps its size: leave grow out.",
+      "File system cannot be resized",
+      'Conn3x cannot grow this type of file system. Remove the "grow" setting.',
     ),
   ];
 }
@@ -143,13 +143,13 @@ function findObstacle({
     return obstacle(
       "device",
       "device-not-found",
-      "No such device",
-      `The host has no ${path}. \`lsblk -p\` lists its devices.`,
+      "Device not found",
+      `The device ${path} does not exist on the host. Run \`lsblk -p\` on the host to list its devices.`,
     );
   if (device.state === "used" && device.type === type) return undefined;
   if (device.state === "used" && device.type !== desired.overwrite) {
-    const detail = `${path} is not blank: it holds ${device.type}. If that and all data in it may be destroyed, set overwrite = "${device.type}".`;
-    return obstacle("device", "device-in-use", "Device is occupied", detail);
+    const detail = `${path} already contains data (${device.type}). To destroy all data on the device and format it, set overwrite = "${device.type}".`;
+    return obstacle("device", "device-in-use", "Device is not blank", detail);
   }
   // A stored file system is identified by its uuid.
   const mismatch = prior === undefined ? findOverwriteMismatch(desired, device) : undefined;
@@ -164,8 +164,8 @@ function describeOverwrite(
 ): readonly string[] {
   if (device.state !== "used" || device.type === desired.type) return [];
   return device.type === desired.overwrite
-    ? [`DESTROYS the ${device.type} on the device, with all its data`]
-    : [`fails unless the ${device.type} on the device is gone by then`];
+    ? [`DESTROYS all existing data on the device (${device.type})`]
+    : [`fails unless the existing data on the device (${device.type}) is erased first`];
 }
 
 function applyFilesystem({
@@ -189,7 +189,7 @@ const erase = script`wipefs -a "$device" || exit`;
 
 /** Most files have no signature, so that a mistyped path would pass for a blank image. */
 const requireZeros = script`if [ -f "$device" ] && [ "$(head -c 512 "$device" | tr -d '\000' | wc -c)" -gt 0 ]; then
-  printf '%s is a file with content, not a blank image\n' "$device" >&2
+  printf '%s contains data and is not a blank image file\n' "$device" >&2
   exit 1
 fi`;
 
@@ -224,7 +224,7 @@ const onDevice = (path: string, probed: Device, verb: string, body: Script): Ope
     script`${requireTrustedPath(path)}
 device=${path}
 # The tools see that a device is in use, but not that an image file is.
-if [ -f "$device" ] && [ -n "$(losetup -j "$device" 2>/dev/null)" ]; then c3x_refuse 'is attached to a loop device: unmount and detach it first'; fi
+if [ -f "$device" ] && [ -n "$(losetup -j "$device" 2>/dev/null)" ]; then c3x_refuse 'is attached to a loop device. Unmount and detach it first'; fi
 point=$(findmnt -n -f -o TARGET -S "$device" 2>/dev/null)
 ${requireSameUuid(path, probed)}
 ${body}`,

@@ -20,7 +20,7 @@ export interface Format {
   };
 }
 
-const requireMounted = script`[ -n "$point" ] || { echo 'this file system only grows while it is mounted' >&2; exit 1; }`;
+const requireMounted = script`[ -n "$point" ] || { echo 'this file system must be mounted before it can be grown' >&2; exit 1; }`;
 
 const ext: Format = {
   package: "e2fsprogs",

@@ -47,7 +47,7 @@ export function findOverwriteMismatch(
 ): Diagnostic | undefined {
   const [planned, actual] = [desired.overwrite_target, describeTarget(desired, device)];
   if (planned === null || actual === none || actual === planned) return undefined;
-  const expected = planned === none ? "nothing" : planned;
-  const detail = `${desired.device} holds ${desired.overwrite} with ${actual}, but the plan was to overwrite ${expected}. The device was not changed. Check its name with \`lsblk -fp\`, and plan again.`;
+  const expected = planned === none ? "did not include overwriting any data" : `was to overwrite ${planned}`;
+  const detail = `${desired.device} contains ${desired.overwrite} with ${actual}, but the plan ${expected}. The device was not changed. Check the device name with \`lsblk -fp\`, and create a new plan.`;
   return obstacle("device", "device-changed-since-plan", "Device has changed since the plan", detail);
 }

@@ -22,31 +22,33 @@ export const filesystemSettings = {
   device: {
     ...absolutePath(() => undefined),
     description:
-      "The device, or an existing image file. Prefer a name in `/dev/disk/by-id`: `/dev/sdb` can be another disk after a reboot.",
+      "The path of the block device or of an existing image file. Prefer a path in `/dev/disk/by-id`, because a name such as `/dev/sdb` can refer to a different disk after a reboot.",
   },
   type: oneOf(Object.keys(formats), {
     required: true,
     observed: true,
     inheritsHostValue: true,
-    description: "`ext2`, `ext3`, `ext4`, `xfs`, `btrfs` or `vfat`.",
+    description: "The file system type: `ext2`, `ext3`, `ext4`, `xfs`, `btrfs` or `vfat`.",
   }),
   label: string({
     optional: true,
     observed: true,
-    description: "Its label, changed without formatting. Unset: left as it is.",
-    check: matching(/^(?:\w[\w.+-]*)?$/, "letters, digits and any of _ . + -"),
+    description:
+      "The label of the file system. Changing it does not reformat the device. If unset, the existing label is kept.",
+    check: matching(/^(?:\w[\w.+-]*)?$/, 'a label of letters, digits, "_", ".", "+" and "-"'),
   }),
   grow: bool({
     optional: true,
     observed: true,
     default: false,
     description:
-      "Whether it is grown when its device has become larger by more than 64 MiB. XFS and Btrfs must be mounted for that. Default false.",
+      "Whether to grow the file system when the device is more than 64 MiB larger than it. XFS and Btrfs file systems must be mounted to be grown. Defaults to `false`.",
   }),
   mkfs_options: stringList({
     optional: true,
     hostEffect: false,
-    description: 'Further arguments of `mkfs`, such as `["-m", "0"]`. Changing them formats nothing.',
+    description:
+      'Additional arguments for `mkfs`, such as `["-m", "0"]`. Changing them does not reformat the device.',
     check: each(singleLine),
   }),
   overwrite: string({
@@ -54,21 +56,22 @@ export const filesystemSettings = {
     permissionOnly: true,
     hostEffect: false,
     description:
-      "What may be **destroyed** to make room, as the error about an occupied device names it: `ext3`, `gpt partition table`. Anything else stays an error.",
+      'The type of existing data that Conn3x may **destroy** to format the device, such as `ext3` or `gpt partition table`. Use the value from the "Device is not blank" error. Data of any other type still causes that error.',
   }),
   overwrite_target: string({
     computed: true,
     hostEffect: false,
     description:
-      "The contents that the step's first plan found for `overwrite` to destroy: `UUID=…` or `none`. The first apply destroys nothing else. Null without `overwrite`.",
+      "The existing data that the step's first plan selected for overwriting, as `UUID=…` or `none`. The first apply refuses to destroy any other data. It is null if `overwrite` is unset.",
   }),
   uuid: string({
     computed: true,
     observed: true,
     recorded: true,
-    description: "Its UUID, for the `source` of a `mount`. Another UUID on the device is an error.",
+    description:
+      "The UUID of the file system, which you can use in the `source` of a `mount` step. Conn3x reports an error if the device later has a different UUID.",
   }),
-  on_remove: onRemoveUnused("its signature is erased, and **its data is lost**"),
+  on_remove: onRemoveUnused("the file system's signature is erased, and **its data is lost**"),
   identity_error: identityError("device"),
   device_missing: deviceMissing,
 };

@@ -80,6 +80,6 @@ export function requireLvmUuid(name: string, { uuid }: { readonly uuid: string }
   const type = name.includes("/") ? "lv" : "vg";
   return script`case $(${`${type}s`} --noheadings -o ${`${type}_uuid`} ${name}) in
   *${uuid}*) ;;
-  *) printf '%s\n' ${`${name} no longer has UUID ${uuid}, and was not changed. Plan again.`} >&2; exit 1 ;;
+  *) printf '%s\n' ${`${name} no longer has UUID ${uuid}, so it was not changed. Create a new plan.`} >&2; exit 1 ;;
 esac`;
 }

@@ -42,7 +42,7 @@ export const lvmKind = defineStorageStep(
   {
     name: "lvm",
     description:
-      "An LVM volume group with its logical volumes, which appear as `/dev/GROUP/VOLUME`. It only ever adds: no volume shrinks, and devices and volumes that it does not name, or no longer names, stay.",
+      "Manages an LVM volume group and its logical volumes, which appear as `/dev/GROUP/VOLUME`. Updates only add or extend, so a volume is never shrunk. Devices and volumes that are not listed in the step, or that you remove from it, are left in place.",
     example: `step "volumes" {
   lvm {
     name    = "data"
@@ -122,7 +122,7 @@ function findObstacle({ desired, facts }: ObstacleRequest<LvmSettings, LvmFacts>
     return obstacle(
       "devices",
       "unusable-physical-volume",
-      "Device cannot join the volume group",
+      "Cannot add device to volume group",
       unusable.join("\n"),
     );
   if (added.length > 0) return undefined;
@@ -130,17 +130,17 @@ function findObstacle({ desired, facts }: ObstacleRequest<LvmSettings, LvmFacts>
   const group = facts.groups.get(name);
   if (group === undefined) {
     const hint = didYouMean(name, facts.groups.keys());
-    const detail = `The host has no volume group ${name}.${hint} Set devices to create it.`;
+    const detail = `The volume group ${name} does not exist on the host.${hint} Set "devices" to create it.`;
     return lastingIfMisspelled(
       hint !== "",
-      obstacle("name", "volume-group-not-found", "No such volume group", detail),
+      obstacle("name", "volume-group-not-found", "Volume group not found", detail),
     );
   }
   const needed = entriesOf(desired.volumes)
     .map(([volume, size]) => Math.max(0, leastSize(size, group) - (group.volumes.get(volume)?.size ?? 0)))
     .reduce((a, b) => a + b, 0);
   if (needed <= group.free) return undefined;
-  const detail = `The volumes need ${formatSize(needed)} more, and ${name} has ${formatSize(group.free)} free. Add a device, or ask for less.`;
+  const detail = `The logical volumes need an additional ${formatSize(needed)}, but the volume group ${name} has only ${formatSize(group.free)} free. Add a device, or reduce the volume sizes.`;
   return obstacle("volumes", "insufficient-space", "Not enough space", detail);
 }
 
@@ -150,13 +150,13 @@ function whyUnusable(path: string, { devices }: LvmFacts): string | undefined {
     case "blank":
       return undefined;
     case "member":
-      return device.group === "" ? undefined : `${path} belongs to the volume group ${device.group}.`;
+      return device.group === "" ? undefined : `${path} already belongs to the volume group ${device.group}.`;
     case "missing":
-      return `The host has no ${path}. \`lsblk -p\` lists its devices.`;
+      return `The device ${path} does not exist on the host. Run \`lsblk -p\` on the host to list its devices.`;
     case "unknown":
       return `${path} ${device.why}.`;
     case "used":
-      return `${path} holds ${device.type}. If its data may be destroyed, erase it with \`wipefs -a\`.`;
+      return `${path} already contains data (${device.type}). If you no longer need the data, erase the device with \`wipefs -a\`.`;
   }
 }
 
@@ -166,8 +166,8 @@ function warnOfLargerVolumes(desired: Settings<LvmSettings>, { groups }: LvmFact
   return entriesOf(desired.volumes).flatMap(([volume, size]) => {
     const bytes = group.volumes.get(volume)?.size ?? 0;
     if (size.includes("%") || bytes <= leastSize(size, group)) return [];
-    const detail = `${volume} has ${formatSize(bytes)}, more than ${size}, and stays so: shrinking can destroy data. Write its size, or use \`lvreduce --resizefs\` on the host.`;
-    return [warningAt("volumes", "volume-shrink-refused", "Volume is not shrunk", detail)];
+    const detail = `The logical volume ${volume} is ${formatSize(bytes)}, which is larger than the configured ${size}. Conn3x does not shrink volumes, because that can destroy data. Configure the current size, or run \`lvreduce --resizefs\` on the host.`;
+    return [warningAt("volumes", "volume-shrink-refused", "Logical volume will not be shrunk", detail)];
   });
 }
 

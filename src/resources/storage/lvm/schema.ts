@@ -18,7 +18,7 @@ import { deviceMissing, identityError } from "../shared/identity-check.ts";
 /** lvm(8), "VALID NAMES". */
 const validName = /^[\w+][\w+.-]{0,126}$/;
 
-const devicePaths = each(matching(/^\/dev\/[^\s|]+$/, "a path below /dev"));
+const devicePaths = each(matching(/^\/dev\/[^\s|]+$/, "a path under /dev"));
 
 export type LvmSettings = typeof lvmSettings;
 
@@ -26,24 +26,26 @@ export const lvmSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Name of the volume group.",
-    check: matching(validName, "a name of letters, digits and any of _ + . -"),
+    description: "The name of the volume group.",
+    check: matching(validName, 'a name of letters, digits, "_", "+", "." and "-"'),
   }),
   devices: stringList({
     optional: true,
     observed: true,
     description:
-      "Its physical volumes: blank devices, or physical volumes of no group. Unset: the group must exist.",
+      "The devices to use as physical volumes. Each new device must be blank, or be a physical volume that belongs to no volume group. If unset, the volume group must already exist.",
     check: (devices, show) =>
-      new Set(devices).size < devices.length ? "must name each device once" : devicePaths(devices, show),
+      new Set(devices).size < devices.length
+        ? "must not list a device more than once"
+        : devicePaths(devices, show),
   }),
   volumes: stringMap({
     optional: true,
     observed: true,
     description:
-      "The least size of each logical volume, by name: `10G`, `50%VG` of the group, or `100%FREE` of what the others leave when it is created. An ext or XFS file system grows with its volume.",
+      "A map from logical volume names to their minimum sizes. A size is either absolute (`10G`), a share of the volume group (`50%VG`), or a share of the space that is free after the other volumes are created (`100%FREE`). When a volume is extended, an ext or XFS file system on it is grown too.",
     check: entries(
-      matching(validName, "a name of letters, digits and any of _ + . -"),
+      matching(validName, 'a name of letters, digits, "_", "+", "." and "-"'),
       matching(
         /^(?:(?=.*[1-9])\d+(?:\.\d+)?[MGTPmgtp](?:iB)?|(?:100|[1-9]\d?)%(?:VG|FREE))$/,
         'a size such as "10G", "50%VG" or "100%FREE"',
@@ -53,12 +55,14 @@ export const lvmSettings = {
   lvcreate_options: stringList({
     optional: true,
     hostEffect: false,
-    description: 'Further arguments of `lvcreate` for new volumes, such as `["--stripes", "2"]`.',
+    description:
+      'Additional arguments for `lvcreate`, such as `["--stripes", "2"]`. They apply only to new volumes.',
     check: each(singleLine),
   }),
   uuid: string({
     ...recordedIdentity,
-    description: "The UUID of the volume group. Another group with its name is an error.",
+    description:
+      "The UUID of the volume group. Conn3x reports an error if the group with this name later has a different UUID.",
   }),
   device_uuids: stringMap({
     ...recordedIdentity,
@@ -71,7 +75,7 @@ export const lvmSettings = {
     description: "The UUIDs of the logical volumes in `volumes`, by name.",
   }),
   on_remove: onRemoveUnused(
-    "the named volumes are removed **with their data**, and with `devices` also the group if it has no others",
+    "the listed volumes are removed **with their data** (as is the volume group, if `devices` is set and no other volumes remain)",
   ),
   identity_error: identityError("devices"),
   device_missing: deviceMissing,

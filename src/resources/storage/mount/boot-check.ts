@@ -68,13 +68,15 @@ export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic
   const consequence = isRequired ? " With this entry in /etc/fstab, the next boot would fail." : "";
   // The source of a mounted file system without a device may be any name, but systemd waits for one that names a device.
   if (facts.sourceMissing && (live === undefined || [source, live.source].some(namesDevice))) {
-    const advice = isRequired ? ' If it may be absent, set mounted = false and add the option "nofail".' : "";
-    const detail = `The host has no ${source}.${consequence} \`lsblk -fp\` lists its devices with their labels and UUIDs.${advice}`;
-    return obstacle("source", "mount-source-not-found", "No such source", detail);
+    const advice = isRequired
+      ? ' If the source is optional, set mounted = false and add the option "nofail".'
+      : "";
+    const detail = `${source} does not exist on the host.${consequence} Run \`lsblk -fp\` on the host to list its devices with their labels and UUIDs.${advice}`;
+    return obstacle("source", "mount-source-not-found", "Mount source not found", detail);
   }
   const actual = findConflictingType(entry, facts);
   if (actual === undefined) return undefined;
-  const detail = `${source} holds ${actual}, not ${type}.${consequence} Correct type or source: a mount step does not format its source.`;
+  const detail = `${source} contains ${actual}, but the configured type is ${type}.${consequence} Correct "type" or "source". A mount step never formats its source.`;
   const error = obstacle("type", "filesystem-type-mismatch", "File system type does not match", detail);
   // An earlier step cannot format a device that is mounted.
   return live === undefined ? error : lasting(error);
@@ -85,13 +87,16 @@ export function findBootError(entry: FstabEntry, facts: MountFacts): string | un
   const isRequired = isRequiredAtBoot(entry);
   if (!isDescribedBy(entry, facts) || (!isRequired && facts.live === undefined)) return undefined;
   const error = findEntryError(entry, facts);
-  if (error !== undefined || facts.live !== undefined) return error?.summary;
+  // These strings are a stored format: they are the values of `boot_error` in states.
+  if (error?.code === "mount-source-not-found") return "No such source";
+  if (error !== undefined) return "File system type does not match";
+  if (facts.live !== undefined) return undefined;
   if (facts.device?.state === "blank") return "Source has no file system";
   return facts.mountPointMissing ? "Mount point does not exist" : undefined;
 }
 
 const advice =
-  '/etc/fstab was not changed. Correct source, type or options, or add the option "nofail" if the host may boot without this mount.';
+  '/etc/fstab was not changed. Correct "source", "type" or "options", or add the option "nofail" if the host can boot without this mount.';
 
 /**
  * Returns an operation that mounts the entry in a private mount namespace, read-only if possible. The kernel then validates the

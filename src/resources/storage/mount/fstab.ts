@@ -56,13 +56,13 @@ export const warnIfInFstab = (device: string): Operation =>
   quickScript(
     `search ${fstabPath} for ${device}`,
     script`targets=$(findmnt --fstab -n -o TARGET -S ${device} 2>/dev/null) || exit 0
-printf '%s is the source of %s. Remove the entry: without nofail or noauto, the next boot fails.\n' ${device} "$targets" >&2`,
+printf '%s is the source of %s. Remove the entry, or the next boot will fail unless it has nofail or noauto.\n' ${device} "$targets" >&2`,
     { warns: "Erased device is still in /etc/fstab" },
   );
 
 /** With units of the old fstab, systemd would mount and unmount by the old entries: systemd-fstab-generator(8). */
 const regenerateUnits = slowScript(
-  "make systemd read /etc/fstab",
+  "reload the systemd configuration after changing /etc/fstab",
   script`if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi`,
 );
 

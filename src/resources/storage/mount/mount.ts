@@ -52,7 +52,7 @@ export const mountKind = defineStorageStep(
   {
     name: "mount",
     description:
-      "A mounted file system and its entry in `/etc/fstab`. An entry that the boot depends on is written only after mounting has worked; with `mounted = false` the mount is tested in a private namespace. Removing it unmounts what Conn3x mounted and removes the entry; the mount point and all data stay.",
+      "Mounts a file system and manages its entry in `/etc/fstab`. An entry that is required at boot is written only after the mount has succeeded. With `mounted = false`, the mount is tested in a private mount namespace. Removing the step removes the entry, and unmounts the file system if Conn3x mounted it. The mount point and all data are kept.",
     example: `step "cache" {
   mount {
     path    = "/var/cache/web"
@@ -131,7 +131,7 @@ function validateMount({
         "path",
         "root-unmount-refused",
         "Root file system cannot be unmounted",
-        "Leave mounted and on_remove out.",
+        'The file system at / must stay mounted. Remove the "mounted" and "on_remove" settings.',
       ),
     ];
   if (!isBind(stringsOf(options)) || typeof source !== "string" || source.startsWith("/")) return [];
@@ -139,8 +139,8 @@ function validateMount({
     obstacle(
       "source",
       "relative-mount-source",
-      "Source is not absolute",
-      "The source of a bind mount is an absolute path.",
+      "Invalid bind mount source",
+      'The source of a bind mount must be an absolute path. Set "source" to a path that starts with "/".',
     ),
   ];
 }
@@ -186,8 +186,8 @@ function findObstacle(request: ObstacleRequest<MountSettings, MountFacts>): Diag
   const { desired, facts, prior } = request;
   const other = facts.foreign.at(-1);
   if (other !== undefined && (prior === undefined || desired.path === "/")) {
-    const detail = `${other.source} (${other.type}) is mounted on ${other.path}. Name that as the source, or unmount it first.`;
-    return obstacle("path", "mount-point-in-use", "Another file system is mounted there", detail);
+    const detail = `${other.source} (${other.type}) is already mounted on ${other.path}. Set "source" to that file system, or unmount it first.`;
+    return obstacle("path", "mount-point-in-use", "Mount point is already in use", detail);
   }
   return mustBeMountable(request) ? findEntryError(plannedEntry(request), facts) : undefined;
 }
@@ -206,7 +206,7 @@ function findWarnings(request: MountRequest & { readonly desired: Settings<Mount
       "options",
       "unknown-mount-option",
       "Unknown mount option",
-      `No mount on the host has the option "${name}". ${suggestName(near)}`,
+      `"${name}" is not a common mount option, and no mount on the host uses it. ${suggestName(near)}`,
     ),
   );
   const error = mustBeMountable(request) ? undefined : findEntryError(plannedEntry(request), facts);
@@ -218,13 +218,13 @@ function findWarnings(request: MountRequest & { readonly desired: Settings<Mount
       warningAt(
         "type",
         "unknown-filesystem-type",
-        "Unknown type of file system",
-        `The host's kernel has not loaded "${type}". ${suggestName(near)}`,
+        "Unknown file system type",
+        `The host's kernel has not loaded a file system type named "${type}". ${suggestName(near)}`,
       ),
     );
   if (live === undefined && elsewhere.length > 0 && !options.some((one) => one.startsWith("subvol"))) {
-    const detail = `${source} is mounted on ${elsewhere[0]}, and both paths would show the same files. If that is meant, write source = "${elsewhere[0]}" with the option "bind".`;
-    found.push(warningAt("source", "source-already-mounted", "Source is mounted elsewhere", detail));
+    const detail = `${source} is already mounted on ${elsewhere[0]}, so both paths would show the same files. If this is intended, set source = "${elsewhere[0]}" and add the option "bind".`;
+    found.push(warningAt("source", "source-already-mounted", "Source is already mounted elsewhere", detail));
   }
   return found;
 }
@@ -241,12 +241,14 @@ function describeSideEffects(desired: Settings<MountSettings>, facts: MountFacts
     !sameOptions(ofRoot(desired.options), ofRoot(facts.entries[0]?.options ?? []));
   return [
     ...(keepsRoot
-      ? ["keeps its mode, uid and gid until the next boot: unmounting a tmpfs would empty it"]
+      ? [
+          "keeps the current mode, uid and gid until the next boot, because unmounting a tmpfs erases its files",
+        ]
       : []),
-    ...facts.foreign.map(({ type }) => `needs the ${type} file system that is there now to be unmounted`),
+    ...facts.foreign.map(({ type }) => `requires unmounting the ${type} file system currently at this path`),
     ...(needsFreshMount(desired, facts)
-      ? ["unmounts it for a moment: a remount cannot change these options"]
+      ? ["briefly unmounts the file system, because a remount cannot change these options"]
       : []),
-    ...(hides ? ["hides the files that are in the directory now"] : []),
+    ...(hides ? ["hides the existing files in the mount point"] : []),
   ];
 }

@@ -121,9 +121,9 @@ function bootTest(request: MountRequest, entry: FstabEntry): readonly Operation[
 }
 
 const checkPaths = (entry: FstabEntry): Operation =>
-  slowScript(`accept the paths of the mount ${entry.path}`, refuseReplaceablePaths(entry), {
+  slowScript(`verify that the paths of the mount ${entry.path} are safe`, refuseReplaceablePaths(entry), {
     advice:
-      "Use paths below directories that only root can write to, or set allow_replaceable_paths = true if you trust those users.",
+      "Use paths in directories that only root can write to, or set allow_replaceable_paths = true if you trust the other users.",
   });
 
 function liveOperations(request: MountRequest, entry: FstabEntry): readonly Operation[] {
@@ -148,7 +148,7 @@ function liveOperations(request: MountRequest, entry: FstabEntry): readonly Oper
   return [...uncover, slowScript(`remount ${entry.path}`, remount, { advice, work: `mount ${entry.path}` })];
 }
 
-const advice = "/etc/fstab was not changed. `dmesg` on the host may have the kernel's reason.";
+const advice = "/etc/fstab was not changed. Check `dmesg` on the host for related kernel messages.";
 
 /** @param fallback what was unmounted for it, and is mounted again if it fails */
 const mount = (entry: FstabEntry, fallback: FstabEntry | undefined): Operation =>
@@ -164,7 +164,7 @@ exit 1`,
 
 const unmount = ({ path, options }: Pick<FstabEntry, "path" | "options">): Operation =>
   slowScript(`unmount ${path}`, unmountScript(path, options.includes("rbind")), {
-    advice: `If it is busy, \`fuser -vm ${path}\` on the host shows who uses it.`,
+    advice: `If the file system is busy, run \`fuser -vm ${path}\` on the host to list the processes that use it.`,
     work: `mount ${path}`,
   });
 

@@ -22,13 +22,13 @@ const path = absolutePath(() => ({ what: "anything", followsLinks: true }));
 
 function checkOption(option: string): string | undefined {
   if (!/^.+$/.test(option) || splitOptions(option)[0] !== option)
-    return 'must be one option, as in ["nosuid", "nodev"]';
+    return 'must be a single option. List each option separately, as in ["nosuid", "nodev"]';
   if (option.split('"').length % 2 === 0 || option.endsWith("\\"))
-    return "must not have an unclosed quote or end with a backslash: mount would ignore the options after it";
+    return "must not contain an unclosed quote or end with a backslash, because mount would ignore the options after it";
   if (/^(?:pass|password2?|secret)=./.test(option))
-    return "must not have a password, since every user can read /etc/fstab: use credentials= or secretfile= with a file";
+    return "must not contain a password, because every user can read /etc/fstab. Store the password in a file, and use credentials= or secretfile=";
   return /^(?:remount|move)$/.test(option)
-    ? "must describe the mount, not an action: it is remounted when needed"
+    ? 'must not be an action such as "remount" or "move". Conn3x remounts the file system automatically when needed'
     : undefined;
 }
 
@@ -37,14 +37,14 @@ export type MountSettings = typeof mountSettings;
 export const mountSettings = {
   path: {
     ...path,
-    description: "The mount point. A missing directory is created.",
+    description: "The path of the mount point. The directory is created if it does not exist.",
     check: (value: Plain, show: Show) => (value === "/" ? undefined : path.check?.(value, show)),
   },
   source: string({
     required: true,
     observed: true,
     description:
-      "What is mounted: a device, `UUID=…`, `LABEL=…`, `server:/export`, an image file, the directory of a bind mount, or `tmpfs`.",
+      "The file system to mount. This can be a device, `UUID=…`, `LABEL=…`, a share such as `server:/export`, an image file, the source directory of a bind mount, or `tmpfs`.",
     check: matching(
       /^[^-~\s"][^"\n]*$/,
       'a device, a tag such as "LABEL=data" without inner quotes, an absolute path or a share',
@@ -53,10 +53,10 @@ export const mountSettings = {
   type: string({
     required: true,
     observed: true,
-    description: "Type of the file system: `ext4`, `nfs`, `tmpfs`; `none` for a bind mount.",
+    description: "The file system type, such as `ext4`, `nfs` or `tmpfs`. Use `none` for a bind mount.",
     check: (type, show) =>
       type === "swap"
-        ? "must be a file system: swap space has the kind swap"
+        ? "must be a file system type. Use a swap step to manage swap space"
         : matching(/^\w[\w.,-]*$/, 'a type such as "ext4"')(type, show),
   }),
   options: stringList({
@@ -64,7 +64,7 @@ export const mountSettings = {
     observed: true,
     default: [],
     description:
-      "Mount options. A change remounts. All are compared with fstab; with the live mount `ro`, `nosuid`, `nodev`, `noexec`, `noatime`, `nodiratime` and the `size` of a tmpfs are.",
+      "The mount options. Changing them remounts the file system. Drift detection compares all options with `/etc/fstab`. For the active mount, it compares only `ro`, `nosuid`, `nodev`, `noexec`, `noatime`, `nodiratime` and the `size` of a tmpfs.",
     check: each(checkOption),
     equivalent: sameOptions,
   }),
@@ -72,7 +72,7 @@ export const mountSettings = {
     optional: true,
     observed: true,
     description:
-      "When `fsck` checks it at boot: 0 never, 1 first, 2 afterwards. Unset: 0 in a new entry, otherwise left as it is.",
+      "The order in which `fsck` checks the file system at boot: 1 for first, 2 for later, or 0 for no check. If unset, a new entry uses 0 and an existing entry keeps its value.",
     check: (pass) =>
       Number.isInteger(pass) && pass >= 0 && pass <= 9 ? undefined : "must be a whole number from 0 to 9",
   }),
@@ -80,20 +80,20 @@ export const mountSettings = {
     optional: true,
     observed: true,
     description:
-      "Whether it is mounted now. Default true; with the option `noauto` or `x-systemd.automount` it is left as it is. The options decide about the next boot.",
+      "Whether the file system is currently mounted. Defaults to `true`, except with the option `noauto` or `x-systemd.automount`, where either state is accepted. Only `options` determines whether it is mounted at boot.",
   }),
   allow_replaceable_paths: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Accepts a mount point, a local source or a path in an option such as `lowerdir` in a directory that other users can change, such as a home. They can replace it by a link that the next boot follows, and so become root. Also accepts an image file that they can modify, without the options `nosuid` and `nodev`. Default false: such an entry is not written, and nothing is mounted for it.",
+      "Whether to allow paths in directories that other users can modify, such as a home directory. This covers the mount point, a local source, and paths in options such as `lowerdir`. Those users could gain root access by replacing a path with a symbolic link that is followed at the next boot. This setting also allows mounting an image file that other users can modify without `nosuid` and `nodev`. Defaults to `false`, in which case Conn3x refuses to write or mount such an entry.",
   }),
   uuid: deviceUuid,
   boot_error: string({
     computed: true,
     observed: true,
     description:
-      "Why the entry in `/etc/fstab` cannot be mounted at the next boot; null if no reason is known. While it is set, the plan is not empty.",
+      "The reason why the entry in `/etc/fstab` would fail to mount at the next boot, or null if no problem was detected. Every plan shows a change while this attribute is set.",
   }),
   on_remove: onRemove,
   identity_error: identityError("source"),

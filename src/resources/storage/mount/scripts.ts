@@ -57,7 +57,7 @@ export function refuseReplaceablePaths(configured: FstabEntry): Script {
     ...pathsInOptions(entry.options),
   ];
   const reason =
-    "is in a directory that other users can change. If they replace it by a link, the next boot follows that, which can make them root.";
+    "is in a directory that other users can change. They could gain root access by replacing it with a symbolic link that is followed at the next boot.";
   return lines([walk, ...paths.map((path) => requireTrustedLocation(path, reason)), refuseUsersImage(entry)]);
 }
 
@@ -67,7 +67,7 @@ function refuseUsersImage(entry: FstabEntry): Script {
   const isHarmless = ["nosuid", "nodev"].every((flag) => flagIn(options, flag));
   if (isHarmless || isBind(options) || !hasLocalSource(entry)) return raw("");
   return script`[ ! -f ${source} ] || ( ${requireTrustedTrees([source])} ) ||
-  { echo 'To mount an image of another user, add the options "nosuid" and "nodev".' >&2; exit 1; }`;
+  { echo 'To mount an image that another user can modify, add the options "nosuid" and "nodev".' >&2; exit 1; }`;
 }
 
 /** A mount point that was created for a mount that fails is removed again. */

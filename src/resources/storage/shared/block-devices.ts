@@ -42,7 +42,8 @@ export const probeFunction: Script = raw(probeLibrary);
 export function parseDevice(sections: Sections, path: string): Device {
   const node = sections.get(`node ${path}`);
   if (node === "missing") return { state: "missing" };
-  if (node === "denied") return { state: "unknown", why: "may not be read by this user: set become = true" };
+  if (node === "denied")
+    return { state: "unknown", why: "is not readable by the effective user. Set become = true" };
   if (node !== "block" && node !== "file")
     return { state: "unknown", why: "is neither a block device nor a file" };
   const isFile = node === "file";
@@ -53,7 +54,7 @@ export function parseDevice(sections: Sections, path: string): Device {
   if (output === "STATUS=2\n") return { state: "blank", isFile };
   const tags = propertiesOf(output.replace(/\\(.)/g, "$1"));
   if (!tags.has("DEVNAME") || tags.has("STATUS")) {
-    const reason = output.split("\n")[0] || "that takes the blkid of util-linux";
+    const reason = output.split("\n")[0] || "blkid from util-linux is required";
     const uuid = isFile ? undefined : findBusyBoxUuid(sections, path);
     return { state: "unknown", why: `cannot be probed: ${reason}`, uuid };
   }
@@ -78,7 +79,7 @@ function findBusyBoxUuid(sections: Sections, path: string): string | undefined {
 export const requireTrustedPath = (path: string, parents = false): Script => script`${walk}
 ${exitOnRefusal(path)}
 ${goTo(path, true, parents)}
-[ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that other users can change: keep it in one that only root can write to'`;
+[ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that other users can change. Use a directory that only root can write to'`;
 
 /**
  * Ends the script unless blkid finds no signature and no partition table: the last check before a device is formatted. Its status
@@ -87,7 +88,7 @@ ${goTo(path, true, parents)}
 export const requireBlank = (path: string): Script => script`head -c 1048576 ${path} >/dev/null || exit
 c3x_tags=$(blkid -p -o export ${path}) || [ $? = 2 ] || exit
 if printf '%s\n' "$c3x_tags" | grep -E '^(PT)?TYPE=' >&2; then
-  printf '%s\n' ${`${path} is no longer blank, and was left as it is`} >&2
+  printf '%s\n' ${`${path} is no longer blank, so it was not formatted`} >&2
   exit 1
 fi`;
 

@@ -96,5 +96,5 @@ export const requireSameUuid = (path: string, device: Device): Script =>
     ? raw("")
     : script`case $(blkid -p -s UUID -s PTUUID -o value ${path}) in
   *${device.uuid}*) ;;
-  *) printf '%s\n' ${`${path} no longer has UUID ${device.uuid}, and was not changed. Plan again.`} >&2; exit 1 ;;
+  *) printf '%s\n' ${`${path} no longer has UUID ${device.uuid}, so it was not changed. Create a new plan.`} >&2; exit 1 ;;
 esac`;

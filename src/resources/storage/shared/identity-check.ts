@@ -37,14 +37,15 @@ export const identityError = <N extends string>(setting: N) =>
     hostEffect: false,
     reveals: [setting],
     description:
-      "How the host differs from the identity in the state; null if it matches. Plans fail while it is set.",
+      "A description of how the device on the host differs from the one recorded in the state, or null if they match. Planning fails while this attribute is set.",
   });
 
 /** The attribute `device_missing`, for kinds with {@link DeviceChecks.isDetached}. */
 export const deviceMissing = bool({
   computed: true,
   observed: true,
-  description: "True while the disk in the state is not attached; otherwise null. The state keeps its UUID.",
+  description:
+    "Whether the disk recorded in the state is detached from the host. The value is true while it is detached, and null otherwise. The state keeps the disk's UUID in the meantime.",
 });
 
 type IdentitySettings = { readonly uuid: Attribute<string>; readonly identity_error: Attribute<string> };
@@ -82,7 +83,7 @@ export interface DeviceChecks<S, F> {
 const code = "device-identity-mismatch";
 const summary = "Device identity does not match the state";
 const forget = "`conn3x state rm ADDRESS` (or `tofu state rm`)";
-const removalAdvice = `Nothing is removed. Forget this step with ${forget}, which leaves the disks and /etc/fstab unchanged.`;
+const removalAdvice = `Nothing was removed. Remove this step from the state with ${forget}, which leaves the disks and /etc/fstab unchanged.`;
 
 /** Defines a step kind whose refreshes, plans, applies and removals first compare the device with the identity in the state. */
 export function defineStorageStep<
@@ -95,7 +96,7 @@ export function defineStorageStep<
   { setting, resolvedBy = [], mismatch, isDetached, findObstacle }: DeviceChecks<NoInfer<S>, NoInfer<F>>,
 ): ReturnType<typeof defineStep> {
   const { settings, occupies, read, plan } = definition;
-  const changeAdvice = `If the disk has a new name, change ${setting} to it; names in /dev/disk/by-id are stable. If the disk or volume was replaced on purpose, forget this step with ${forget}, and the next apply uses the new one.`;
+  const changeAdvice = `If the disk has a new name, update "${setting}", preferably to a stable path in /dev/disk/by-id. If you replaced the disk or volume on purpose, remove this step from the state with ${forget}. The next apply will then use the replacement.`;
 
   function checkIdentity(
     facts: F,

@@ -111,7 +111,7 @@ trap 'exit 1' HUP INT TERM PIPE
 chattr +C "$new" 2>/dev/null
 # shellcheck disable=SC2046 # Each field of the output is an argument.
 set -- $(stat -f -c '%f %S' .)
-[ $(($1 * $2)) -gt ${bytes} ] || c3x_refuse "does not fit: its file system has $(($1 * $2 / ${mebibyte})) MiB left"
+[ $(($1 * $2)) -gt ${bytes} ] || c3x_refuse "does not fit: its file system has only $(($1 * $2 / ${mebibyte})) MiB free"
 fallocate -l ${bytes} "$new" 2>/dev/null || dd if=/dev/zero of="$new" bs=${mebibyte} count=${bytes / mebibyte} || exit
 mkswap "$new" ${isInUse ? script`&& swapoff ${path}` : []} && mv -f -- "$new" "./$c3x_name"`;
 

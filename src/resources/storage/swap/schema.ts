@@ -11,18 +11,18 @@ export type SwapSettings = typeof swapSettings;
 export const swapSettings = {
   path: {
     ...absolutePath(() => ({ what: "anything", followsLinks: true })),
-    description: "The swap file, or a block device.",
+    description: "The path of the swap file or block device.",
   },
   size: string({
     optional: true,
     observed: true,
     description:
-      "Size of the file in whole MiB: `512M`, `2G`. For another size a new file is made before the old one is given up. Unset for a device, or to keep an existing file.",
+      "The size of the swap file, such as `512M` or `2G`. It must be a multiple of 1 MiB. When the size changes, Conn3x creates the new file before it deactivates the old one. Leave it unset for a device, or to keep the size of an existing file.",
     check(size) {
       const bytes = parseSize(size) ?? 0;
       return bytes > 0 && bytes % mebibyte === 0
         ? undefined
-        : 'must be whole MiB with a unit, such as "512M" or "2G"';
+        : 'must be a multiple of 1 MiB with a unit, such as "512M" or "2G"';
     },
     equivalent: (a, b) => parseSize(a) === parseSize(b),
   }),
@@ -30,7 +30,8 @@ export const swapSettings = {
     optional: true,
     observed: true,
     default: -1,
-    description: "0 to 32767: higher ones are used first. Default -1: the kernel chooses.",
+    description:
+      "The swap priority, from 0 to 32767. Swap space with a higher priority is used first. Defaults to -1, which lets the kernel choose.",
     check: (priority) =>
       Number.isInteger(priority) && priority >= -1 && priority <= 32767
         ? undefined
@@ -40,7 +41,7 @@ export const swapSettings = {
     optional: true,
     observed: true,
     default: true,
-    description: "Whether it is in use, now and after a boot. Default true.",
+    description: "Whether the swap space is activated, both immediately and at boot. Defaults to `true`.",
   }),
   uuid: deviceUuid,
   on_remove: onRemove,

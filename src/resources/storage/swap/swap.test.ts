@@ -33,7 +33,7 @@ const summarize = (operations: readonly Operation[]) =>
       if (one.do === "script") return one.purpose.split(" ")[0];
       return one.do === "put" ? String(one.content) : one.do === "refuse" ? one.code : one.do;
     })
-    .filter((word) => word !== "make");
+    .filter((word) => word !== "reload");
 
 test.each([
   ["an area in use", {}, { priority: 5, active: null, uuid: "aa" }],

@@ -34,7 +34,7 @@ export const swapKind = defineStorageStep(
   {
     name: "swap",
     description:
-      "Swap space in a file or on a device, in use now and listed in `/etc/fstab`. A device or an existing file that holds anything else is never formatted. Removing it also deletes a file that Conn3x created.",
+      "Manages swap space in a file or on a device. The swap space is activated and added to `/etc/fstab`. Conn3x never formats a device or file that contains other data. Removing the step also deletes the swap file if Conn3x created it.",
     example: `step "swap" {
   swap {
     path = "/swapfile"
@@ -71,8 +71,9 @@ export const swapKind = defineStorageStep(
 
 function rejectSizeOnDevice({ config: { path, size } }: ValidateRequest<SwapSettings>): Problems {
   if (typeof path !== "string" || !path.startsWith("/dev/") || typeof size !== "string") return [];
-  const detail = "The whole device is used: leave size out.";
-  return [obstacle("size", "swap-size-on-device", "Device has a size of its own", detail)];
+  const detail =
+    'The setting "size" applies only to swap files, because a swap device is always used in full. Remove "size".';
+  return [obstacle("size", "swap-size-on-device", "Unsupported size for a swap device", detail)];
 }
 
 function readValues({
@@ -90,15 +91,18 @@ function readValues({
 function findObstacle({ desired, facts }: ObstacleRequest<SwapSettings, SwapFacts>): Diagnostic | undefined {
   const { device } = facts;
   const refuse = (problem: string) =>
-    obstacle("path", "unusable-swap-space", "Cannot be used as swap space", `${desired.path} ${problem}.`);
+    obstacle("path", "unusable-swap-space", "Cannot use path as swap space", `${desired.path} ${problem}.`);
   if (device.state === "unknown") return refuse(device.why);
   if (device.state === "missing")
-    return desired.size === null ? refuse("does not exist. For a new swap file, set size") : undefined;
-  if (!device.isFile && desired.size !== null) return refuse("is a device: leave size out");
+    return desired.size === null ? refuse('does not exist. To create a swap file, set "size"') : undefined;
+  if (!device.isFile && desired.size !== null)
+    return refuse('is a device, which is always used in full. Remove "size"');
   if (isSwap(facts)) return undefined;
   if (device.state === "used")
-    return refuse(`holds ${device.type}. If its data may be destroyed, erase it with \`wipefs -a\``);
+    return refuse(
+      `already contains data (${device.type}). If you no longer need the data, erase it with \`wipefs -a\``,
+    );
   return device.isFile
-    ? refuse("is a file, and not a swap file. Remove it, or choose another path")
+    ? refuse("already exists and is not a swap file. Remove the file, or choose another path")
     : undefined;
 }

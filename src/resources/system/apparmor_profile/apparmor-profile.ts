@@ -48,7 +48,7 @@ const pathOf = ({ name }: Named): string => `${policyDirectory}/${name}`;
 export const apparmorProfileKind = defineStep({
   name: "apparmor_profile",
   description:
-    "A policy file of AppArmor and the mode of its profiles, now and after a boot. A program that ran unconfined is confined from its next start on.",
+    "Manages an AppArmor policy file and the mode of its profiles, both in the running kernel and at boot. A program that is already running unconfined is confined only after it restarts.",
   example: `step "confine" {
   apparmor_profile {
     name    = "usr.local.bin.report"
@@ -109,11 +109,11 @@ function checkProfile(
   if (!facts.hasParser) return [missingProgram("name", "apparmor_parser", "apparmor")];
   if (desired.content === null && facts.file.content === undefined) {
     const hint = didYouMean(desired.name, facts.names);
-    const detail = `The host has no ${pathOf(desired)}.${hint} Set content to create it.`;
+    const detail = `${pathOf(desired)} does not exist on the host.${hint} Set "content" to create it.`;
     return [
       lastingIfMisspelled(
         hint !== "",
-        obstacle("name", "unknown-apparmor-profile", "No such AppArmor profile", detail),
+        obstacle("name", "unknown-apparmor-profile", "AppArmor profile not found", detail),
       ),
     ];
   }
@@ -123,7 +123,7 @@ function checkProfile(
         "name",
         "apparmor-disabled",
         "AppArmor is not enabled",
-        "The running kernel cannot load profiles. To write the files only, set live = false.",
+        "The running kernel cannot load AppArmor profiles. To write the files without loading them, set live = false.",
       ),
     ];
   const complains = declaredProfiles(desired.content ?? textOf(facts.file)).some(
@@ -135,7 +135,7 @@ function checkProfile(
       "mode",
       "apparmor-profile-not-enforceable",
       "Profile cannot be enforced",
-      'Its policy has the flag complain. Remove that, or set mode = "complain".',
+      'The mode is "enforce", but the policy sets the "complain" flag. Remove the flag from the policy, or set mode = "complain".',
     ),
   ];
 }

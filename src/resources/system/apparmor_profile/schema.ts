@@ -9,26 +9,27 @@ export const profileSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Name of the file in `/etc/apparmor.d`: `usr.sbin.nginx`.",
+    description: "The name of the policy file in `/etc/apparmor.d`, such as `usr.sbin.nginx`.",
     check: matching(/^\w[\w.+-]*$/, 'a file name such as "usr.sbin.nginx"'),
   }),
   content: string({
     optional: true,
     observed: true,
     description:
-      "The policy, which `apparmor_parser` must accept before it is written. Unset: the file must exist, and is never changed or removed.",
+      "The content of the policy file. It is validated with `apparmor_parser` before it is written. If unset, the file must already exist, and Conn3x never changes or removes it.",
   }),
   mode: oneOf(["enforce", "complain", "disabled"], {
     optional: true,
     observed: true,
     default: "enforce",
-    description: "`enforce` (default); `complain` only logs violations; `disabled` unloads the profiles.",
+    description:
+      "The mode of the profiles. `enforce` blocks violations, `complain` only logs them, and `disabled` unloads the profiles. Defaults to `enforce`.",
   }),
   live: bool({
     optional: true,
     default: true,
     description:
-      "False leaves the running kernel alone, for images and for a host that has AppArmor from its next boot on. Default true.",
+      "Whether to apply changes to the running kernel. Set it to `false` when building an image, or if AppArmor will only be enabled at the next boot. Defaults to `true`.",
   }),
   on_remove: onRemove,
 };

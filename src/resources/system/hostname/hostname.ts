@@ -34,10 +34,10 @@ const hostnameSettings = {
   name: string({
     required: true,
     observed: true,
-    description: "A single label, or a fully qualified name.",
+    description: "The host name, either as a short name or as a fully qualified domain name.",
     check: matching(
       /^(?=.{1,64}$)(?!-)[a-z\d-]{1,63}(?<!-)(?:\.(?!-)[a-z\d-]+(?<!-))*$/i,
-      "up to 64 characters: labels of letters, digits and inner hyphens, separated by dots",
+      "a host name of up to 64 characters, with dot-separated labels of letters, digits and hyphens that do not start or end with a hyphen",
     ),
   }),
 };
@@ -74,7 +74,7 @@ fi`,
 export const hostnameKind = defineStep({
   name: "hostname",
   description:
-    "The host's name, now and after a boot. Removing the step leaves the name. `/etc/hosts` is not changed: add the name there with `hosts_entry` first, or `sudo` may be slow to resolve it.",
+    "Sets the host name, both immediately and for future boots. Removing the step does not change the name. This step does not edit `/etc/hosts`, so add the name with a `hosts_entry` step first. Otherwise `sudo` may be slow to resolve it.",
   example: `step "name" {
   hostname {
     name = "\${host.name}.example.com"
@@ -95,7 +95,7 @@ export const hostnameKind = defineStep({
   plan: {
     sideEffects: ({ known, facts }) =>
       known && facts.isSetByCloudInit
-        ? { text: ["needs preserve_hostname: true for cloud-init, which may set another name at boot"] }
+        ? { text: ["may be reverted by cloud-init at boot unless you set preserve_hostname: true"] }
         : undefined,
   },
   apply: ({ desired, facts }) => (desired.name === ignored ? [] : setName(desired.name, facts)),

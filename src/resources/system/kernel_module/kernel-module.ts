@@ -46,7 +46,7 @@ import { type ModuleSettings, moduleSettings } from "./schema.ts";
 export const kernelModuleKind = defineStep({
   name: "kernel_module",
   description:
-    "A kernel module that is loaded or blocked, now and after a boot. Removing it removes its files and unloads nothing. For a module of the initramfs, `notify` a handler that rebuilds that.",
+    "Loads or blocks a kernel module, both immediately and at boot. Removing the step deletes its configuration files but does not unload the module. If the module is part of the initramfs, `notify` a handler that rebuilds the initramfs.",
   example: `step "unused" {
   for_each = toset(["cramfs", "dccp"])
   kernel_module {
@@ -105,7 +105,7 @@ function liveChange(
 
 function checkModule(desired: Desired<ModuleSettings>, facts: ModuleFacts, ignoresState: boolean): Problems {
   if (desired.state === "blocked" && facts.bootMount !== undefined && !facts.builtIn) {
-    const detail = `/etc/fstab needs this module to mount ${quoted(facts.bootMount.path)}. If the module is blocked, the next boot can end in emergency mode, without sshd. Leave the module out on this host, or first remove the entry or add the option "nofail" to it.`;
+    const detail = `This module is required to mount ${quoted(facts.bootMount.path)} from /etc/fstab. If it is blocked, the host may boot into emergency mode, where sshd does not run. Skip this module on this host, or first remove the entry or add the option "nofail" to it.`;
     return [lastingObstacle("state", "kernel-module-required-at-boot", "Module is required at boot", detail)];
   }
   const change = ignoresState ? undefined : liveChange(desired, facts);
@@ -115,16 +115,17 @@ function checkModule(desired: Desired<ModuleSettings>, facts: ModuleFacts, ignor
   const hint = didYouMean(name, facts.installed);
   const advice =
     facts.installed.size === 0
-      ? " It has no modules at all: reboot if it was upgraded, or in a container set live = false."
-      : hint || ` If that is an alias, \`modprobe -R ${name}\` prints the module's name.`;
+      ? " No modules are installed for this kernel. Reboot the host if the kernel was upgraded, or set live = false in a container."
+      : hint ||
+        ` If the name is an alias, run \`modprobe -R ${name}\` on the host to find the module's real name.`;
   return [
     lastingIfMisspelled(
       hint !== "",
       obstacle(
         "name",
         "unknown-kernel-module",
-        "No such kernel module",
-        `The running kernel has no module ${name}.${advice}`,
+        "Kernel module not found",
+        `The module ${name} is not available for the running kernel.${advice}`,
       ),
     ),
   ];
@@ -135,8 +136,8 @@ function warnIfBuiltIn(
   { builtIn }: ModuleFacts,
 ): readonly Diagnostic[] {
   if (!builtIn || (state !== "blocked" && entriesOf(options).length === 0)) return [];
-  const detail = `${name} is part of the running kernel: it cannot be blocked, and takes its parameters from the kernel's command line. The files only affect a kernel that has it as a module.`;
-  return [warningAt("name", "kernel-module-built-in", "Module is built in", detail)];
+  const detail = `${name} is built into the running kernel, so it cannot be blocked and reads its parameters from the kernel command line. This step only affects kernels that provide it as a loadable module.`;
+  return [warningAt("name", "kernel-module-built-in", "Module is built into the kernel", detail)];
 }
 
 /** A module is listed for the boot only after it has loaded, and is blocked before it is unloaded. */
@@ -154,7 +155,8 @@ function configureModule({
   };
   const atBoot = systemFile(loadFile(name));
   const staysLoaded = facts.loaded && desired.live && change === undefined;
-  const advice = "It is blocked from the next boot on. If it is in use until then, set live = false.";
+  const advice =
+    "The module will be blocked after the next reboot. If it is in use until then, set live = false.";
   return [
     ...(staysLoaded ? setParameters(name, stored, facts) : []),
     ...writeText(facts.options, formatOptionsFile(name, stored), systemFile(optionsFile(name))),
@@ -181,13 +183,13 @@ function setParameters(
   if (changed.length === 0) return [];
   const attempts = changed.map((key) => {
     const [file, value] = [`/sys/module/${kernelName(name)}/parameters/${key}`, after.get(key)];
-    const report = script`echo ${`${key} changes when ${name} is loaded again`} >&2`;
+    const report = script`echo ${`the change to ${key} takes effect when ${name} is next loaded`} >&2`;
     if (value === undefined) return report;
     return script`{ [ "$(cat ${file})" = ${value} ] || printf %s ${value} >${file}; } 2>/dev/null || ${report}`;
   });
   return [
-    quickScript(`set parameters of ${name}`, lines(attempts), {
-      warns: "Loaded module keeps a parameter",
+    quickScript(`set the parameters of the module ${name}`, lines(attempts), {
+      warns: "Parameter change requires a module reload",
     }),
   ];
 }

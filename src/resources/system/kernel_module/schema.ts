@@ -9,7 +9,8 @@ export const moduleSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Name of the module, as `lsmod` or its file has it: `br_netfilter`.",
+    description:
+      "The name of the module, such as `br_netfilter`. Use the name that `lsmod` shows, or the module's file name without its extension.",
     check: matching(/^\w[\w-]*$/, 'the name of a module such as "br_netfilter"'),
   }),
   state: oneOf(["loaded", "blocked", "on_demand"], {
@@ -17,24 +18,24 @@ export const moduleSettings = {
     observed: true,
     default: "loaded",
     description:
-      "`loaded` (default); `blocked`: unloaded, and `modprobe` refuses it; `on_demand`: only its options are managed.",
+      "The desired state of the module. `loaded` loads it, `blocked` unloads it and prevents `modprobe` from loading it, and `on_demand` manages only its options. Defaults to `loaded`.",
   }),
   options: stringMap({
     optional: true,
     observed: true,
     default: {},
     description:
-      "Its parameters. A loaded module gets changed ones at once where the kernel allows that; a warning names those that wait until it is loaded again.",
+      "The parameters of the module. If the module is loaded, changes take effect immediately where the kernel allows it. A warning lists the parameters that require the module to be reloaded.",
     check: entries(
       matching(/^\w[\w.-]*$/, "the name of a parameter"),
-      matching(/^[^"\\\n$`]+$/, "one line without double quotes, backticks, dollar signs and backslashes"),
+      matching(/^[^"\\\n$`]+$/, "one line without double quotes, backticks, dollar signs or backslashes"),
     ),
   }),
   live: bool({
     optional: true,
     default: true,
     description:
-      "False only writes the files, for images and for a module that is in use until the next boot. Default true.",
+      "Whether to apply changes to the running kernel. If false, Conn3x only writes the configuration files, which is useful when building an image or if the module is in use until the next boot. Defaults to `true`.",
   }),
   on_remove: onRemove,
 };

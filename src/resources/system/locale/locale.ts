@@ -41,14 +41,15 @@ const localeSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Name of the locale: `de_DE.UTF-8`.",
+    description: "The name of the locale, such as `de_DE.UTF-8`.",
     check: matching(/^[A-Za-z]\w*(?:\.[\w-]+)?(?:@\w+)?$/, 'the name of a locale such as "en_US.UTF-8"'),
     equivalent: (a, b) => normalLocale(a) === normalLocale(b),
   }),
   default: bool({
     optional: true,
     observed: true,
-    description: "Whether it is the host's `LANG`, from the next login on. Unset: left as it is.",
+    description:
+      "Whether this locale is the system default (`LANG`). A change takes effect at the next login. If unset, the default locale is not changed.",
   }),
   on_remove: onRemove,
 };
@@ -56,7 +57,7 @@ const localeSettings = {
 export const localeKind = defineStep({
   name: "locale",
   description:
-    "A locale that programs can use. It is generated if it is missing, and listed in `/etc/locale.gen` where the host has that.",
+    "Makes a locale available on the host. Conn3x generates the locale if it is missing, and adds it to `/etc/locale.gen` if that file exists.",
   example: `step "english" {
   locale {
     name    = "en_US.UTF-8"
@@ -97,12 +98,17 @@ function checkCanGenerate(name: string, facts: LocaleFacts): Problems {
   );
   const advice =
     facts.supported.length === 0
-      ? " Install locales (Debian) or its glibc-langpack (Fedora) in an earlier step."
-      : hint || " /usr/share/i18n/SUPPORTED lists them.";
+      ? " Install the locales package (Debian) or the matching glibc-langpack package (Fedora) in an earlier step."
+      : hint || " See /usr/share/i18n/SUPPORTED on the host for the supported locales.";
   return [
     lastingIfMisspelled(
       hint !== "",
-      obstacle("name", "unknown-locale", "No such locale", `The host cannot generate ${name}.${advice}`),
+      obstacle(
+        "name",
+        "unknown-locale",
+        "Unknown locale",
+        `The locale ${name} cannot be generated on the host.${advice}`,
+      ),
     ),
   ];
 }
@@ -114,7 +120,7 @@ function generateLocale({ desired, facts }: ApplyRequest<LocaleSettings, LocaleF
   if (!facts.available) {
     // Status 1 of localedef(1): there were warnings, and the locale was written.
     const generate = script`localedef -c -i ${definitionOf(name)} -f ${charmap} ${listed} || [ $? = 1 ]`;
-    const check = script`locale -m | grep -qxF ${charmap} || { echo ${`the host has no character map ${charmap}`} >&2; exit 1; }`;
+    const check = script`locale -m | grep -qxF ${charmap} || { echo ${`the character map ${charmap} is not installed`} >&2; exit 1; }`;
     operations.push(
       slowScript(`generate the locale ${name}`, script`${check}; ${generate}`, { work: "locales" }),
     );

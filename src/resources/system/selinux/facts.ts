@@ -53,7 +53,7 @@ for name in ${subjects.flatMap(([name]) => name || [])}; do
 done`,
   facts([config], sections, [boolean, rule]) {
     if (sections.has("denied") && (boolean || rule))
-      throw new AnswerError("is in a policy store that only root can read: set become = true");
+      throw new AnswerError("is in a policy store that only root can read. Set become = true");
     const policy = variableIn(config!, "SELINUXTYPE") ?? "targeted";
     const local = (name: string) =>
       rowsOf(

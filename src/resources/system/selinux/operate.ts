@@ -56,12 +56,17 @@ function setMode(mode: string, facts: SelinuxFacts): readonly Operation[] {
   const live = reachableMode(mode, facts);
   const operations: Operation[] = [];
   if (live !== facts.liveMode)
-    operations.push(quickScript(`make SELinux ${live}`, script`setenforce ${live === "enforcing" ? 1 : 0}`));
+    operations.push(
+      quickScript(`set the SELinux mode to ${live}`, script`setenforce ${live === "enforcing" ? 1 : 0}`),
+    );
   if (facts.storedMode === mode) return operations;
   // Files that were written while it was disabled have no labels: selinux(8).
   if (live === "disabled" && mode !== "disabled")
     operations.push(
-      quickScript("have files labelled at the next boot", script`printf '%s\n' -F >/.autorelabel`),
+      quickScript(
+        "schedule a relabel of all files for the next boot",
+        script`printf '%s\n' -F >/.autorelabel`,
+      ),
     );
   return [
     ...operations,
@@ -87,9 +92,13 @@ function relabel({ files }: Setting): readonly Operation[] {
   const root = rootOf(files);
   const body =
     root === ""
-      ? script`echo 'The pattern names no directory. Run restorecon on the files that it is meant for.' >&2`
+      ? script`echo 'The pattern does not start with a fixed directory. Run restorecon on the matching files.' >&2`
       : script`if [ -e ${root} ]; then restorecon -R ${root}; fi`;
-  return [slowScript(`label the files of ${files}`, body, { warns: "Files keep their labels" })];
+  return [
+    slowScript(`relabel the files that match ${files}`, body, {
+      warns: "Existing files were not relabelled",
+    }),
+  ];
 }
 
 const onPolicy = (purpose: string, body: Script): Operation =>

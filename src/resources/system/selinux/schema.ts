@@ -19,35 +19,41 @@ export const selinuxSettings = {
     observed: true,
     oneOf: "subject",
     description:
-      "`enforcing`, `permissive` or `disabled`. To and from `disabled` takes a reboot. From there only `permissive` is accepted, and that boot labels all files.",
+      "The SELinux mode: `enforcing`, `permissive` or `disabled`. Switching to or from `disabled` requires a reboot. If SELinux is disabled, switch to `permissive` first, so that the next boot relabels all files.",
   }),
   boolean: string({
     optional: true,
     identity: true,
     oneOf: "subject",
-    description: "Name of a boolean of the policy. Needs `enabled`.",
+    description: "The name of the SELinux boolean to set. It requires `enabled`.",
     check: matching(/^\w+$/, 'the name of a boolean such as "httpd_can_network_connect"'),
   }),
-  enabled: bool({ optional: true, observed: true, description: "The value of `boolean`." }),
+  enabled: bool({
+    optional: true,
+    observed: true,
+    description: "Whether the SELinux boolean named in `boolean` is on.",
+  }),
   files: string({
     optional: true,
     identity: true,
     oneOf: "subject",
     description:
-      "A regular expression for paths, such as `/srv/web(/.*)?`. Needs `type`. Existing files are labelled anew whenever the rule changes.",
+      "A regular expression for the paths to label, such as `/srv/web(/.*)?`. It requires `type`. Existing files are relabelled whenever the rule changes.",
     check: matching(/^\/\S+$/, 'a pattern for absolute paths without spaces, such as "/srv/web(/.*)?"'),
   }),
   port: string({
     optional: true,
     identity: true,
     oneOf: "subject",
-    description: "A port or range with its protocol: `8080/tcp`. Needs `type`.",
+    description:
+      "The port or port range to label, with its protocol, such as `8080/tcp`. It requires `type`.",
     check: checkPort,
   }),
   type: string({
     optional: true,
     observed: true,
-    description: "The type of `files` or `port`: `httpd_sys_content_t`, `http_port_t`.",
+    description:
+      "The SELinux type to assign to `files` or `port`, such as `httpd_sys_content_t` or `http_port_t`.",
     check: matching(/^\w[\w.]*$/, 'a type such as "http_port_t"'),
   }),
   on_remove: onRemove,

@@ -38,7 +38,7 @@ const isRule = ({ files, port }: { readonly files?: unknown; readonly port?: unk
 export const selinuxKind = defineStep({
   name: "selinux",
   description:
-    "One setting of SELinux, now and after a boot: its `mode`, a `boolean`, or the type of `files` or of a `port`. Removing the step removes a rule for files or a port; the mode and booleans stay.",
+    "Manages one persistent SELinux setting: the `mode`, a `boolean`, or the type of `files` or of a `port`. Removing the step deletes a file or port rule, but leaves the mode and booleans unchanged.",
   example: `step "proxy" {
   selinux {
     boolean = "httpd_can_network_connect"
@@ -86,21 +86,24 @@ step "content" {
       return /^\w+$/.test(name) ? { boolean: name } : { files: id };
     },
   },
-  display: { removal: ({ settings }) => (isRule(settings) ? undefined : "stays as it is") },
+  display: { removal: ({ settings }) => (isRule(settings) ? undefined : "is left unchanged") },
 });
 
 function validateCombination({ config }: ValidateRequest<SelinuxSettings>): Problems {
   const { mode, boolean, enabled, files, port, type } = config;
   if ([mode, boolean, enabled, files, port, type].some((value) => value instanceof Unknown)) return [];
   const incomplete = (setting: string, detail: string) => [
-    obstacle(setting, "conflicting-settings", "Settings do not fit together", detail),
+    obstacle(setting, "conflicting-settings", "Invalid combination of settings", detail),
   ];
   if (mode === null && boolean === null && !isRule(config))
-    return incomplete("mode", "Set one of mode, boolean, files and port.");
+    return incomplete("mode", 'Set exactly one of "mode", "boolean", "files" and "port".');
   if ((boolean === null) !== (enabled === null))
-    return incomplete("enabled", "Set both boolean and enabled, or neither.");
+    return incomplete("enabled", 'Set both "boolean" and "enabled", or neither.');
   return isRule(config) === (type === null)
-    ? incomplete("type", "Set type with files or port, and only with these.")
+    ? incomplete(
+        "type",
+        'The setting "type" is required with "files" or "port", and is not allowed otherwise.',
+      )
     : [];
 }
 
@@ -136,12 +139,12 @@ function findObstacle(desired: Desired<SelinuxSettings>, facts: SelinuxFacts): D
     return obstacle(
       subject,
       "selinux-not-found",
-      "Host has no SELinux",
-      `It has no ${configPath}. Install a policy in an earlier step, or leave the host out with when.`,
+      "SELinux is not installed",
+      `${configPath} does not exist on the host. Install an SELinux policy in an earlier step, or use "when" to skip this host.`,
     );
   if (facts.liveMode === "disabled" && (mode === "enforcing" || boolean !== null)) {
     const detail =
-      'Apply mode = "permissive" and reboot first, which labels all files. The kernel must not be booted with selinux=0.';
+      'This step requires SELinux to be enabled. First apply mode = "permissive" and reboot the host, which relabels all files. Make sure that the kernel command line does not contain selinux=0.';
     return obstacle(subject, "selinux-disabled", "SELinux is disabled", detail);
   }
   if (typeof boolean === "string" && facts.liveBoolean === undefined) {
@@ -151,8 +154,8 @@ function findObstacle(desired: Desired<SelinuxSettings>, facts: SelinuxFacts): D
       obstacle(
         subject,
         "unknown-selinux-boolean",
-        "No such SELinux boolean",
-        `The host's policy has no ${boolean}.${hint}`,
+        "Unknown SELinux boolean",
+        `The host's SELinux policy does not define the boolean ${boolean}.${hint}`,
       ),
     );
   }
@@ -167,8 +170,8 @@ function warnOfReboot({ mode }: Settings<SelinuxSettings>, facts: SelinuxFacts):
     warningAt(
       "mode",
       "selinux-mode-requires-reboot",
-      "Mode takes a reboot",
-      `SELinux is ${reachableMode(mode, facts)} until the host boots again.`,
+      "SELinux mode change requires a reboot",
+      `SELinux will be ${reachableMode(mode, facts)} until the host is rebooted.`,
     ),
   ];
 }

@@ -22,17 +22,18 @@ export const sysctlSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Name of the parameter: `vm.swappiness`, or with slashes `net/ipv4/conf/eth0.2/rp_filter`.",
+    description:
+      "The name of the kernel parameter, such as `vm.swappiness`. You can also use slashes as separators, as in `net/ipv4/conf/eth0.2/rp_filter`.",
     check: parameterName,
     equivalent: (a, b) => dottedName(a) === dottedName(b),
   }),
   value: string({
     required: true,
     observed: true,
-    description: "Its value. Any run of white space counts as one separator.",
+    description: "The value of the parameter. Consecutive whitespace characters count as a single separator.",
     check: (value, show) =>
       /^(?:true|false)$/.test(value)
-        ? "must be 1 or 0: the kernel knows no booleans"
+        ? "must be 1 or 0, because the kernel does not accept true or false"
         : // BusyBox's sysctl joins a line that ends with a backslash to the next one.
           matching(/^.*(?<!\\\s*)$/, "one line that does not end with a backslash")(value, show),
     equivalent: (a, b) => normalValue(a) === normalValue(b),
@@ -41,26 +42,26 @@ export const sysctlSettings = {
     optional: true,
     identity: true,
     default: defaultFile,
-    description: `Name of the file in \`/etc/sysctl.d\` that holds the line. Default \`${defaultFile}\`, which is read after numbered files.`,
+    description: `The name of the file in \`/etc/sysctl.d\` that stores the parameter. Defaults to \`${defaultFile}\`, which is read after files with a numeric prefix.`,
     check: matching(/^\w[\w.+-]*\.conf$/, 'a file name that ends with ".conf", without a directory'),
   }),
   live: bool({
     optional: true,
     default: true,
     description:
-      "False only writes the file, for images and for parameters that must wait for a boot. Default true.",
+      "Whether to set the parameter in the running kernel. If false, Conn3x only writes the file, which is useful when building an image or if the change must wait for a reboot. Defaults to `true`.",
   }),
   ignore_missing: bool({
     optional: true,
     default: false,
     description:
-      "Whether a parameter that this kernel does not have is only written to the file. Default false: that is an error.",
+      "Whether to accept a parameter that the running kernel does not support. Such a parameter is only written to the file. Defaults to `false`, which makes it an error.",
   }),
   effective: string({
     computed: true,
     reveals: ["value"],
     description:
-      "What the kernel made of `value` when it was set. It differs where the kernel rounds, which is no drift.",
+      "The value that the kernel reported after `value` was set. The two differ if the kernel rounds the value, which is not treated as drift.",
   }),
   on_remove: onRemove,
 };

@@ -47,7 +47,7 @@ import { dottedName, normalValue, parseAssignment, procPath } from "./syntax.ts"
 export const sysctlKind = defineStep({
   name: "sysctl",
   description:
-    "A kernel parameter, in the running kernel and in `/etc/sysctl.d` for the next boot. Removing it removes the line; the kernel keeps the value until it boots.",
+    "Sets a kernel parameter in the running kernel, and stores it in `/etc/sysctl.d` for future boots. Removing the step removes the parameter from the file, but the kernel keeps the value until the next reboot.",
   example: `step "network" {
   for_each = {
     "net.core.somaxconn"           = "8192"
@@ -140,14 +140,14 @@ function checkParameterExists(
     similar === undefined
       ? "Load its module in an earlier step, or set ignore_missing = true."
       : suggestName(similar);
-  const detail = `The host's kernel has no ${name}. ${advice}`;
-  const error = obstacle("name", "unknown-kernel-parameter", "No such kernel parameter", detail);
+  const detail = `The host's kernel does not support the parameter ${name}. ${advice}`;
+  const error = obstacle("name", "unknown-kernel-parameter", "Unknown kernel parameter", detail);
   return [lastingIfMisspelled(similar !== undefined, error)];
 }
 
 function warnOfOverride({ name, value }: Settings<SysctlSettings>, { override }: SysctlFacts): Problems {
   if (override === undefined || normalValue(override.value) === normalValue(value)) return [];
-  const detail = `${override.path} sets ${name} to another value, and \`sysctl --system\` reads it later. Remove the line there.`;
+  const detail = `${override.path} sets ${name} to a different value, and takes precedence because \`sysctl --system\` reads it later. Remove the parameter from that file.`;
   return [warningAt("value", "kernel-parameter-overridden", "Another file overrides the parameter", detail)];
 }
 
@@ -157,7 +157,7 @@ function describeLiveChange(
   facts: SysctlFacts,
 ): readonly string[] {
   if (facts.stored !== undefined || !live || facts.live === undefined) return [];
-  return facts.live === normalValue(value) ? [] : ["changes the value of the running kernel"];
+  return facts.live === normalValue(value) ? [] : ["changes the value in the running kernel"];
 }
 
 /** Sets the live value first, so that a value which the kernel rejects never reaches the file. */
@@ -199,11 +199,11 @@ set -f
 # shellcheck disable=SC2086 # The value is compared word by word, and pathname expansion is off.
 set -- $now
 printf '%s\n' "$*"
-[ "$*" = ${normalValue(value)} ] || printf '%s was set to %s and is %s\n' ${[name, value]} "$*" >&2`,
+[ "$*" = ${normalValue(value)} ] || printf '%s was set to %s, but the kernel reports %s\n' ${[name, value]} "$*" >&2`,
     {
       warns: "Kernel adjusted the value",
       advice:
-        "The file was not changed. Where the kernel is not the host's own, as in a container, set live = false.",
+        "The file was not changed. If the host cannot change kernel parameters, for example because it is a container, set live = false.",
     },
   );
 

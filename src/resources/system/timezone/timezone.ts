@@ -34,15 +34,18 @@ const timezoneSettings = {
   name: string({
     required: true,
     observed: true,
-    description: "A name of the tz database: `Europe/Berlin`, `UTC`.",
-    check: matching(/^[A-Z][\w+-]*(?:\/[\w+-]+)*$/, 'the name of a zone such as "UTC" or "America/New_York"'),
+    description: "The name of the time zone in the tz database, such as `Europe/Berlin` or `UTC`.",
+    check: matching(
+      /^[A-Z][\w+-]*(?:\/[\w+-]+)*$/,
+      'the name of a time zone such as "UTC" or "America/New_York"',
+    ),
   }),
 };
 
 export const timezoneKind = defineStep({
   name: "timezone",
   description:
-    "The host's time zone. Running programs such as cron keep the old one until a handler restarts them. Removing the step leaves the zone.",
+    "Sets the host's time zone. Running programs such as cron use the previous time zone until they are restarted, for example by a handler. Removing the step does not change the time zone.",
   example: `step "zone" {
   timezone {
     name = "Europe/Berlin"
@@ -68,13 +71,15 @@ function checkZoneExists(name: string | undefined, { zone, choices }: TimezoneFa
   const sameCity = choices.find((one) => posix.basename(one) === posix.basename(name));
   const near = nearest(name, choices) ?? sameCity;
   const listing =
-    choices.length === 0 ? "Install tzdata in an earlier step." : "`timedatectl list-timezones` lists them.";
+    choices.length === 0
+      ? "Install tzdata in an earlier step."
+      : "Run `timedatectl list-timezones` on the host to list the available time zones.";
   const advice = near === undefined ? listing : suggestName(near);
   const error = obstacle(
     "name",
     "unknown-time-zone",
-    "No such time zone",
-    `The host has no zone ${name}. ${advice}`,
+    "Unknown time zone",
+    `The time zone ${name} does not exist on the host. ${advice}`,
   );
   return [lastingIfMisspelled(near !== undefined, error)];
 }
