@@ -38,7 +38,7 @@ describe("progressLine", () => {
     ],
     [
       { kind: "apply_skipped", subject: file, because: "tools failed on web1", at: 0 },
-      `${fileName}: Not done: tools failed on web1\n`,
+      `${fileName}: Not applied: tools failed on web1\n`,
     ],
     [{ kind: "apply_start", subject: handler, action: "create", at: 0 }, `${handlerName}: Running...\n`],
     [
@@ -93,7 +93,7 @@ describe("progressLine", () => {
       at: 0,
     } as const;
     expect(progressLine(event, { ...options, instances: [handler, file] })).toBe(
-      `${handlerName}: Not done: ${fileName} failed\n`,
+      `${handlerName}: Not applied: ${fileName} failed\n`,
     );
   });
 

@@ -61,7 +61,7 @@ export function progressLine(event: Event, options: ProgressOptions): string | u
     case "apply_errored":
       return `${subjectText(event, options)} ${colors.red("Failed")} after ${seconds(event.elapsed)}\n`;
     case "apply_skipped":
-      return `${subjectText(event, options)} ${colors.yellow("Not done:")} ${visible(skipReason(event.because, options))}\n`;
+      return `${subjectText(event, options)} ${colors.yellow("Not applied:")} ${visible(skipReason(event.because, options))}\n`;
   }
 }
 

@@ -67,5 +67,5 @@ test("a rollout that stops says so once, and nothing of what follows a failure",
   view.events({ kind: "apply_errored", subject, action: "create", at: 0, elapsed: 0 });
   for (const because of [`${subject.address} failed`, ...Array<string>(95).fill("the rollout stopped")])
     view.events({ kind: "apply_skipped", subject, because, at: 1 });
-  expect(text().match(/Not done.*/g)).toEqual(["Not done: the rollout stopped"]);
+  expect(text().match(/Not applied.*/g)).toEqual(["Not applied: the rollout stopped"]);
 });

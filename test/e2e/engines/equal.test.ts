@@ -98,7 +98,7 @@ const plain = (output: string): string => output.replace(/"[0-9a-f]{16}"/g, '"RE
 const shown = (output: string): readonly string[] =>
   plain(output)
     .replace(
-      /^(?:Reading the hosts\.\.\.|\S+(?: \/ \S+)*(?: on \S+)?(?: \(old object\))?: (?:[\w ]+\.\.\.|.* after [\d.]+m?s.*|Not done: .*))$/gm,
+      /^(?:Reading the hosts\.\.\.|\S+(?: \/ \S+)*(?: on \S+)?(?: \(old object\))?: (?:[\w ]+\.\.\.|.* after [\d.]+m?s.*|Not applied: .*))$/gm,
       "",
     )
     .split(/\n{2,}/)

@@ -119,7 +119,7 @@ describe("validate", () => {
     expect(stderr).toContain('path must be an absolute path, but "srv/site" does not start with "/".');
     expect(stderr.match(/^Error: /gm)).toHaveLength(1);
     const given = await conn3x("validate", "-var", "hosts={ a = 1 }", "-var", "nmae=x");
-    expect(given.stderr).toContain('Did you mean "name"?');
+    expect(given.stderr.replace(/\s+/g, " ")).toContain('Did you mean "name"?');
   });
 
   test("in another directory", async () => {

@@ -60,7 +60,10 @@ test.each([
   execFileSync("mkfifo", [join(pipe, name)]);
   for (const cwd of [device, pipe]) {
     const { status, stderr } = await run(args, cwd);
-    expect([status, stderr]).toEqual([1, expect.stringMatching(/the path is not a regular file/i)]);
+    expect([status, stderr]).toEqual([
+      1,
+      expect.stringMatching(/the\s+path\s+is\s+not\s+a\s+regular\s+file/i),
+    ]);
   }
 });
 
@@ -73,7 +76,7 @@ test.each([
 ])("%s names a device", async (_, text) => {
   const { status, stdout, stderr } = await run(["plan"], checkout(text));
   expect(status).not.toBe(124);
-  expect(`${stdout}${stderr}`).toMatch(/no\s+regular\s+file/i);
+  expect(`${stdout}${stderr}`).toMatch(/not\s+a\s+regular\s+file/i);
 });
 
 test("the null device holds nothing, and a pipe that is named is read", async () => {

@@ -391,7 +391,7 @@ describe("steps of one path", () => {
     expect(lines(validate(circuit(first, second)).values)).toEqual([
       expect.stringMatching(
         new RegExp(
-          `^Conflicting path types \\| On 10.0.0.1, .*s0\\["web1"\\] \\(main.circuit.hcl:\\d+\\) requires /srv/x to be ${one}, but .*s1\\["web1"\\] \\(main.circuit.hcl:\\d+\\) requires it to be ${other}\\.`,
+          `^Conflicting path types \\| On 10.0.0.1, web / s0 on web1 \\(main.circuit.hcl:\\d+\\) requires /srv/x to be ${one}, but web / s1 on web1 \\(main.circuit.hcl:\\d+\\) requires it to be ${other}\\.`,
         ),
       ),
     ]);

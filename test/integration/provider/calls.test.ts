@@ -188,7 +188,7 @@ describe("what goes wrong inside", () => {
       config,
     });
     expect(diagnostics).toMatchObject([{ severity: 1, summary: "Internal error in Conn3x" }]);
-    expect(diagnostics[0]?.detail).toMatch(/while answering ValidateResourceConfig: TypeError at \w+/);
+    expect(diagnostics[0]?.detail).toMatch(/while handling ValidateResourceConfig: TypeError at \w+/);
     expect(diagnostics[0]?.detail).not.toContain("asked to");
     // And the process goes on.
     expect((await client.call(getMetadata, {})).resources).toHaveLength(1);
@@ -235,7 +235,7 @@ describe("StopProvider", () => {
       $typeName: "tfplugin6.StopProviderResponse",
       error: "",
     });
-    expect((await applied).diagnostics).toMatchObject([{ summary: "Run interrupted" }]);
+    expect((await applied).diagnostics).toMatchObject([{ summary: "Stopped" }]);
   });
 });
 
@@ -244,7 +244,7 @@ describe("what there is none of", () => {
     const { client } = await start();
     expect((await client.call(getFunctions, {})).functions).not.toHaveProperty("f");
     expect((await client.call(callFunction, { name: "f", args: [] })).error?.text).toContain(
-      'no function "f"',
+      'no function named "f"',
     );
     const data = { typeName: "conn3x_d", config: undefined };
     expect((await client.call(readDataSource, data)).diagnostics[0]?.detail).toContain("conn3x_d");
