@@ -237,7 +237,7 @@ describe("on a directory", () => {
 
   test("what a command lacks is named", async () => {
     expect((await conn3x(["completion"])).stderr).toContain("Error: Missing required argument SHELL\n");
-    expect((await conn3x(["import", "conn3x_file.a"])).stderr).toContain("Error: ID is missing\n");
+    expect((await conn3x(["import", "conn3x_file.a"])).stderr).toContain("Error: Missing required argument ID\n");
   });
 
   test.each([["init"], ["state", "list"], ["show"], ["output"], ["force-unlock", "-force", "x"], ["plan"]])(
