@@ -167,7 +167,7 @@ test.runIf(hasScript)(
     );
     expect(seen.status, seen.stdout).toBe(1);
     expect(seen.stdout).toMatch(/ \/ slow on web1 \(/);
-    expect(seen.stdout).toContain("not shown");
+    expect(seen.stdout).toContain("output hidden");
     expectNothingOf(seen, "a terminal");
     site.write(circuit(site));
     await silent(0, "destroy", "-auto-approve");
