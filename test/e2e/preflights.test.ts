@@ -64,12 +64,12 @@ ${blocks.join("")}}
     [
       "name",
       'package {\n      name = "no-such-package"\n      update_cache = false\n    }',
-      "have no package no-such-package",
+      "do not contain no-such-package",
     ],
     [
       "version",
       'package {\n      name = "conn3x-demo"\n      version = "9.9"\n      update_cache = false\n    }',
-      "have no version 9.9 of conn3x-demo",
+      "do not contain version 9.9 of conn3x-demo",
     ],
     ["name", 'service {\n      name    = "no-such-unit"\n      running = true\n    }', "no-such-unit"],
   ])("of %s", async (attribute, step, said) => {

@@ -74,7 +74,7 @@ describeLab("containers", () => {
       const id = await idOf("site");
       const command = ["/bin/busybox", "sh", "-c", "echo no licence; exit 3"];
       const failed = await apply("container", { ...edited, secret_environment: null, command }, second);
-      expect(problem(failed)).toMatch(/no licence.*previous container was put back/s);
+      expect(problem(failed)).toMatch(/no licence.*previous container was restored/s);
       expect(await served("/data/file")).toBe("kept");
 
       await must(`${engine} stop site`);
@@ -86,7 +86,7 @@ describeLab("containers", () => {
 
       expect((await driver("container").apply(drifted, undefined)).diagnostics).toEqual([]);
       expect(await must(`${engine} ps -aq --filter name=site`)).toBe("");
-      await refused("container_volume", { engine, name: "pages", labels: { a: "b" } }, "it may hold data");
+      await refused("container_volume", { engine, name: "pages", labels: { a: "b" } }, "it may contain data");
     });
 
     test("a multi-line variable reaches the container and not the engine", async () => {
@@ -156,7 +156,7 @@ describeLab("containers", () => {
     ])("refuses a path in %s that a user can replace later", async (_, kind, settings) => {
       await must(userPaths);
       const attempt = await apply(kind, { ...settings, name: "replaceable" });
-      expect(problem(attempt)).toMatch(/other users can change.*allow_replaceable_paths/s);
+      expect(problem(attempt)).toMatch(/other users can modify.*allow_replaceable_paths/s);
       await must(`! ${engine} ${kind.replace("container_", "")} inspect replaceable`);
     });
 
@@ -209,13 +209,13 @@ describeLab("containers", () => {
 
   test("Debian 12's Podman knows no quadlets, and of two engines none is guessed", async () => {
     await refused("container", { name: "new", image: "web", quadlet: true }, "Podman 4.4");
-    await refused("container", { name: "new", image: "web" }, "set engine");
+    await refused("container", { name: "new", image: "web" }, "Set engine");
   });
 
   test("Podman keeps CR LF only in a secret variable", async () => {
     const settings = { engine: "podman", name: "crlf", image: "localhost/web:1", running: false };
     const variables = { TEXT: "a\r\nb" };
-    await refused("container", { ...settings, environment: variables }, "changes CR LF");
+    await refused("container", { ...settings, environment: variables }, "converts CR LF");
     await made("container", { ...settings, secret_environment: variables });
     expect(await must("podman container inspect crlf")).toContain('"TEXT=a\\r\\nb"');
   });

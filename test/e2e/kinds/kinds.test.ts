@@ -249,7 +249,7 @@ describeLab("kinds", () => {
   describe("package", () => {
     test("a name that fits others is not taken for a pattern", async () => {
       const applied = await apply("package", { name: "conn3x-dem." });
-      expect(problem(applied)).toContain("there is no package conn3x-dem.");
+      expect(problem(applied)).toContain("the host's package lists do not contain conn3x-dem.");
       expect((await host().exec("dpkg -s conn3x-demo")).status).not.toBe(0);
     });
 
@@ -258,7 +258,7 @@ describeLab("kinds", () => {
       await new Promise((resolve) => setTimeout(resolve, 1500));
       const impatient = await apply("package", { name: "conn3x-lib", lock_timeout: 1 });
       expect(problem(impatient)).toMatch(
-        /another process works on packages[\s\S]*held by process \d+ \(apt-get\)/,
+        /another process holds the package manager lock[\s\S]*held by process \d+ \(apt-get\)/,
       );
       await made("package", { name: "conn3x-lib" });
       expect((await busy).status).toBe(0);
@@ -266,7 +266,7 @@ describeLab("kinds", () => {
 
     test("says at once that it takes root", async () => {
       const applied = await apply("package", { name: "curl", ssh: ssh({ become: false }) });
-      expect(problem(applied)).toContain("only root can change packages");
+      expect(problem(applied)).toContain("managing packages requires root");
     });
 
     test("finishes what was interrupted", async () => {

@@ -129,7 +129,7 @@ ${steps.join("")}}
 
   test("what may go is listed and goes, and nothing else", { timeout: 120_000 }, async () => {
     write(pack("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["x-use[1]"]'));
-    expect((await run("validate")).output).toContain("allow_removal must have names of packages");
+    expect((await run("validate")).output).toContain("allow_removal must contain package names");
     write(pack("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["x-use1", "x-use2"]'));
     expect((await plan()).output).toContain("would also remove x-use3, x-use4.");
     write(pack("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["x-use*"]'));
@@ -139,7 +139,7 @@ ${steps.join("")}}
     // A plan allows what it has shown.
     await must(`${makePackages} c3x_pk x-use5 1.0 'Depends: x-lib'; dpkg -i /srv/x-apt/x-use5_1.0_all.deb`);
     const late = await run("apply", "saved");
-    expect(late.output).toContain("nothing was done: it would also remove x-use5");
+    expect(late.output).toContain("nothing was changed: this would also remove x-use5");
     expect(await there()).toEqual([...all, "x-use5=1.0"]);
     await applies(0);
     expect(await there()).toEqual([""]);
@@ -154,7 +154,7 @@ ${steps.join("")}}
       pack("some", 'names = ["x-use1", "x-use2"]; state = "absent"'),
       '  step "more" {\n    for_each = toset(["x-use3", "x-use4"])\n    package {\n      name  = each.key\n      state = "purged"\n    }\n  }\n',
     );
-    expect((await plan()).output).not.toContain("would be removed");
+    expect((await plan()).output).not.toContain("would remove other packages");
     const applied = await apply();
     expect({ status: applied.status, there: await there() }).toEqual({ status: 0, there: [""] });
     expect((await plan()).status).toBe(0);
@@ -194,7 +194,7 @@ ${steps.join("")}}
   test("a hold is whose it is", { timeout: 120_000 }, async () => {
     await must("apt-mark hold x-lib");
     write(pack("lib", 'name = "x-lib"; version = "2.0"'));
-    expect((await plan()).output).toContain("x-lib is held there, and not by Conn3x");
+    expect((await plan()).output).toContain("x-lib has a hold that Conn3x did not set");
     await applies(1);
     write(pack("new", 'name = "x-new"'));
     await applies(1);
@@ -248,11 +248,11 @@ ${steps.join("")}}
     write(pack("extra", 'name = "x-extra"'));
     const partly = await apply();
     expect(partly.status).toBe(0);
-    expect(partly.output).toContain("Package lists were not fetched without complaints");
+    expect(partly.output).toContain("Package list update reported problems");
     expect(partly.output).toContain("/srv/nowhere");
     expect(await must("ls /var/lib/apt/periodic")).not.toContain("update-success-stamp");
     await must("rm /etc/apt/sources.list.d/y.list; apt-get -q -y purge x-extra >/dev/null");
-    expect((await apply()).output).not.toContain("complaints");
+    expect((await apply()).output).not.toContain("reported problems");
     expect(await must("ls /var/lib/apt/periodic")).toContain("update-success-stamp");
     // Another version, or another package, than the lists have that count as fresh.
     await must(`${makePackages} rm /srv/x-apt/x-extra*; c3x_pk x-extra 1.1; c3x_pk x-late 1.0; c3x_index
@@ -264,7 +264,7 @@ apt-get -q -y purge x-extra >/dev/null; apt-get clean`);
     // Nobody is asked who may not be.
     await must(`${makePackages} c3x_pk x-later 1.0; c3x_index`);
     write(pack("later", 'name = "x-later"; update_cache = false'));
-    expect((await apply()).output).toContain("no package x-later");
+    expect((await apply()).output).toContain("do not contain x-later");
     await install(...all);
   });
 });

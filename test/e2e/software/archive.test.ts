@@ -104,7 +104,7 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
       // BusyBox drops such a prefix as it reads a name.
       if (tools === "busybox" && (name === "up" || name === "absolute"))
         await remove("archive", await made("archive", archive));
-      else expect(await fails("archive", archive)).toMatch(/refused|link|neither a tar|end of file/);
+      else expect(await fails("archive", archive)).toMatch(/was rejected|link|not a tar or zip|end of file/);
       expect(
         await sh(
           "ls /srv/outside; cat /srv/outside/file; stat -c %h /srv/outside/file; [ ! -e /srv/target ]",
@@ -118,7 +118,7 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
       "install -o plain /srv/www/app-1.tar /srv/www/theirs; sha256sum /srv/www/theirs | cut -c-64",
     );
     const archive = { path: "/opt/pinned", ...from("theirs") };
-    expect(await fails("archive", archive)).toContain("can be changed by other users");
+    expect(await fails("archive", archive)).toContain("can be modified by other users");
     await made("archive", { ...archive, checksum });
   });
 
@@ -146,14 +146,18 @@ install -o plain /srv/www/app-1.tar /var/tmp/own.tar; sha256sum /var/tmp/own.tar
     await sh(
       "mkdir /srv/victim; echo safe >/srv/victim/run; cd /opt/theirs; rm -r bin; ln -s /srv/victim bin",
     );
-    expect(await fails("archive", archive, stored)).toContain("/opt/theirs/bin is a file or a link");
+    expect(await fails("archive", archive, stored)).toContain(
+      "/opt/theirs/bin is a file or link on the host",
+    );
     await remove("archive", stored);
     expect(await sh("cat /srv/victim/run")).toBe("safe");
   });
 
   test("include, exclude and strip report what they do not find; a new owner gets all", async () => {
     const archive = { path: "/opt/some", ...from("app-1.tar"), strip: 1 };
-    expect(await fails("archive", { ...archive, include: ["sbin"] })).toMatch(/nothing matches sbin.*bin\//s);
+    expect(await fails("archive", { ...archive, include: ["sbin"] })).toMatch(
+      /pattern sbin matches no files.*bin\//s,
+    );
     expect(await fails("archive", { ...archive, strip: 2 })).toContain("exactly one directory at level 2");
     const some = { ...archive, include: ["bin", "cur*"], exclude: ["current"] };
     await converge("archive", { ...some, owner: "plain" }, await made("archive", some));

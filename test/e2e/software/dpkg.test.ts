@@ -48,7 +48,7 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
       'Did you mean "shop/name"?',
     );
     expect(await fails("debconf", { question: "shop/fixed", value: "x", reconfigure: true })).toContain(
-      "shop has replaced the answer",
+      "shop overwrote the answer",
     );
   });
 
@@ -61,7 +61,7 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
     await converge("divert", moved, stored);
     await sh("dpkg-divert --no-rename --remove /opt/page");
     const added = await made("divert", moved);
-    expect(await remove("divert", added)).toContain("is not overwritten");
+    expect(await remove("divert", added)).toContain("will not be overwritten");
     expect(await sh("cd /opt; grep . *")).toBe("original:packaged\npage:ours");
     await sh("rm /opt/page");
     await remove("divert", added);
@@ -70,13 +70,13 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
 
   test("divert: a package's diversion is not taken over", async () => {
     await sh("dpkg-divert --package shop --no-rename /srv/theirs");
-    expect(await planned("divert", { path: "/srv/theirs" })).toContain("The package shop diverts");
+    expect(await planned("divert", { path: "/srv/theirs" })).toContain("The package shop already diverts");
   });
 
   test("alternatives: the choice holds, with the package's followers", async () => {
     const pager = { name: "pager", path: "/bin/more" };
     expect(await planned("alternatives", { ...pager, path: "/bin/mroe" })).toContain(
-      "The alternatives for pager are /bin/more",
+      "for pager. The registered alternatives are /bin/more",
     );
     const stored = await converge(
       "alternatives",
@@ -122,7 +122,7 @@ su plain -c 'cd; mkdir -p directory; ln -sfn /srv/private link'`);
     const stored = await made("alternatives", { ...group, followers: { "/srv/follower": "/bin/false" } });
     await sh("echo kept >/opt/follower");
     const moved = { ...group, followers: { "/opt/follower": "/bin/false" } };
-    expect(await fails("alternatives", moved, stored)).toContain("/opt/follower is not a link");
+    expect(await fails("alternatives", moved, stored)).toContain("/opt/follower is not a symbolic link");
     expect(await sh("cat /opt/follower")).toBe("kept");
   });
 

@@ -114,8 +114,8 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect((await drifted("git", stored)).modified).toEqual([
       "the directory belongs to root (0), not to plain",
     ]);
-    expect(await planned("git", code)).toContain("Directory has another owner");
-    expect(await fails("git", code, stored)).toContain("give it to plain first");
+    expect(await planned("git", code)).toContain("Unexpected directory owner");
+    expect(await fails("git", code, stored)).toContain("Change its owner to plain first");
     await sh("chown -R plain /opt/taken");
     expect((await drifted("git", stored)).modified).toEqual([]);
   });

@@ -143,7 +143,7 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
       authorization: "Bearer token",
     });
     expect(await sh("rm /usr/local/bin/curl; find /run/ -maxdepth 1 -name fetched")).toBe("");
-    expect(text).toMatch(/status 77.*77 a ca_file .* another user can modify/s);
+    expect(text).toMatch(/status 77.*77 means that ca_file .* another user can modify/s);
   });
 
   test.for([

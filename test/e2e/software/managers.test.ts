@@ -91,7 +91,7 @@ ${pacmanRepository}`),
     test("names that no package has", async () => {
       await settled("package", { name: "x-virtual" });
       expect(await planned("package", { name: "x-ap" })).toContain(
-        'have no package x-ap. Did you mean "x-app"?',
+        'do not contain x-ap. Did you mean "x-app"?',
       );
     });
 

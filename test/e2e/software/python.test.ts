@@ -36,8 +36,8 @@ wheel shop_lib 1.0; wheel shop_lib 2.0; wheel shop 1.0 'Requires-Dist: shop-lib'
     expect((await drifted("python_environment", first)).differing).toEqual([
       "the directory belongs to root (0), not to plain",
     ]);
-    expect(await planned("python_environment", venv)).toContain("Directory has another owner");
-    expect(await fails("python_environment", venv, first)).toContain("give it to plain first");
+    expect(await planned("python_environment", venv)).toContain("Unexpected directory owner");
+    expect(await fails("python_environment", venv, first)).toContain("Change its owner to plain first");
     await sh("chown plain /opt/venv");
     await sh("su plain -c '/opt/venv/bin/pip -q install --no-index -f /srv/wheels shop-lib==1.0'");
     expect((await drifted("python_environment", first)).differing).toEqual(["shop-lib is 1.0, was 2.0"]);
@@ -166,7 +166,7 @@ printf '[global]\\nretries = 0\\n' >/opt/linked/pip.conf`);
 
   test("a plan names the interpreters of the host, and what is in the way", async () => {
     expect(await planned("python_environment", { path: "/opt/new", python: "python3.2" })).toContain(
-      "no python3.2, but python3.11",
+      "python3.2 is not installed. The host has python3.11",
     );
     expect(await planned("python_environment", { path: "/usr" })).toContain(
       "neither a virtual environment nor",

@@ -55,7 +55,9 @@ printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(date -Ru)" $(sha256sum <Pack
   });
 
   test("one that does not exist is not left behind", async () => {
-    expect(await planned("repository", { ...vendor, suites: null })).toContain("apt, which needs suites");
+    expect(await planned("repository", { ...vendor, suites: null })).toContain(
+      "apt, which requires the suites setting",
+    );
     expect(await fails("repository", { ...vendor, suites: ["bookwrom"] })).toContain(
       "does not have a Release file",
     );

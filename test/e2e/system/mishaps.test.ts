@@ -47,7 +47,7 @@ describeLab("the next apply repairs", { timeout: 180_000 }, () => {
   test("a package that was unpacked before its dependency", async () => {
     await sh("dpkg --purge conn3x-demo conn3x-lib && dpkg --unpack /srv/lab-apt/conn3x-demo_2.0*.deb");
     const { run } = circuitStage(lab, demo);
-    expect(await run("apply -auto-approve")).toContain("An installation is unfinished");
+    expect(await run("apply -auto-approve")).toContain("Unfinished package installation");
     await sh(isInstalled);
   });
 

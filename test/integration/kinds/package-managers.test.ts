@@ -426,7 +426,7 @@ esac`,
     const holding = (name: string) => withTool(of(name), patience, of(name).hold(["p"]));
     expect(run(holding("pacman"), 1).stderr).toContain("IgnorePkg");
     fake("dnf", "exit 1");
-    expect(run(holding("dnf"), 1).stderr).toContain("versionlock plugin of dnf");
+    expect(run(holding("dnf"), 1).stderr).toContain("versionlock plugin for dnf");
     fake("rpm", "exit 1");
     const doing = (name: string, verb: "install" | "remove") =>
       carryOut(
@@ -435,10 +435,10 @@ esac`,
         { removable: [], listsAge: undefined },
         patience,
       );
-    expect(run(doing("dnf", "install"), 1).stderr).toContain("there is no package p");
+    expect(run(doing("dnf", "install"), 1).stderr).toContain("the host's package lists do not contain p");
     fake("id", "echo 1000");
     for (const { name } of managers)
       for (const script of [doing(name, "remove"), holding(name)])
-        expect(run(script, 1).stderr).toContain("only root can change packages");
+        expect(run(script, 1).stderr).toContain("managing packages requires root");
   });
 });

@@ -66,11 +66,11 @@ export function checkBindSources(
   const paths = [...new Set(spellings)];
   if (paths.length === 0) return [];
   const asRoot = script`[ "$(id -u)" = 0 ] || exit 0`;
-  const purpose = "accept the host paths";
+  const purpose = "check the host paths";
   if (settings.allow_replaceable_paths === true)
     return [engineOperation(purpose, lines([asRoot, checkUserLinks(paths)]))];
   const reason =
-    "is in a directory that other users can change. If they replace it by a link, the engine follows that link as root at the next start.";
+    "is in a directory that other users can modify. If they replace it with a symbolic link, the container engine follows that link as root at the next start.";
   return [
     engineOperation(
       purpose,

@@ -18,7 +18,7 @@ import { type ContainerSettings, containerSettings, validateContainer } from "./
 export const containerKind = defineStep({
   name: "container",
   description:
-    "A container of Podman or Docker. Any change but of `running` creates it anew, with the same volumes; if the new one does not start, the old one is put back (not with `quadlet`). Imported as `[ENGINE/]NAME`, like networks and volumes.",
+    "A Podman or Docker container. Changing any setting other than `running` recreates the container with the same volumes. If the new container fails to start, the previous one is restored, unless `quadlet` is set. The import ID is `[ENGINE/]NAME`, as for networks and volumes.",
   example: `step "web" {
   container {
     name        = "web"
@@ -69,6 +69,6 @@ function describeSideEffects(planned: Planned<ContainerSettings>, facts: Contain
     imagesNamed(facts, planned.image).length === 0;
   return [
     ...(pulls ? ["pulls the image"] : []),
-    ...(outdated ? ["creates the container anew: what it wrote outside of volumes is lost"] : []),
+    ...(outdated ? ["recreates the container, which discards any data outside its volumes"] : []),
   ];
 }

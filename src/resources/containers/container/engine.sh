@@ -9,10 +9,10 @@ c3x_choose_engine() {
   elif c3x_has podman && c3x_has dockerd; then
     # This is a cause line: see diagnostics/failure-cause.ts.
     printf '\036cause=ambiguous-engine\n' >&2
-    c3x_fail 'the host has both podman and docker: set engine'
+    c3x_fail 'both podman and docker are installed. Set engine to choose one'
   elif c3x_has podman; then c3x_engine=podman
   elif c3x_has docker; then c3x_engine=docker
-  else c3x_fail 'the host has neither podman nor docker: install one in an earlier step'
+  else c3x_fail 'neither podman nor docker is installed. Install one in an earlier step'
   fi
   c3x_section engine "$c3x_engine"
 }
@@ -24,7 +24,7 @@ c3x_inspect() {
   c3x_type=$1; shift
   c3x_inspected=$(
     # shellcheck disable=SC2015 # The assignment cannot fail.
-    { c3x_errors=$(exec "$c3x_engine" "$c3x_type" inspect "$@" 2>&1 >&3 3>&-) && c3x_errors="" || : "${c3x_errors:=it failed}"; } 3>&1
+    { c3x_errors=$(exec "$c3x_engine" "$c3x_type" inspect "$@" 2>&1 >&3 3>&-) && c3x_errors="" || : "${c3x_errors:=the command failed}"; } 3>&1
     printf '\036%s' "$c3x_errors"
   )
   c3x_section inspected "$c3x_inspected"

@@ -34,18 +34,19 @@ export const engineSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Its name.",
+    description: "The name of the object in the container engine.",
     check: (name) =>
       /^[A-Za-z0-9][\w.-]+$/.test(name)
         ? undefined
-        : "must be two or more letters, digits, `_`, `.` and `-`, and start with a letter or digit",
+        : "must consist of at least two letters, digits, `_`, `.` or `-`, and must start with a letter or digit",
   }),
   engine: oneOf(engines, {
     optional: true,
     computed: true,
     observed: true,
     identity: true,
-    description: "`podman` or `docker`, run as the acting user. Default: the one that the host has.",
+    description:
+      "The container engine, either `podman` or `docker`. It runs as the effective user. Defaults to the engine that is installed on the host.",
   }),
 };
 
@@ -75,7 +76,7 @@ export const engineSubject = ({ name, engine }: Planned<typeof engineSettings>):
 export const badKeys = (map: Readonly<Record<string, string>>): string | undefined =>
   Object.keys(map).every((key) => /^\w[\w./[\]-]*$/.test(key))
     ? undefined
-    : "must have keys of letters, digits and `_./[]-`";
+    : "must have keys that contain only letters, digits and the characters `_./[]-`";
 
 /** `KEY=VALUE` for each entry. */
 export const assignments = (map: Plain | undefined): readonly string[] =>
@@ -164,7 +165,9 @@ function parseList(inspected: string, isAlone: boolean): readonly { Name?: strin
   try {
     return [...(JSON.parse(json.trim() || "[]") ?? [])];
   } catch (cause) {
-    throw new AnswerError("could not be inspected: the engine's answer is no list in JSON", { cause });
+    throw new AnswerError("could not be inspected: the container engine did not return a JSON array", {
+      cause,
+    });
   }
 }
 

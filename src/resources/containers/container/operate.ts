@@ -29,7 +29,7 @@ import { type ContainerSettings, containerSettings, definition, isNetworkMode } 
 import { remove, replace, start, statusLegend, stop } from "./scripts.ts";
 
 const crlfAdvice =
-  'Podman changes CR LF to LF in a variable that it gets as an argument. Write replace(VALUE, "\\r\\n", "\\n"), or move the variable to secret_environment.';
+  'Podman converts CR LF to LF in a variable that is passed as an argument. Use replace(VALUE, "\\r\\n", "\\n"), or move the variable to secret_environment.';
 
 /** Returns the reasons why the host cannot run the container. */
 export function findObstacles(
@@ -40,14 +40,14 @@ export function findObstacles(
     host.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1));
   const noQuadlet = [
     !(engine === "podman" && host.includes("generator")) &&
-      "Quadlets need Podman 4.4 or newer, with its generator for systemd. Remove quadlet, or install that.",
-    !host.includes("root") && "Only root can install a quadlet: set become in the ssh block.",
+      "Quadlets require Podman 4.4 or later and its systemd generator. Install them in an earlier step, or remove the quadlet setting.",
+    !host.includes("root") && "Installing a quadlet requires root privileges. Set become in the ssh block.",
     host.includes("service") &&
-      "The host has a service of the container's name already, and one would hide the other. Choose another name.",
+      "The host already has a systemd service with the same name as the container, so one unit would override the other. Choose a different name for the container.",
   ].find(Boolean);
   return [
     ...(quadlet && noQuadlet
-      ? [obstacle("quadlet", "quadlet-unavailable", "Container cannot be a quadlet", noQuadlet)]
+      ? [obstacle("quadlet", "quadlet-unavailable", "Cannot run the container as a quadlet", noQuadlet)]
       : []),
     ...(engine === "podman" && entriesOf(planned.environment).some(([, value]) => value.includes("\r\n"))
       ? [
@@ -153,7 +153,7 @@ function operateQuadlet(
       ? engineOperation(
           "start the quadlet",
           restartQuadlet(name),
-          `On the host, journalctl -u ${name} has its log.`,
+          `To see the container's log, run journalctl -u ${name} on the host.`,
         )
       : engineOperation("stop the quadlet", stopQuadlet(name)),
   ];

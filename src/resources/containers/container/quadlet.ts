@@ -89,7 +89,7 @@ c3x_pid() { systemctl show --value -p MainPID $c3x_unit; }
 systemctl daemon-reload || exit
 systemctl reset-failed $c3x_unit 2>/dev/null
 systemctl restart $c3x_unit && c3x_first=$(c3x_pid) && sleep 1 && [ "$c3x_first" != 0 ] && [ "$c3x_first" = "$(c3x_pid)" ] && exit
-{ echo "$c3x_unit does not keep running; its journal:"; journalctl -q -o cat -n 12 -u $c3x_unit; } >&2
+{ echo "$c3x_unit did not stay running. Its last journal entries are:"; journalctl -q -o cat -n 12 -u $c3x_unit; } >&2
 exit 1`;
 
 /** Status 5: there is no such unit. */

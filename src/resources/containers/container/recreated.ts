@@ -46,15 +46,15 @@ const someEntries = (description: string) =>
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    description: `${description} Entries that are not named are not compared.`,
+    description: `${description} Additional entries on the host are ignored.`,
     equivalent: sameEntries,
     check: badKeys,
   });
 
 /** @param example of `options` */
 export const driverSettings = (example: string) => ({
-  options: someEntries(`Options of the driver, such as \`${example}\`.`),
-  labels: someEntries("Its labels."),
+  options: someEntries(`Driver-specific options, such as \`${example}\`.`),
+  labels: someEntries("The labels to set on the object."),
 });
 
 type CommonSettings = typeof engineSettings & ReturnType<typeof driverSettings>;
@@ -112,14 +112,9 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
   function checkRemovable({ planned, facts }: { planned: AnyPhase; facts: Facts }): Problems {
     const [setting] = findUnmet(planned, facts);
     if (setting === undefined || !facts.objections?.length) return [];
-    const detail = `A change of ${setting} takes a new ${noun}, but ${facts.objections.join(", and ")}. Add a step for one with another name, and move to that.`;
+    const detail = `Changing ${setting} requires recreating the ${noun}, but ${facts.objections.join(", and ")}. Add a step that creates a ${noun} with a different name, and migrate to the new ${noun}.`;
     return [
-      lastingObstacle(
-        setting,
-        "in-place-update-unsupported",
-        `The ${noun} cannot be changed in place`,
-        detail,
-      ),
+      lastingObstacle(setting, "in-place-update-unsupported", `Cannot update the ${noun} in place`, detail),
     ];
   }
 
@@ -160,7 +155,7 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
     plan: {
       sideEffects: ({ planned, facts }: { planned: AnyPhase; facts: Facts }) =>
         findUnmet(planned, facts).length > 0 && !facts.objections?.length
-          ? { text: [`removes the ${noun} and creates it again`] }
+          ? { text: [`removes and recreates the ${noun}`] }
           : undefined,
     },
     apply: recreate,

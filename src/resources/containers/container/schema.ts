@@ -43,9 +43,9 @@ const engineVariables = [
 function checkMultilineSecrets(secrets: Readonly<Record<string, string>>): string | undefined {
   const names = entriesOf(secrets).flatMap(([name, value]) => (hasLineEnd(value) ? [name] : []));
   if (!names.every((name) => /^[A-Za-z_]\w*$/.test(name)))
-    return "can have a multi-line value only under a name of letters, digits and underscores";
+    return "must use only letters, digits and underscores in the name of a variable that has a multi-line value";
   return names.some((name) => engineVariables.some((pattern) => pattern.test(name)))
-    ? "must not have a multi-line value under a name that the container engine itself reads, such as PATH, HOME, LD_* or DOCKER_*. Remove the line break, choose another name, or mount the secret as a file"
+    ? "must not assign a multi-line value to a variable that the container engine itself reads, such as PATH, HOME, LD_* or DOCKER_*. Remove the line break, rename the variable, or mount the secret as a file"
     : undefined;
 }
 
@@ -53,7 +53,7 @@ export const allowReplaceablePaths = bool({
   optional: true,
   hostEffect: false,
   description:
-    "Accepts a host path in a directory that other users can change, such as a home. They can replace it by a link, and the engine then mounts any directory of the host at the next start. Default false: with root, such a path is an error.",
+    "Whether to allow a host path in a directory that other users can modify, such as a home directory. Those users could replace the path with a symbolic link, and so make the engine mount any directory of the host at the next start. Defaults to `false`, which makes such a path an error when the step runs as root.",
 });
 
 /** The settings that a container is created from. */
@@ -75,9 +75,9 @@ const reserved = /^--(name|env|publish|volume|net|network|label|user|restart|rm|
 
 function badOption(option: string): string | undefined {
   if (!/^--[a-z][a-z0-9-]*(?:=|$)/.test(option))
-    return "must have one long option in each element, such as --memory=512m or --read-only";
+    return "must contain exactly one long option per element, such as --memory=512m or --read-only";
   return reserved.test(option)
-    ? "must not set what has a setting of its own: name, environment, ports, volumes, networks, labels, user, restart, running"
+    ? "must not contain an option that has a dedicated setting. Use name, environment, ports, volumes, networks, labels, user, restart or running instead"
     : undefined;
 }
 
@@ -102,14 +102,17 @@ export const containerSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      "Its image, pulled if the host lacks it. A tag that names another image on the host by now is drift; registries are not asked.",
+      "The container image. It is pulled if it is not present on the host. If the tag now refers to a different local image than the one that the container uses, the plan reports drift. Registries are not checked for newer images.",
     check: badImage,
   }),
-  command: stringList({ ...list, description: "Program and arguments. Default: the image's." }),
+  command: stringList({
+    ...list,
+    description: "The program to run and its arguments. Defaults to the command of the image.",
+  }),
   environment: stringMap({
     ...map,
     description:
-      "Variables in addition to those of the image. A multi-line value is an argument of the engine, which other users of the host can see: put secrets into `secret_environment`.",
+      "Environment variables to set in addition to those that the image defines. A multi-line value is passed to the engine as a command-line argument, which other users of the host can see, so use `secret_environment` for secrets.",
     check: badKeys,
   }),
   secret_environment: stringMap({
@@ -118,40 +121,45 @@ export const containerSettings = {
     inheritsHostValue: true,
     writeOnly: "secret_intact",
     description:
-      "As `environment`, but in no plan, state, unit or argument list. May be ephemeral. A multi-line value passes through the engine's own environment, and so cannot have a name that the engine reads, such as `PATH`, `LD_*` or `DOCKER_*`.",
+      "Environment variables with secret values. They never appear in a plan, the state, a unit file or a command line, and they may be ephemeral. A multi-line value is passed through the engine's own environment, so it cannot use a variable name that the engine reads, such as `PATH`, `LD_*` or `DOCKER_*`.",
     check: allOf(badKeys, checkMultilineSecrets),
   }),
   ports: stringList({
     ...list,
     description:
-      "Published ports: `8080:80`, `127.0.0.1:53:53/udp`. Without an address they are open to the network, past ufw's rules.",
+      "The ports to publish, such as `8080:80` or `127.0.0.1:53:53/udp`. A port without an address is reachable from the network and bypasses ufw's rules.",
     equivalent: (a, b) => sameSet(a.flatMap(singlePorts), b.flatMap(singlePorts)),
     check: (ports, show) => ports.map((port) => badPort(port, show)).find(Boolean),
   }),
   volumes: stringList({
     ...list,
     description:
-      "Mounts: `VOLUME:/path` or `/host/path:/path`, with options such as `:ro`. A path on the host must exist.",
+      "The volumes and host paths to mount, in the form `VOLUME:/path` or `/host/path:/path`, optionally followed by options such as `:ro`. A host path must already exist.",
     equivalent: (a, b) => sameSet(a.map(plainVolume), b.map(plainVolume)),
     check: (volumes, show) => volumes.map((volume) => badVolume(volume, show)).find(Boolean),
   }),
   networks: stringList({
     ...list,
     description:
-      "Its networks; or one of `host`, `none` and `container:NAME`. Default: the engine's own network.",
+      "The networks to connect the container to, or a single network mode: `host`, `none` or `container:NAME`. Defaults to the engine's default network.",
     equivalent: sameSet,
     check: (names) =>
       names.every((name) => /^(?:container:)?[A-Za-z0-9][\w.-]*$/.test(name))
         ? undefined
-        : "must be names of networks",
+        : "must contain only valid network names",
   }),
-  labels: stringMap({ ...map, description: "Labels in addition to those of the image.", check: badKeys }),
+  labels: stringMap({
+    ...map,
+    description: "Labels to set in addition to those that the image defines.",
+    check: badKeys,
+  }),
   user: string({
     optional: true,
     observed: true,
     inheritsHostValue: true,
     default: "",
-    description: "`USER[:GROUP]` inside of it. Default: the image's.",
+    description:
+      "The user that runs the command inside the container, in the form `USER[:GROUP]`. Defaults to the user that the image specifies.",
   }),
   restart: oneOf(restartPolicies, {
     optional: true,
@@ -159,11 +167,12 @@ export const containerSettings = {
     inheritsHostValue: true,
     default: "no",
     description:
-      "`no` (default), `on-failure`, `always` or `unless-stopped`. The last two also start it at boot; Podman does that with `quadlet`, or for `always` with `podman-restart.service` enabled.",
+      "The restart policy: `no` (the default), `on-failure`, `always` or `unless-stopped`. The last two policies also start the container at boot. With Podman, starting at boot requires `quadlet`, or the policy `always` with `podman-restart.service` enabled.",
   }),
   options: stringList({
     ...list,
-    description: 'Any further options of the engine\'s `create`: `["--memory=512m", "--read-only"]`.',
+    description:
+      'Additional options for the engine\'s `create` command, such as `["--memory=512m", "--read-only"]`.',
     check: (options) => options.map(badOption).find(Boolean),
   }),
   allow_replaceable_paths: allowReplaceablePaths,
@@ -172,25 +181,30 @@ export const containerSettings = {
     observed: true,
     inheritsHostValue: true,
     default: true,
-    description: "Whether it runs. Default true: it must still run a second after its start.",
+    description:
+      "Whether the container should be running. Defaults to `true`. The step fails if the container exits within one second of starting.",
   }),
   triggers: {
     ...stepTriggers,
     description:
-      "The container is created anew when one of these values changes. `{ config = step.config.revision }` does so with a file that it mounts.",
+      "Arbitrary values that cause the container to be recreated when they change. For example, `{ config = step.config.revision }` recreates it when the step that manages a mounted file makes a change.",
   },
   quadlet: bool({
     optional: true,
     default: false,
     description:
-      "Whether systemd runs it, as `NAME.service`, from `/etc/containers/systemd/NAME.container`. Needs root and Podman 4.4. Only named volumes outlast its restarts. Default false.",
+      "Whether systemd runs the container as `NAME.service`, which is generated from `/etc/containers/systemd/NAME.container`. This requires root privileges and Podman 4.4 or later. Anonymous volumes and other data inside the container do not survive a restart of the service. Defaults to `false`.",
   }),
-  rendered: { ...renderedText(definition), description: "The text of the quadlet; null without one." },
+  rendered: {
+    ...renderedText(definition),
+    description: "The content of the quadlet file, or null if `quadlet` is not enabled.",
+  },
   secret_intact: bool({
     computed: true,
     observed: true,
     follows: ["secret_environment"],
-    description: "Whether it still has the `secret_environment` that was set. Null without one.",
+    description:
+      "Whether the container still has the values that were applied from `secret_environment`. It is null if `secret_environment` is not set.",
   }),
   on_remove: onRemove,
 };
@@ -204,8 +218,8 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
       obstacle(
         "secret_environment",
         "duplicate-environment-variable",
-        "Variable is set twice",
-        "A name is both in environment and in secret_environment. Remove one.",
+        "Duplicate environment variable",
+        "The same variable is defined in both environment and secret_environment. Remove it from one of them.",
       ),
     ];
   if (stringsOf(networks).length > 1 && stringsOf(networks).some(isNetworkMode))
@@ -213,8 +227,8 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
       obstacle(
         "networks",
         "conflicting-networks",
-        "Networks exclude each other",
-        "A network mode leaves no room for other networks. Name it alone.",
+        "Conflicting networks",
+        'A network mode such as "host" or "none" cannot be combined with other networks. Make the mode the only element of networks, or remove it.',
       ),
     ];
   if (quadlet !== true) return [];
@@ -223,8 +237,8 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
       obstacle(
         "quadlet",
         "quadlet-requires-podman",
-        "Quadlets are Podman's",
-        "Remove quadlet, and let restart start the container at boot.",
+        "Quadlet requires Podman",
+        'Docker does not support quadlets. Remove the quadlet setting, and set restart = "always" to start the container at boot.',
       ),
     ];
   if (stringsOf(command).includes(""))
@@ -232,8 +246,8 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
       obstacle(
         "command",
         "empty-container-argument",
-        "Argument is empty",
-        "Podman drops an empty argument of a quadlet. Pass it through sh -c.",
+        "Empty argument in a quadlet",
+        "The command contains an empty argument, which Podman drops from a quadlet. Pass the command through sh -c.",
       ),
     ];
   if (stringsOf(command).includes(";"))
@@ -251,7 +265,7 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
         "volumes",
         "unsupported-quadlet-volume",
         "Unsupported volume in a quadlet",
-        "Podman joins the next line of the unit to a volume that ends with a backslash, and drops white space at its end. Add an option such as :rw.",
+        "A volume ends with a backslash or whitespace. In a quadlet, Podman treats a trailing backslash as a line continuation and removes trailing whitespace. Append an option such as :rw to the volume.",
       ),
     ];
   return [...secrets.values()].some(hasLineEnd)
@@ -259,8 +273,8 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
         obstacle(
           "secret_environment",
           "multi-line-secret",
-          "Secret has several lines",
-          "A quadlet reads one line for each variable. Mount the secret as a file instead.",
+          "Unsupported multi-line secret",
+          "A value in secret_environment contains a line break, but the environment file of a quadlet allows only one line per variable. Mount the secret as a file instead.",
         ),
       ]
     : [];

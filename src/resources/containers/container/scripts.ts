@@ -27,14 +27,14 @@ export const remove = (facts: ContainerFacts, name: string): Script =>
 
 /** The output is not shown where a setting is sensitive, so the status has to say how far it came. */
 export const statusLegend =
-  "Status 3: the engine refused the settings. 4: it could not start the container (a port in use, a missing program). 5: the container ended within a second.";
+  "Exit status 3 means that the engine rejected the settings. Status 4 means that the container failed to start, for example because a port is in use or the program is missing. Status 5 means that the container exited within one second.";
 
 /** Fails with the end of its log unless it still runs a second later, and has not been restarted meanwhile. */
 const startAndWatch = (engine: string, name: string): Script => script`(
   ${engine} start ${name} >/dev/null || exit 4
   sleep 1
   [ "$(${engine} container inspect --format '{{.State.Status}} {{.RestartCount}}' ${name})" = 'running 0' ] || {
-    echo 'the container ended within a second of its start; its log:'
+    echo 'the container exited within one second of starting. Its last log lines are:'
     ${engine} logs --tail 12 ${name}
     exit 5
   } >&2
@@ -60,7 +60,7 @@ export function replace(spec: ContainerSpec, facts: ContainerFacts): Script {
   const started = spec.running ? startAndWatch(engine, name) : raw(":");
   const setAside = container ? script`${stop(facts, name)} && ${engine} rename ${name} ${old}` : raw(":");
   const restart = isActive(container) ? script`${engine} start ${name} >/dev/null` : raw(":");
-  const putBack = script`${engine} rename ${old} ${name} && ${restart} && echo 'the previous container was put back' >&2`;
+  const putBack = script`${engine} rename ${old} ${name} && ${restart} && echo 'the previous container was restored' >&2`;
   return script`${discard(fresh)}; ${discard(old)}
 # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
 ${create(spec, facts, fresh)} && ${setAside} && ${engine} rename ${fresh} ${name} || { ${discard(fresh)}; exit 3; }

@@ -7,7 +7,7 @@ import { hasLineBreak, type Show, simplePath } from "../../framework/index.ts";
 export const badImage = (image: string, show: Show): string | undefined =>
   /^(?:\w[\w.-]*(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]*(?::\w[\w.-]*)?(?:@sha256:[0-9a-f]{64})?$/.test(image)
     ? undefined
-    : `must be like [REGISTRY/]NAME[:TAG][@sha256:DIGEST], with the name in lower case${show(`, not "${image}"`)}`;
+    : `must have the form [REGISTRY/]NAME[:TAG][@sha256:DIGEST] with a lowercase name${show(`, not "${image}"`)}`;
 
 /** Without Docker Hub's prefixes, and with either a digest or a tag. */
 export function shortImage(image: string): string {
@@ -36,12 +36,12 @@ function portRange(text: string): readonly number[] {
 export const badPort = (text: string, show: Show): string | undefined =>
   singlePorts(text).length > 0
     ? undefined
-    : `must be like 8080:80, 127.0.0.1:53:53/udp or 7000-7010:7000-7010${show(`, not "${text}"`)}`;
+    : `must contain port mappings such as 8080:80, 127.0.0.1:53:53/udp or 7000-7010:7000-7010${show(`, not "${text}"`)}`;
 
 export const badVolume = (text: string, show: Show): string | undefined =>
   /^(?:\/[^:\p{Cc}]*|[A-Za-z0-9][\w.-]+):\/[^:\p{Cc}]*(?::[\w,=-]+)?$/u.test(text) && !hasLineBreak(text)
     ? undefined
-    : `must be like VOLUME:/path or /host/path:/path:ro; a path on the host is absolute, without ~${show(`, not "${text}"`)}`;
+    : `must contain mounts such as VOLUME:/path or /host/path:/path:ro${show(`, not "${text}"`)}. A host path must be absolute and cannot start with ~`;
 
 export function plainVolume(text: string): string {
   const [source = "", target = "", options = ""] = text.split(":");

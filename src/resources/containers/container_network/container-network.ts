@@ -45,33 +45,35 @@ const networkSettings = {
     observed: true,
     inheritsHostValue: true,
     default: "bridge",
-    description: "`bridge` (default), `macvlan`, `ipvlan`, ….",
+    description: "The network driver, such as `bridge` (the default), `macvlan` or `ipvlan`.",
   }),
   subnets: stringList({
     optional: true,
     observed: true,
     inheritsHostValue: true,
     equivalent,
-    description: "Its subnets: of IPv4, and perhaps of IPv6 as well. Unset: the engine picks one.",
+    description:
+      "The subnets of the network in CIDR notation. At least one must be an IPv4 subnet. If this is not set, the engine chooses a subnet.",
     check: (subnets) =>
       subnets.every(isSubnet) && subnets.some((subnet) => !subnet.includes(":"))
         ? undefined
-        : "must be subnets by their first address, such as 10.89.0.0/24, with one of IPv4 among them",
+        : "must contain network addresses in CIDR notation, such as 10.89.0.0/24, including at least one IPv4 subnet",
   }),
   gateways: stringList({
     optional: true,
     observed: true,
     inheritsHostValue: true,
     equivalent,
-    description: "One address for each of `subnets`. Unset: the first of each.",
-    check: (addresses) => (addresses.every(isIP) ? undefined : "must be IP addresses"),
+    description:
+      "The gateway addresses, one for each element of `subnets`. Defaults to the first address of each subnet.",
+    check: (addresses) => (addresses.every(isIP) ? undefined : "must contain only IP addresses"),
   }),
   internal: bool({
     optional: true,
     observed: true,
     inheritsHostValue: true,
     default: false,
-    description: "Whether it has no route to the outside. Default false.",
+    description: "Whether the network is isolated from external networks. Defaults to `false`.",
   }),
   ...driverSettings('{ parent = "eth0" }'),
   on_remove: onRemove,
@@ -100,7 +102,7 @@ interface PodmanNetwork {
 export const containerNetworkKind = defineStep({
   name: "container_network",
   description:
-    "A network for containers, of Podman or Docker. A change creates it anew, and is an error while a container uses it.",
+    "A Podman or Docker network. Changing a setting recreates the network, which is an error while any container uses it.",
   example: `step "backend" {
   container_network {
     name    = "backend"
@@ -128,7 +130,8 @@ function checkGateways({ config: { subnets, gateways } }: ValidateRequest<Networ
     Array.isArray(gateways) &&
     (subnets === null || (Array.isArray(subnets) && subnets.length !== gateways.length));
   if (!isMismatch) return [];
-  const detail = "Name one gateway for each of subnets, in the same order.";
+  const detail =
+    "Each subnet requires exactly one gateway. List the gateways in the same order as subnets, or remove the gateways setting.";
   return [obstacle("gateways", "gateway-subnet-mismatch", "Gateways do not match the subnets", detail)];
 }
 

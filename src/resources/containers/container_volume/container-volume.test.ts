@@ -48,7 +48,7 @@ test.each([
     "checks the path of a bind mount first",
     "[]\x1e",
     { options: { device: "/srv/a" } },
-    ["accept the host paths", "create the volume"],
+    ["check the host paths", "create the volume"],
   ],
 ])("%s", (_, inspected, values, expected) => {
   expect(summarize(kind.operate(volume(values), parse(inspected), volume()))).toEqual(expected);
@@ -57,7 +57,7 @@ test.each([
 test("does not remove a volume with data to change it", () => {
   const [{ facts }, desired] = [parse(existing), volume({ labels: { backup: "weekly" } })];
   expect(kind.closer!.ask(facts, desired, "act")).toBeDefined();
-  const response = { status: 0, stdout: Buffer.from("it may hold data\n"), stderr: Buffer.alloc(0) };
+  const response = { status: 0, stdout: Buffer.from("it may contain data\n"), stderr: Buffer.alloc(0) };
   const found = present(kind.closer!.parse(response, facts));
   expect(summarize(kind.operate(desired, found, volume()))).toEqual(["in-place-update-unsupported"]);
 });

@@ -14,10 +14,10 @@ import { allowReplaceablePaths } from "../container/schema.ts";
 
 const volumeSettings = {
   ...engineSettings,
-  driver: string({ optional: true, description: "Its driver. Default `local`." }),
+  driver: string({ optional: true, description: "The volume driver. Defaults to `local`." }),
   ...driverSettings('{ type = "tmpfs", device = "tmpfs" }'),
   allow_replaceable_paths: allowReplaceablePaths,
-  on_remove: onRemoveUnused("the volume is removed with all of its data"),
+  on_remove: onRemoveUnused("the volume and all of its data are deleted"),
 };
 
 interface Volume {
@@ -29,7 +29,7 @@ interface Volume {
 export const containerVolumeKind = defineStep({
   name: "container_volume",
   description:
-    "A named volume for containers, of Podman or Docker. A change creates it anew, and is an error unless it is unused and empty.",
+    "A named Podman or Docker volume. Changing a setting recreates the volume, which is an error unless the volume is empty and no container uses it.",
   example: `step "uploads" {
   container_volume {
     name   = "uploads"
@@ -50,7 +50,7 @@ export const containerVolumeKind = defineStep({
       engine,
       name,
     ) => script`c3x_where=$(${engine} volume inspect --format '{{.Driver}} {{.Mountpoint}}' ${name}) || exit
-c3x_names=$(ls -A -- "\${c3x_where#local }" 2>/dev/null) && [ -z "$c3x_names" ] || echo 'it may hold data'`,
+c3x_names=$(ls -A -- "\${c3x_where#local }" 2>/dev/null) && [ -z "$c3x_names" ] || echo 'it may contain data'`,
   }),
   removal: { keepsByDefault: true, dataLoss: { location: "the volume" } },
 });

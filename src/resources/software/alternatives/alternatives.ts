@@ -41,7 +41,7 @@ import { type AlternativesSettings, alternativesSettings } from "./schema.ts";
 export const alternativesKind = defineStep({
   name: "alternatives",
   description:
-    "The choice of one program among the alternatives for a name, with `update-alternatives`. It holds when packages bring others of a higher priority. Removing the step returns the name to automatic mode, and unregisters the program if the step registered it.",
+    "Selects the program that a generic name such as `editor` points to, using `update-alternatives`. The selection stays in effect even if a package installs an alternative with a higher priority. Removing the step returns the group to automatic mode, and unregisters the program if the step registered it.",
   example: `step "editor" {
   alternatives {
     name = "editor"
@@ -58,7 +58,7 @@ export const alternativesKind = defineStep({
     query: alternativesFacts,
     exists: ({ facts }) => facts.group?.isManual === true,
     values: readValues,
-    onFailure: reportReadFailure("group of alternatives"),
+    onFailure: reportReadFailure("alternatives group"),
   },
   preconditions: checkCandidate,
   apply: selectAlternative,
@@ -90,8 +90,8 @@ function checkCandidate({
       obstacle(
         "name",
         "unknown-alternatives-group",
-        "No such alternatives",
-        `The host has no alternatives for "${name}".${didYouMean(name, names)} Set link to create them.`,
+        "Unknown alternatives group",
+        `The host has no alternatives group named "${name}".${didYouMean(name, names)} To create the group, set link.`,
       ),
     ];
   if (typeof path !== "string" || group.candidates.has(path)) return [];
@@ -100,8 +100,8 @@ function checkCandidate({
     obstacle(
       "path",
       "unknown-alternative",
-      "Not among the alternatives",
-      `The alternatives for ${name} are ${known}. To register ${path}, set link = "${group.link}".`,
+      "Unknown alternative",
+      `${path} is not a registered alternative for ${name}. The registered alternatives are ${known}. To register it, set link = "${group.link}".`,
     ),
   ];
 }
@@ -155,7 +155,7 @@ function selectAlternative({
   const links = [link, ...followerLinks(desired)];
   // The tool would only warn about a file in place of a new link, and would rename a moved link over it.
   const select = script`for link in ${links}; do
-  if [ -e "$link" ] && ! [ -L "$link" ]; then printf '%s\n' "$link is not a link, and is not replaced: remove or divert it first" >&2; exit 1; fi
+  if [ -e "$link" ] && ! [ -L "$link" ]; then printf '%s\n' "$link is not a symbolic link and will not be replaced. Remove or divert it first." >&2; exit 1; fi
 done
 ${install === undefined ? script`:` : script`update-alternatives --install ${install}`} && update-alternatives --set ${name} ${path}`;
   // Root runs the selected program under the group's name. Of a directory, such as a JDK's home, every file counts.

@@ -19,32 +19,33 @@ export const alternativesSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Name of the group of alternatives: `editor`, `java`.",
+    description: "The name of the alternatives group, such as `editor` or `java`.",
     check: matching(/^\w[^\s/]*$/, 'a name such as "editor", without a slash'),
   }),
   path: string({
     required: true,
     observed: true,
-    description: "The program to select. It must be writable only by root.",
+    description: "The path of the program to select. It must be writable only by root.",
     check: hostPath,
   }),
   link: string({
     optional: true,
     description:
-      "The generic link: `/usr/bin/editor`. With it, a `path` that no package has registered is registered; without it, that is an error. Only root may have write access to its directory.",
+      "The path of the generic link, such as `/usr/bin/editor`. If this is set, the step registers `path` as an alternative when necessary. Otherwise, an unregistered `path` is an error. The directory of the link must be writable only by root.",
     check: hostPath,
   }),
   priority: number({
     optional: true,
     observed: true,
-    description: "Its priority in automatic mode. Unset: as it is registered, or 50.",
+    description:
+      "The priority of the alternative in automatic mode. Defaults to the priority that is already registered, or to 50 for a new alternative.",
     check: wholeNumber(-(2 ** 31)),
   }),
   followers: stringMap({
     optional: true,
     observed: true,
     description:
-      'Links that switch along, with their targets: `{ "/usr/bin/javac" = "/opt/jdk/bin/javac" }`. Unset: as they are registered.',
+      'Secondary links that are switched together with the generic link, as a map from link to target, such as `{ "/usr/bin/javac" = "/opt/jdk/bin/javac" }`. If this is not set, the registered links are kept.',
     check: entries(hostPath, hostPath),
   }),
   on_remove: onRemove,

@@ -36,7 +36,7 @@ import { type ArchiveSettings, archiveSettings, contentSettings, sources } from 
 export const archiveKind = defineStep({
   name: "archive",
   description:
-    "The files of a tar or zip archive, unpacked into a directory that may hold other files, too. The format is recognised by the content: zip, or tar, plain or compressed with gzip, bzip2, xz, lzma, zstd, lz4, lzip or compress. A manifest in `/var/lib/conn3x/archives` (without root: `~/.local/state/conn3x/archives`) records what was unpacked: a file whose size, time, mode or owner changes is drift, and files that a new archive no longer has are removed. Archives with absolute names, `..`, devices, or entries below a link are refused; set-id bits and write permission for group and others are dropped.",
+    "Extracts a tar or zip archive into a directory, which may also contain other files. The format is detected from the content. A tar archive may be uncompressed, or compressed with gzip, bzip2, xz, lzma, zstd, lz4, lzip or compress. The extracted files are recorded in a manifest in `/var/lib/conn3x/archives`, or in `~/.local/state/conn3x/archives` for users other than root. A change to the size, modification time, mode or owner of a file is reported as drift, and files that a new archive no longer contains are removed. An archive is rejected if it contains absolute paths, `..` components, device files or entries below a symbolic link. The setuid and setgid bits and write permission for group and others are removed.",
   example: `step "app" {
   archive {
     url          = "https://example.com/app-1.4.2.tar.gz"
@@ -100,8 +100,8 @@ function validateArchive({ config, isSet }: ValidateRequest<ArchiveSettings>): P
       obstacle(
         "url",
         "missing-argument",
-        "Missing archive",
-        "An archive needs one of url, source and host_source.",
+        "Missing archive source",
+        "The step does not specify which archive to extract. Set one of url, source or host_source.",
       ),
     ];
   if (definite(config.checksum_url) !== undefined && !isSet("url"))
@@ -109,13 +109,18 @@ function validateArchive({ config, isSet }: ValidateRequest<ArchiveSettings>): P
       obstacle(
         "checksum_url",
         "checksum-requires-url",
-        "Checksum list without a URL",
-        "checksum_url goes with url. Use checksum instead.",
+        "Checksum setting requires a URL",
+        "The setting checksum_url can only be used together with url. To verify source or host_source, set checksum instead.",
       ),
     ];
   if (definite(config.path)?.includes("\n"))
     return [
-      obstacle("path", "newline-in-path", "Path has a line break", "Archives cannot be unpacked there."),
+      obstacle(
+        "path",
+        "newline-in-path",
+        "Invalid line break in path",
+        "An archive cannot be extracted into a directory whose path contains a line break. Choose a different path.",
+      ),
     ];
   return [];
 }
@@ -146,8 +151,8 @@ function planArchive({ diff, localFiles }: ModifyRequest<ArchiveSettings>): void
     diff.veto(
       "source",
       "local-file-read-failed",
-      "Local file cannot be read",
-      `${source} on this machine: ${file.why}.`,
+      "Failed to read local file",
+      `The archive ${source} could not be read on the controller: ${file.why}.`,
     );
   if (diff.isKnown("source")) diff.setNew("source_sha256", file?.state === "file" ? file.sha256 : null);
   else diff.setNewComputed("source_sha256");
@@ -172,7 +177,7 @@ function applyArchive({ desired, facts }: ApplyRequest<ArchiveSettings, ArchiveF
   const unpack: Operation = {
     do: "script",
     script: installArchive(desired, manifest, wanted),
-    purpose: `unpack the archive into ${desired.path}`,
+    purpose: `extract the archive into ${desired.path}`,
     own: true,
     timeout: timeoutOf(desired),
     work: manifest,

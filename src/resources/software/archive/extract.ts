@@ -17,7 +17,7 @@ while [ $level -lt ${levels} ]; do
     if [ -d "$f" ] && ! [ -L "$f" ]; then set -- "$@" "$f"; fi
   done
   # shellcheck disable=SC2012 # The names only appear in a message.
-  [ $# -eq 1 ] || c3x_fail "strip = ${levels} needs exactly one directory at level $level of the archive, which has:" "$(ls -Ap tree | head -n 10)"
+  [ $# -eq 1 ] || c3x_fail "strip = ${levels} requires exactly one directory at level $level of the archive, but that level contains:" "$(ls -Ap tree | head -n 10)"
   mv "$1" inner && rm -rf tree && mv inner tree || exit
 done`;
 
@@ -32,7 +32,7 @@ function keepOnly(patterns: readonly string[]): Script {
   ]);
   return script`for pattern in ${patterns}; do
   # shellcheck disable=SC2012 # The names only appear in a message.
-  [ -n "$(find tree -path "tree/$pattern")" ] || c3x_fail "include: nothing matches $pattern in the archive, which has:" "$(ls -Ap tree | head -n 10)"
+  [ -n "$(find tree -path "tree/$pattern")" ] || c3x_fail "the include pattern $pattern matches no files. The archive contains:" "$(ls -Ap tree | head -n 10)"
 done
 find tree ! -type d ${others} -exec rm -f {} + || exit
 find tree -mindepth 1 -depth -type d ${others} -exec rmdir {} + 2>/dev/null`;
@@ -51,6 +51,8 @@ export function extract(desired: Desired<ArchiveSettings>): Script {
     ...(desired.exclude ?? []).map(
       (pattern) => script`find tree -path ${`tree/${pattern}`} -prune -exec rm -rf {} + || exit`,
     ),
-    raw(`[ -n "$(ls -A tree)" ] || c3x_fail 'nothing is left of the archive to unpack'`),
+    raw(
+      `[ -n "$(ls -A tree)" ] || c3x_fail 'no files are left to extract. Check strip, include and exclude.'`,
+    ),
   ]);
 }

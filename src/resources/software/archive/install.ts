@@ -50,7 +50,7 @@ input == "now" { isDirectory[path] = part[1] ~ /^4/; next }
   if (!(path in isDirectory) || isDirectory[path] == directory) delete old[path]
   else if (ours[path] && wasDirectory[path] == isDirectory[path]) replaced[path] = 1
   else {
-    print path (directory ? " is a file or a link, where the archive has a directory" : " is a directory, where the archive has a file")
+    print path (directory ? " is a file or link on the host, but a directory in the archive" : " is a directory on the host, but a file in the archive")
     failed = 1
   }
   print ((path in isDirectory) && !ours[path] ? "old:" : "new:") $0 >"next"
@@ -76,12 +76,12 @@ function obtain(desired: Desired<ArchiveSettings>, manifest: string): Script {
   const copy =
     path === null
       ? script`mv -- ${uploadPath(manifest)} archive || exit`
-      : script`${printHeld(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist, or is no file that may be read`}`;
+      : script`${printHeld(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist or is not a readable file`}`;
   if (path !== null && checksum === null)
     return script`if [ "$c3x_euid" = 0 ]; then
-${requireTrustedContent(path, "can be changed by other users, who would decide what root unpacks: set checksum, or keep it where only root can write")}
+${requireTrustedContent(path, "can be modified by other users, who could then control the files that root extracts. Set checksum, or move it to a directory that only root can write to")}
 else (${trustChecks}
-c3x_require_trusted ${path}) || c3x_fail 'To unpack a file that another user can modify, set checksum.'; fi
+c3x_require_trusted ${path}) || c3x_fail 'To extract a file that another user can modify, set checksum.'; fi
 ${copy}`;
   return script`${copy}
 ${verifyChecksum(checksum, file)}`;
@@ -137,7 +137,7 @@ umask 022
 c3x_mkdir 077 "$stage" || exit
 (
   exec 7<.
-  c3x_enter_new_private "$stage" || c3x_refuse 'was changed by somebody else meanwhile'
+  c3x_enter_new_private "$stage" || c3x_refuse 'was modified during the operation'
   exec 8<.
   staged=/proc/self/fd/8
   touch .conn3x-staging obsolete previous || exit
@@ -149,9 +149,9 @@ ${extract(desired)}
   find tree -mindepth 1 -exec stat -c ${statFormat} {} + | awk '{ print $1 " " ENVIRON["c3x_root"] substr($0, index($0, "/")) }' >entries || exit
   [ ! -f "$manifest" ] || cat "$manifest" >previous || exit
   c3x_stat_listed entries | awk ${reconcile} made="$c3x_created" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||
-    c3x_fail 'Nothing was changed: remove it, or leave it out with exclude.'
+    c3x_fail 'Nothing was changed. Remove the conflicting path from the host, or add it to exclude.'
   ${keepChangedExclusions(desired.exclude ?? [])}
-  cd -P /proc/self/fd/7 && [ "$PWD" = "$c3x_root" ] || c3x_refuse 'was changed by somebody else meanwhile'
+  cd -P /proc/self/fd/7 && [ "$PWD" = "$c3x_root" ] || c3x_refuse 'was modified during the operation'
   mkdir -p -- "\${manifest%/*}" && umask 077 && cat "$staged/next" >"$manifest.new" && rm -f -- "$manifest.done" || exit
   [ ! -s "$staged/obsolete" ] || c3x_remove_listed <"$staged/obsolete" || exit
   mv -f -- "$manifest.new" "$manifest" && c3x_merge "$staged/tree" || exit

@@ -20,7 +20,7 @@ c3x_merge() (
   for entry in "$from"/* "$from"/.[!.]* "$from"/..?*; do
     name=${entry##*/}
     if [ -d "$entry" ] && ! [ -L "$entry" ] && [ -d "./$name" ]; then
-      ( cd -P -- "./$name" && [ "$PWD" = "$here/$name" ] || c3x_fail "$here/$name was changed by somebody else meanwhile"
+      ( cd -P -- "./$name" && [ "$PWD" = "$here/$name" ] || c3x_fail "$here/$name was modified during the operation"
         ! c3x_is_squatted .. . || [ "$(c3x_stat %u .)" = "${wanted%:*}" ] ||
           c3x_fail "$PWD (owner $(c3x_stat %U .)) $c3x_squatted_reason"
         c3x_merge "$entry" ) || exit

@@ -13,6 +13,6 @@ find tree -type l | while IFS= read -r link; do
     rest=${rest#*/}
   done
   case $rest in /* | ../* | */../*)
-    c3x_fail "the archive is refused: the link ${link#tree/} -> $target may lead out of the directory, and later steps would follow it" 'Leave it out with exclude, or set allow_external_links = true.' ;;
+    c3x_fail "the archive was rejected: the link ${link#tree/} -> $target may point outside the directory, and later steps would follow it" 'Add the link to exclude, or set allow_external_links = true.' ;;
   esac
 done || exit

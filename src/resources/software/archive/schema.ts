@@ -37,42 +37,43 @@ export const contentSettings = [
 const content = { optional: true, hostEffect: false, inheritsHostValue: true } as const;
 
 const patterns = each(
-  matching(/^(?!\.?\/).*[^/\n]$/, 'a relative pattern such as "doc" or "*.md", without a slash at its end'),
+  matching(/^(?!\.?\/).*[^/\n]$/, 'a relative pattern without a trailing slash, such as "doc" or "*.md"'),
 );
-const principal = matching(/^[^:\n]+$/, "a name or a number");
+const principal = matching(/^[^:\n]+$/, "a name or a numeric ID");
 
 export const archiveSettings = {
   path: {
     ...absolutePath(() => ({ what: "directory", followsLinks: true, fills: true })),
     description:
-      "Absolute path of the directory to unpack into, created if need be. Directories that exist keep their owner and mode.",
+      "The absolute path of the directory to extract into. It is created if it does not exist. Existing directories keep their owner and mode.",
   },
   name: string({
     optional: true,
     identity: true,
     description:
-      "Tells apart archives that are unpacked into the same directory: each needs a name of its own.",
-    check: matching(/^[\w.-]+$/, "letters, digits, dots, dashes and underscores"),
+      "A name that distinguishes archives that are extracted into the same directory. Each of those archives needs a unique name.",
+    check: matching(/^[\w.-]+$/, "a name that contains only letters, digits, dots, dashes and underscores"),
   }),
   url: string({
     ...content,
     oneOf: "source",
     description:
-      "Where the host downloads the archive. Exactly one of `url`, `source` and `host_source` is needed.",
+      "The URL from which the host downloads the archive. Exactly one of `url`, `source` and `host_source` is required.",
     check: checkUrl,
   }),
   source: string({
     ...content,
     oneOf: "source",
     localFile: true,
-    description: "Path of the archive on the controller. It is sent only when something is to be unpacked.",
+    description:
+      "The path of the archive on the controller. The file is uploaded only when it has to be extracted.",
     check: matching(/./, "the path of a file"),
   }),
   host_source: string({
     ...content,
     oneOf: "source",
     description:
-      "Path of the archive on the host. If an earlier step writes it, set `checksum = step.NAME.sha256`, so that a new one is unpacked in the same run. Without `checksum`, the step refuses a file that anyone but root and the effective user can modify.",
+      "The path of the archive on the host. If an earlier step writes the file, set `checksum = step.NAME.sha256` so that a new version is extracted in the same run. Without `checksum`, the step rejects a file that users other than root and the effective user can modify.",
     check: hostPath,
   }),
   ...fetchSettings,
@@ -82,48 +83,52 @@ export const archiveSettings = {
   strip: number({
     ...content,
     description:
-      "Leading directories to drop: with 1, `app-1.2/bin` becomes `bin`. The archive must have exactly one directory at each of these levels. Default 0.",
+      "The number of leading directories to remove from each path. With 1, `app-1.2/bin` becomes `bin`. The archive must contain exactly one directory at each of these levels. Defaults to 0.",
     check: wholeNumber(0),
   }),
   include: stringList({
     ...content,
     description:
-      "Shell patterns of the only paths to unpack, after `strip`. `*` matches slashes, too; a directory stands for all in it. A pattern that matches nothing is an error.",
+      "Shell patterns that select the paths to extract. They are matched after `strip` is applied. `*` also matches slashes, and a matching directory is extracted with all of its contents. A pattern that matches no path is an error.",
     check: patterns,
   }),
   exclude: stringList({
     ...content,
     description:
-      "Patterns of paths to leave out, such as files that other steps write. A new pattern removes the unpacked files that it matches, unless their size or time has changed on the host.",
+      "Shell patterns for paths to skip, such as files that other steps manage. Adding a pattern removes previously extracted files that match it, unless their size or modification time has changed on the host.",
     check: patterns,
   }),
   owner: string({
     ...content,
     description:
-      "Owner of what is unpacked, and of `path` if it is created. Default: the acting user, never the owner that the archive names.",
+      "The owner of the extracted files, and of `path` if the step creates it. Defaults to the effective user. The owners recorded in the archive are never used.",
     check: principal,
   }),
-  group: string({ ...content, description: "Group, as with `owner`.", check: principal }),
+  group: string({
+    ...content,
+    description: "The group of the extracted files, and of `path` if the step creates it.",
+    check: principal,
+  }),
   allow_external_links: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Accepts symbolic links that are absolute or lead out of `path`. Default false: they are refused where they would belong to root or the acting user, whose links later steps follow.",
+      "Whether to allow symbolic links that are absolute or point outside `path`. Defaults to `false`, which rejects such links if they would be owned by root or the effective user, because later steps follow the links of those users.",
   }),
   source_sha256: string({
     computed: true,
     hostEffect: false,
     reveals: ["source"],
-    description: "SHA-256 of `source`; null without one.",
+    description: "The SHA-256 checksum of `source`, or null if `source` is not set.",
   }),
   fingerprint: string({
     computed: true,
     observed: true,
     follows: contentSettings,
     description:
-      "A hash of the settings that decide what is unpacked; `incomplete` after an interrupted apply.",
+      "A hash of the settings that determine which files are extracted. The value is `incomplete` after an interrupted apply.",
   }),
-  differing: driftList(sources, "Unpacked files that were changed or removed on the host."),
+  differing: driftList(sources, "The extracted files that have been modified or removed on the host."),
   on_remove: onRemove,
 };
 

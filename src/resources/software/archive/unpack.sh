@@ -5,15 +5,15 @@
 # Checks the names in ./names against the long listing of the same entries in ./long. Prints the reason and fails if an entry is
 # unsafe. Some tools print a line break in a name as it is, which shows as an extra line in one of the two files.
 c3x_check_listing() {
-  awk 'function refuse(why) { print "the archive is refused: " why; refused = 1; exit 1 }
+  awk 'function refuse(why) { print "the archive was rejected: " why; refused = 1; exit 1 }
 {
-  if ((getline long <"long") <= 0 || index(long " ", $0 " ") == 1) refuse("a name has a line break")
+  if ((getline long <"long") <= 0 || index(long " ", $0 " ") == 1) refuse("a file name contains a line break")
   type = substr(long, 1, 1)
-  if (type !~ /[-dlh?]/) refuse($0 " is a device, a FIFO or the like")
+  if (type !~ /[-dlh?]/) refuse($0 " is a device, FIFO or other special file")
   if ($0 ~ /^\//) refuse($0 " is an absolute path")
   count = split($0, parts, "/"); path = ""
   for (i = 1; i <= count; i++) {
-    if (parts[i] == "..") refuse($0 " leads out of the directory")
+    if (parts[i] == "..") refuse($0 " points outside the directory")
     if (parts[i] == "" || parts[i] == ".") continue
     parent[path] = $0; path = path "/" parts[i]
   }
@@ -23,7 +23,7 @@ c3x_check_listing() {
 
 END {
   if (refused) exit 1
-  if ((getline long <"long") > 0) refuse("a name has a line break")
+  if ((getline long <"long") > 0) refuse("a file name contains a line break")
   for (path in leaf) if (path in parent) refuse(parent[path] " would be written through the link or file ." path)
 }' names
 }
@@ -45,7 +45,7 @@ esac
 unset TAR_OPTIONS UNZIP UNZIPOPT ZIPINFO ZIPINFOOPT
 if [ "$tool" = unzip ]; then
   unzip -Z -h >/dev/null 2>&1 || unzip -v >/dev/null 2>&1 ||
-    c3x_fail 'the unzip of BusyBox cannot list the links in an archive: install the package unzip in an earlier step'
+    c3x_fail 'BusyBox unzip cannot list the links in an archive. Install the unzip package in an earlier step.'
   unzip -Z -1 archive >names || c3x_fail 'the zip archive is damaged or empty'
   unzip -Z -s archive | sed '1,2d; $d' >long
   c3x_check_listing >&2 || exit
@@ -55,13 +55,13 @@ else
   c3x_need tar
   [ -z "$tool" ] || { "$tool" -dc <archive >plain && mv -f plain archive; } || exit
   { tar -tf archive >names && tar -tvf archive >long; } 2>errors ||
-    c3x_fail 'it is neither a tar nor a zip archive, or it is damaged' "$(head -n 3 errors)"
+    c3x_fail 'the file is not a tar or zip archive, or it is damaged' "$(head -n 3 errors)"
   c3x_check_listing >&2 || exit
   tar -xopf archive -C tree || exit
 fi
 rm -f archive
 find tree ! -type d -links +1 -exec stat -c '%i %h' {} + | awk '{ seen[$1]++; links[$1] = $2 } END { for (i in seen) if (seen[i] != links[i]) exit 1 }' ||
-  c3x_fail 'the archive is refused: it has a hard link to a file outside of it'
+  c3x_fail 'the archive was rejected: it contains a hard link to a file outside the archive'
 [ -z "$(find tree -name '*
-*')" ] || c3x_fail 'the archive is refused: a name has a line break'
+*')" ] || c3x_fail 'the archive was rejected: a file name contains a line break'
 find tree -type d ! -perm -700 -exec chmod u+rwx {} \; && find tree ! -type l -exec chmod ug-s,go-w {} + || exit

@@ -39,7 +39,7 @@ import { type DebconfSettings, debconfSettings } from "./schema.ts";
 export const debconfKind = defineStep({
   name: "debconf",
   description:
-    "The answer to a question of a Debian package, marked as seen. Put the step before the one that installs the package, or set `reconfigure`. Removing the step resets the answer to its default.",
+    "Sets the answer to a debconf question of a Debian package and marks the question as seen. Place this step before the step that installs the package, or set `reconfigure`. Removing the step resets the answer to its default.",
   example: `step "mailer" {
   debconf {
     question = "postfix/main_mailer_type"
@@ -61,7 +61,7 @@ export const debconfKind = defineStep({
       question === undefined || question.isPassword || isSameAnswer(question.value, settings)
         ? {}
         : { value: question.value },
-    onFailure: reportReadFailure("question"),
+    onFailure: reportReadFailure("debconf question"),
   },
   preconditions: checkQuestionType,
   plan: {
@@ -76,14 +76,21 @@ export const debconfKind = defineStep({
 
 function validateAnswer({ config: { type, value, password } }: ValidateRequest<DebconfSettings>): Problems {
   if (value === null && password === null)
-    return [obstacle("value", "missing-argument", "Missing answer", "A question needs value or password.")];
+    return [
+      obstacle(
+        "value",
+        "missing-argument",
+        "Missing debconf answer",
+        "The step does not specify an answer to the question. Set either value or password.",
+      ),
+    ];
   if (type === "boolean" && typeof value === "string" && value !== "true" && value !== "false")
     return [
       obstacle(
         "value",
         "invalid-boolean",
-        "Not a boolean",
-        "The answer to a question of type boolean is true or false.",
+        "Invalid boolean value",
+        'The question has type = "boolean", so value must be "true" or "false".',
       ),
     ];
   return [];
@@ -105,8 +112,8 @@ function checkQuestionType({
       obstacle(
         "value",
         "debconf-password-required",
-        "Question asks for a password",
-        "Set password instead of value, so that it is not stored in the state.",
+        "Question requires a password",
+        "This debconf question has the type password. Set password instead of value, so that the answer is not stored in the state.",
       ),
     ];
   if (question?.isPassword === false && typeof password === "string")
@@ -114,8 +121,8 @@ function checkQuestionType({
       obstacle(
         "password",
         "debconf-password-unexpected",
-        "Question asks for no password",
-        "debconf would keep the answer in a file that everybody may read. Set value instead.",
+        "Question does not accept a password",
+        "This debconf question does not have the type password, so debconf would store the answer in a world-readable file. Set value instead of password.",
       ),
     ];
   return [];
@@ -130,9 +137,9 @@ function warnOfMisspellings(
   const template = templates?.get(name);
   if (template === undefined) {
     if (question !== undefined || !templates?.size) return [];
-    const detail = `The package ${owningPackage(planned)} has no question "${name}".${didYouMean(name, templates.keys())}`;
+    const detail = `The package ${owningPackage(planned)} does not define a debconf question named "${name}".${didYouMean(name, templates.keys())}`;
     return [
-      warningDiagnostic("unknown-debconf-question", "No such question", detail, {
+      warningDiagnostic("unknown-debconf-question", "Unknown debconf question", detail, {
         attribute: at("question"),
       }),
     ];
@@ -148,8 +155,8 @@ function warnOfMisspellings(
   return [
     warningDiagnostic(
       "unknown-debconf-choice",
-      "No such choice",
-      `The answer is not among the choices of ${name}. ${suggestion(wrong, choices).trim()}`,
+      "Unknown debconf choice",
+      `The value is not one of the choices for the question ${name}. ${suggestion(wrong, choices).trim()}`,
       { attribute: at("value") },
     ),
   ];
@@ -194,7 +201,7 @@ c3x_try c3x_register || exit`;
     script`${setAnswer(type === "multiselect" ? choicesIn(answer).join(", ") : answer)} || exit`,
     ...(desired.reconfigure ? [reconfigure(question?.value ?? "", type)] : []),
   ]);
-  return [run(`answer ${desired.question}`, desired, body)];
+  return [run(`set the debconf question ${desired.question}`, desired, body)];
 }
 
 /** After a failure the old answer is put back, so that the next apply tries again. */
@@ -205,7 +212,7 @@ c3x_try dpkg-reconfigure -f noninteractive "$package" || { ${setAnswer(old)}; ex
 case ${type} in password | multiselect) exit 0 ;; esac
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 c3x_debconf "GET $question" && [ "$c3x_out" = "$wanted" ] ||
-  c3x_fail "$package has replaced the answer: once installed, it takes this setting from its configuration files. Edit those instead."`;
+  c3x_fail "$package overwrote the answer, because the installed package reads this setting from its configuration files. Edit those files instead."`;
 
 function resetQuestion({ prior, facts }: DeleteRequest<DebconfSettings, DebconfFacts>): readonly Operation[] {
   if (facts.question === undefined) return [];

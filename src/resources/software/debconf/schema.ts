@@ -6,7 +6,7 @@ import { bool, hasLineBreak, matching, oneOf, onRemove, string } from "../../fra
 /** debconf trims answers, and its database reads a backslash and an n as a line break. */
 const checkAnswer = (answer: string): string | undefined =>
   hasLineBreak(answer) || /\\n|^\s|\s$/.test(answer)
-    ? String.raw`must be one line, without white space at its ends and without \n: debconf cannot store that`
+    ? String.raw`must be a single line without leading or trailing whitespace and without the sequence \n, because debconf cannot store such a value`
     : undefined;
 
 export type DebconfSettings = typeof debconfSettings;
@@ -15,26 +15,27 @@ export const debconfSettings = {
   question: string({
     required: true,
     identity: true,
-    description: "Name of the question, as `debconf-show PACKAGE` lists it: `postfix/mailname`.",
+    description: "The name of the question as listed by `debconf-show PACKAGE`, such as `postfix/mailname`.",
     check: matching(/^\w[\w+.-]*\/[\w+./:@-]+$/, 'a name such as "postfix/mailname"'),
   }),
   package: string({
     optional: true,
     hostEffect: false,
-    description: "The package that asks it. Default: the part of `question` before the first slash.",
+    description:
+      "The package that owns the question. Defaults to the part of `question` before the first slash.",
     check: matching(/^[a-z0-9][a-z0-9+.:-]+$/, "the name of a package"),
   }),
   type: oneOf(["string", "boolean", "select", "multiselect"], {
     optional: true,
     hostEffect: false,
     description:
-      "Type of `value`: `string` (default), `boolean`, `select`, or `multiselect`, whose choices are separated by commas and may be in any order.",
+      "The type of `value`: `string` (the default), `boolean`, `select` or `multiselect`. The choices of a `multiselect` value are separated by commas and may be in any order.",
   }),
   value: string({
     optional: true,
     observed: true,
     oneOf: "answer",
-    description: "The answer. One of `value` and `password` is needed.",
+    description: "The answer to the question. Exactly one of `value` and `password` is required.",
     check: checkAnswer,
   }),
   password: string({
@@ -43,15 +44,15 @@ export const debconfSettings = {
     writeOnly: "password_set",
     oneOf: "answer",
     description:
-      "The answer to a question of type password; it is in no plan or state. Packages erase it once they have used it, so it is set when it changes here, and never drifts.",
+      "The answer to a question of type password. It is never stored in a plan or in the state. Packages erase a password after they use it, so the step sets it only when the configured value changes and never reports drift for it.",
     check: checkAnswer,
   }),
-  password_set: bool({ computed: true, description: "True if `password` is set, else null." }),
+  password_set: bool({ computed: true, description: "True if `password` is set, and null otherwise." }),
   reconfigure: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether `dpkg-reconfigure` runs after the answer has changed, if the package is installed. Default false.",
+      "Whether to run `dpkg-reconfigure` after the answer changes, if the package is installed. Defaults to `false`.",
   }),
   on_remove: onRemove,
 };

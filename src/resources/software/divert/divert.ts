@@ -49,14 +49,15 @@ const divertSettings = {
     observed: true,
     occupies: () => ({ what: "nothing", followsLinks: false }),
     inheritsHostValue: true,
-    description: "Where the package's file goes instead. Default: `PATH.distrib`.",
+    description:
+      "The path at which packages install their version of the file instead. Defaults to `PATH.distrib`.",
     check: hostPath,
   }),
   rename: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether the file is moved when the diversion is added or removed. Nothing is ever overwritten. Default true.",
+      "Whether to move the file when the diversion is added or removed. An existing file is never overwritten. Defaults to `true`.",
   }),
   on_remove: onRemove,
 };
@@ -101,7 +102,7 @@ const targetPath = ({ path, to }: Stored<DivertSettings>): string =>
 export const divertKind = defineStep({
   name: "divert",
   description:
-    "A local diversion of dpkg: packages install their version of a file under another name, so that a later step can own the path. Removing it moves the package's file back. Only root may have write access to the directories of `path` and `to`.",
+    "A local dpkg diversion. It makes packages install their version of a file under a different name, so that a later step can manage the original path. Removing the step moves the package's file back. The directories of `path` and `to` must be writable only by root.",
   example: `step "keep_original" {
   divert {
     path = "/usr/share/nginx/html/index.html"
@@ -114,8 +115,8 @@ export const divertKind = defineStep({
           obstacle(
             "to",
             "diversion-to-same-path",
-            "Diversion to itself",
-            "to must be another path than path.",
+            "Invalid diversion target",
+            'A file cannot be diverted to itself. Set "to" to a path that differs from "path".',
           ),
         ]
       : [],
@@ -147,8 +148,8 @@ function checkDivertible({
       lastingObstacle(
         "path",
         "dpkg-not-found",
-        "Host has no dpkg",
-        "Diversions exist on Debian and its descendants only. Leave other hosts out with when.",
+        "Diversions require dpkg",
+        'The host does not have dpkg. Diversions are only available on Debian and its derivatives. Use "when" to skip this step on other hosts.',
       ),
     ];
   if (holder === local) return [];
@@ -156,8 +157,8 @@ function checkDivertible({
     lastingObstacle(
       "path",
       "file-diverted-by-package",
-      "File is diverted by a package",
-      `The package ${holder} diverts ${path} to ${to}, and a file can have one diversion only.`,
+      "File is already diverted by a package",
+      `The package ${holder} already diverts ${path} to ${to}, and dpkg allows only one diversion per file. Remove this step or that package.`,
     ),
   ];
 }
@@ -189,7 +190,7 @@ c3x_divert $how --divert ${to} --add`;
 const retarget = (
   old: string,
   to: string,
-): Script => script`if c3x_exists ${old} && c3x_exists ${to}; then c3x_fail ${`${to} exists, and is not overwritten`}; fi
+): Script => script`if c3x_exists ${old} && c3x_exists ${to}; then c3x_fail ${`${to} already exists and will not be overwritten`}; fi
 c3x_divert --no-rename --remove || exit
 c3x_divert --no-rename --divert ${to} --add && { ! c3x_exists ${old} || mv -- ${old} ${to}; } && exit
 c3x_divert --no-rename --remove
@@ -201,7 +202,7 @@ function removeDiversion({ prior, facts }: DeleteRequest<DivertSettings, DivertF
   if (facts.holder !== local) return [];
   const moveBack = script`${requireTrustedParents([path, facts.to!])}
 if c3x_exists ${path} && c3x_exists ${facts.to!}; then
-  c3x_fail ${`${path} has replaced the original, and is not overwritten: remove it first`}
+  c3x_fail ${`${path} has replaced the original file and will not be overwritten. Remove it first.`}
 fi
 c3x_divert --rename --remove`;
   return [

@@ -48,7 +48,7 @@ import { type DownloadSettings, downloadSettings } from "./schema.ts";
 export const downloadKind = defineStep({
   name: "download",
   description:
-    "A file that the host downloads, with curl or wget. It is verified before it replaces the old one. A plan never contacts the server: the file is downloaded again when it has changed on the host, or when the checksum changes; without a checksum, when `url` or `triggers` do.",
+    "A file that the host downloads with curl or wget. The download is verified before it replaces the existing file. A plan never contacts the server. The file is downloaded again if it has changed on the host or if `checksum` changes. Without `checksum`, a change to `url` or `triggers` also causes a new download.",
   example: `step "agent" {
   download {
     url          = "https://example.com/v1.4.2/agent"
@@ -110,7 +110,11 @@ function applyDownload({
   if (facts.hidden) return [download];
   const copy = script`${printHeld(path, false, "")} >${newFile} || exit`;
   return [
-    write(desired, `set owner and mode of ${path}`, lines([copy, verifyChecksum(desired.sha256, newFile)])),
+    write(
+      desired,
+      `set the owner and mode of ${path}`,
+      lines([copy, verifyChecksum(desired.sha256, newFile)]),
+    ),
   ];
 }
 

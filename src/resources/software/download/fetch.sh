@@ -14,7 +14,7 @@ c3x_curl() {
     c3x_redirects=$((c3x_redirects + 1))
     : >"$3"
   done
-  c3x_fail 'the server redirects too often'
+  c3x_fail 'the server sent too many redirects'
 }
 
 # c3x_wget URL FILE
@@ -25,7 +25,7 @@ c3x_wget() {
     { c3x_status=$?; printf '%s\n' "$c3x_log" | grep -v '^  '; return $c3x_status; }
   case $1 in https:*)
     ! printf '%s\n' "$c3x_log" | grep -Eiq '^  location:([[:space:]]|\\[trn])*(http|ftps?):' ||
-      c3x_fail 'the server redirects from https to a protocol that verifies no certificate' ;;
+      c3x_fail 'the server redirected from HTTPS to a protocol without certificate verification' ;;
   esac
 }
 
@@ -36,7 +36,7 @@ c3x_get_once() {
   elif wget --version >/dev/null 2>&1; then c3x_wget "$1" "$3"
   else
     case $1 in https:*)
-      [ -n "$c3x_pinned" ] || c3x_fail 'the wget of BusyBox may not verify a certificate: set checksum, or install curl' ;;
+      [ -n "$c3x_pinned" ] || c3x_fail 'BusyBox wget may not verify certificates. Set checksum, or install curl.' ;;
     esac
     wget -q -O "$3" "$1"
   fi
@@ -46,7 +46,7 @@ c3x_get_once() {
 # Downloads URL to FILE, and retries unless the error is permanent. After a failure it prints the tool's output and ends the
 # script with the tool's status.
 c3x_get() {
-  c3x_has curl || c3x_has wget || c3x_fail 'the host has neither curl nor wget: install one in an earlier step'
+  c3x_has curl || c3x_has wget || c3x_fail 'neither curl nor wget is installed. Install one in an earlier step.'
   c3x_attempt=1
   while :; do
     c3x_output=$(export LC_ALL=C; c3x_get_once "$@" 2>&1) && return

@@ -28,11 +28,15 @@ import { timeout } from "../shared/settings.ts";
 import fetchLibrary from "./fetch.sh";
 
 /** @param instead where credentials belong */
-export const checkUrl = (url: string, show: Show, instead = "use authorization"): string | undefined =>
+export const checkUrl = (
+  url: string,
+  show: Show,
+  instead = "use the authorization setting instead",
+): string | undefined =>
   withoutPassword(url, instead) ??
   matching(
     /^(https?|ftp):\/\/[^\s/]\S*$/,
-    "a URL that starts with https://, http:// or ftp:// and has no white space",
+    "a URL that starts with https://, http:// or ftp:// and contains no whitespace",
   )(url, show);
 
 /** By the number of hexadecimal digits. */
@@ -54,7 +58,7 @@ export function digestOf(checksum: string | null | undefined): string | undefine
 
 export const checkChecksum = (checksum: string): string | undefined =>
   digestOf(checksum) === undefined
-    ? 'must be "sha256:" and 64 hexadecimal digits, or the like with sha512, sha384, sha1 or md5'
+    ? 'must be "sha256:" followed by 64 hexadecimal digits, or a sha512, sha384, sha1 or md5 checksum in the same form'
     : undefined;
 
 const defaultAttempts = 3;
@@ -67,7 +71,7 @@ export const fetchSettings = {
     ...transfer,
     oneOf: "checksum",
     description:
-      "What the content must hash to: `sha256:HEX`, or `sha512`, `sha384`, `sha1`, `md5`. The prefix may be left out.",
+      "The expected checksum of the content, in the form `sha256:HEX`. The algorithms `sha512`, `sha384`, `sha1` and `md5` are also supported. The algorithm prefix is optional.",
     check: checkChecksum,
     equivalent: (a, b) => digestOf(a) === digestOf(b),
   }),
@@ -75,45 +79,47 @@ export const fetchSettings = {
     ...transfer,
     oneOf: "checksum",
     description:
-      "URL of a list of checksums, such as `SHA256SUMS`, with a line for the file name of `url`, or with one checksum alone.",
+      "The URL of a checksum file, such as `SHA256SUMS`. The file must contain either a line for the file name in `url`, or a single checksum without a name.",
     check: checkUrl,
   }),
   headers: stringMap({
     ...transfer,
     description:
-      "HTTP headers by name. They are stored in the state: see `authorization`. They are sent to the server of `url` only. Needs curl on the host.",
-    check: entries(matching(/^[\w-]+$/, "the name of a header"), oneLine),
+      "Additional HTTP headers, as a map from name to value. They are stored in the state, so use `authorization` for credentials. They are sent only to the server in `url`. This setting requires curl on the host.",
+    check: entries(matching(/^[\w-]+$/, "an HTTP header name"), oneLine),
   }),
   authorization: string({
     ...transfer,
     sensitive: true,
     writeOnly: "authorized",
     description:
-      "Value of the `Authorization` header: `Bearer TOKEN`. It is in no plan, state or argument list, and is sent to the server of `url` only. Needs curl on the host.",
+      "The value of the `Authorization` header, such as `Bearer TOKEN`. It never appears in a plan, the state or a command line, and it is sent only to the server in `url`. This setting requires curl on the host.",
     check: oneLine,
   }),
   authorized: bool({
     computed: true,
     hostEffect: false,
-    description: "True if `authorization` is set, else null.",
+    description: "True if `authorization` is set, and null otherwise.",
   }),
   ca_file: string({
     ...transfer,
     description:
-      "Path on the host of the certificates of the authorities to trust. Without `checksum`, or with `authorization`, a file that another user can modify is refused. Default: those of the system.",
+      "The path of a file on the host that contains the CA certificates to trust. If `checksum` is not set or `authorization` is set, the step rejects a file that another user can modify. Defaults to the system's trust store.",
     check: hostPath,
   }),
   proxy: string({
     ...transfer,
     description:
-      "URL of a proxy: `http://proxy:3128`. Default: as the host's environment says. It must have no login, since URLs are shown and stored.",
+      "The URL of a proxy server, such as `http://proxy:3128`. It must not contain credentials, because it is shown in plans and stored in the state. Defaults to the proxy that the host's environment variables specify.",
     check: (url, show) =>
-      withoutPassword(url, "leave proxy out, and set http_proxy and https_proxy in the host's environment") ??
-      matching(/^\w+:\/\/\S+$/, "a URL")(url, show),
+      withoutPassword(
+        url,
+        "remove the proxy setting, and set http_proxy and https_proxy in the host's environment instead",
+      ) ?? matching(/^\w+:\/\/\S+$/, "a URL")(url, show),
   }),
   attempts: number({
     ...transfer,
-    description: `How often a transfer is tried, with pauses of 1, 2, 3 … seconds. Answers that will not change, such as 404, are not tried again. Default ${defaultAttempts}.`,
+    description: `The maximum number of download attempts. The delay between attempts starts at one second and grows by one second each time. Permanent errors, such as HTTP 404, are not retried. Defaults to ${defaultAttempts}.`,
     check: wholeNumber(1),
   }),
   timeout,
@@ -127,7 +133,7 @@ export const fetchAdvice = (authorization: string | null): { readonly advice?: s
   authorization !== null
     ? {
         advice:
-          "Status 22 is an HTTP error such as 401 or 404, 6 and 7 a server that cannot be reached, 60 an untrusted certificate, 65 a wrong checksum, 77 a ca_file that is unreadable or that another user can modify.",
+          "Exit status 22 indicates an HTTP error such as 401 or 404, status 6 or 7 an unreachable server, status 60 an untrusted certificate, and status 65 a checksum mismatch. Status 77 means that ca_file is unreadable or that another user can modify it.",
       }
     : {};
 
@@ -168,11 +174,11 @@ export function verifyChecksum(checksum: string | null, file: Script): Script {
 
 const verify = (file: Script): Script => script`case \${#c3x_digest} in
 ${lines(Object.entries(algorithms).map(([digits, name]) => script`  ${digits}) c3x_algorithm=${name} ;;`))}
-  *) c3x_fail 'the list at checksum_url has no checksum for the file name of url' ;;
+  *) c3x_fail 'the file at checksum_url has no checksum for the file name in url' ;;
 esac
 c3x_actual=$("\${c3x_algorithm}sum" <${file}) || exit
 if [ "\${c3x_actual%% *}" != "$c3x_digest" ]; then
-  printf '%s\n' 'the checksum does not match, and nothing was changed' "expected $c3x_algorithm:$c3x_digest" "found    $c3x_algorithm:\${c3x_actual%% *}" >&2
+  printf '%s\n' 'the checksum does not match, so nothing was changed' "expected $c3x_algorithm:$c3x_digest" "found    $c3x_algorithm:\${c3x_actual%% *}" >&2
   exit 65
 fi`;
 

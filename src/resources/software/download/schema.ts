@@ -20,7 +20,8 @@ export const downloadSettings = {
     required: true,
     inheritsHostValue: true,
     hostEffect: false,
-    description: "Where the host gets it: `https://`, `http://` or `ftp://`. Redirects are followed.",
+    description:
+      "The URL from which the host downloads the file. It must start with `https://`, `http://` or `ftp://`. Redirects are followed.",
     check: checkUrl,
   }),
   ...fetchSettings,
@@ -36,7 +37,7 @@ export const downloadSettings = {
     observed: true,
     inheritsHostValue: true,
     follows: ["url", "checksum"],
-    description: "SHA-256 of the content in lower-case hexadecimal.",
+    description: "The SHA-256 checksum of the content, in lowercase hexadecimal.",
   }),
   on_remove: onRemove,
 };

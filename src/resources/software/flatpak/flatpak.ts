@@ -33,7 +33,7 @@ import { type FlatpakSettings, flatpakSettings } from "./schema.ts";
 
 export const flatpakKind = defineStep({
   name: "flatpak",
-  description: "An application or runtime in the system-wide installation of Flatpak.",
+  description: "A Flatpak application or runtime in the system-wide installation.",
   example: `step "kiosk" {
   flatpak {
     name       = "com.example.Kiosk"
@@ -44,7 +44,14 @@ export const flatpakKind = defineStep({
   settings: flatpakSettings,
   validate: ({ config: { remote, remote_url: url } }) =>
     remote === null && typeof url === "string"
-      ? [obstacle("remote", "missing-argument", "Missing remote", "remote_url needs a name for the remote.")]
+      ? [
+          obstacle(
+            "remote",
+            "missing-argument",
+            "Missing remote name",
+            "The setting remote_url adds a Flatpak remote, which needs a name. Set remote to that name.",
+          ),
+        ]
       : [],
   occupies: { id: { from: ["name"], format: ({ settings }) => settings.name }, lock: () => "flatpak" },
   read: {
@@ -85,8 +92,8 @@ function checkProgramAndRemote({
     obstacle(
       "remote",
       "unknown-flatpak-remote",
-      "No such remote",
-      `The host has no remote "${remote}".${didYouMean(remote, remotes)} Set remote_url to add it.`,
+      "Unknown Flatpak remote",
+      `The host has no Flatpak remote named "${remote}".${didYouMean(remote, remotes)} To add the remote, set remote_url.`,
     ),
   ];
 }
@@ -124,7 +131,7 @@ const requireTrustedRemote = (url: string): Script =>
           walk,
           requireTrustedContent(
             url,
-            "can be changed by other users, who could so choose what is installed: keep it where only root can write",
+            "can be modified by other users, who could then control which software is installed. Move it to a directory that only root can write to",
           ),
         ]
       : [],

@@ -10,10 +10,11 @@ export const flatpakSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Its full id, `org.gnome.Calculator`; with a branch `org.freedesktop.Platform//24.08`.",
+    description:
+      "The full ID of the application or runtime, such as `org.gnome.Calculator`. To select a branch, append it after two slashes, as in `org.freedesktop.Platform//24.08`.",
     check: matching(
       /^[A-Za-z_][\w-]*(\.[\w-]+){2,}(\/\/\w[\w.-]*)?$/,
-      'a full id such as "org.gnome.Calculator"',
+      'a full ID such as "org.gnome.Calculator"',
     ),
   }),
   state: { ...presence(), inheritsHostValue: true } as const,
@@ -21,25 +22,25 @@ export const flatpakSettings = {
     optional: true,
     observed: true,
     description:
-      "The remote that it comes from; it is reinstalled if it came from another. Unset: the one remote that has it.",
+      "The remote to install from. An application that was installed from a different remote is reinstalled. If this is not set, exactly one remote must provide the application.",
     check: matching(/^\w[\w.-]*$/, "the name of a remote"),
   }),
   remote_url: string({
     optional: true,
     hostEffect: false,
     description:
-      "URL, or path on the host, of a `.flatpakrepo` file from which `remote` is added if the host lacks it.",
+      "The URL or host path of a `.flatpakrepo` file. If `remote` does not exist on the host, it is added from this file.",
     check: (url, show) =>
-      withoutPassword(url, "everybody on the host may read it") ??
+      withoutPassword(url, "every user of the host can read this URL") ??
       matching(/^(https:\/)?\/\S+$/, "an https:// URL or an absolute path")(url, show),
   }),
   commit: string({
     optional: true,
     observed: true,
     description:
-      "The commit to have, as `flatpak remote-info --log` lists them. Unset: the latest is installed, and updates are left to the host.",
+      "The commit to install, as listed by `flatpak remote-info --log`. If this is not set, the step installs the latest commit and does not manage later updates.",
     check: matching(/^[0-9a-f]{64}$/, "64 hexadecimal digits"),
   }),
   timeout,
-  on_remove: onRemoveUnused("it is uninstalled, and the users' data stays"),
+  on_remove: onRemoveUnused("the application is uninstalled, but its user data is kept"),
 };

@@ -56,5 +56,5 @@ c3x_is_signed_tag() {
     [ "refs/tags/$(git for-each-ref --format='%(tag)' "$fetched")" = "$source" ] && c3x_verify verify-tag "$fetched" >/dev/null
 }
 c3x_is_signed_tag || messages=$(c3x_verify verify-commit "$commit") ||
-  c3x_fail "$messages" "$commit is not signed by a key of signed_by, and was not checked out"`;
+  c3x_fail "$messages" "$commit was not checked out, because it is not signed by any key in signed_by"`;
 }

@@ -119,7 +119,7 @@ c3x_checkout() (
     2) [ ! -e "$1" ] || c3x_section occupied; c3x_report_location "$1"; exit ;;
   esac
   if ! [ -e .git ]; then [ -z "$(ls -A)" ] || c3x_section occupied; exit; fi
-  c3x_has git || c3x_refuse 'cannot be read: the host has no git'
+  c3x_has git || c3x_refuse 'cannot be read because git is not installed'
   c3x_section real "$PWD"
   c3x_find_owner
   c3x_report_owner . "$2"
@@ -146,7 +146,7 @@ function foundOf(record: Sections): Found<GitFacts> {
   const { text, cause } = takeCauseLines(record.get("status") ?? "");
   const printed = rowsOf(text);
   if (record.has("status") && printed.at(-1) !== "# end")
-    return unreadable(`cannot be read by git: ${printed[0] ?? "it did not answer"}`, cause);
+    return unreadable(`cannot be read by git: ${printed[0] ?? "the command printed no output"}`, cause);
   const checkout = parseCheckout(printed);
   return (
     unsafeLocation(record) ?? {
@@ -211,7 +211,7 @@ cd / && c3x_user=${definite(settings.owner) ?? ""}
   parse({ response: { status: exit, stdout, stderr }, facts }) {
     if (exit !== 0)
       throw new AnswerError(
-        `cannot be compared with its repository: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`,
+        `cannot be compared with the remote repository: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`,
       );
     const rows = [...stdout.toString("utf8").matchAll(/^([0-9a-f]{40,64})\t([^\s^]+)$/gm)];
     return rows.length === 0

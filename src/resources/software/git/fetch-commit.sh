@@ -29,7 +29,7 @@ if [ -n "$source" ]; then
 fi
 # shellcheck disable=SC2046 # The function prints an option, or nothing.
 c3x_has_commit || c3x_fetch ${depth:+"--depth=$depth"} origin "$commit" 2>/dev/null || c3x_fetch $(c3x_unshallow) --tags origin || exit
-c3x_has_commit || c3x_fail "the repository has no commit $commit"
+c3x_has_commit || c3x_fail "the repository does not contain commit $commit"
 for one in $local_commits; do
   git merge-base --is-ancestor "$one" "$commit" ||
     c3x_fail "$(git log -1 --oneline "$one")" 'This commit was made on the host and would be lost. Push it, or set local_changes = "discard".'

@@ -65,7 +65,7 @@ import { type GitSettings, gitSettings, isCommit } from "./schema.ts";
 export const gitKind = defineStep({
   name: "git",
   description:
-    "A checkout of a Git repository. When the branch has moved, a plan shows the new commit, and the apply checks out exactly that one. Untracked and ignored files are never overwritten: the step fails if a commit needs their path. Removing the step keeps a checkout that has changed, untracked or ignored files, local commits, stashes or linked worktrees, also in a submodule, unless `on_remove` is `delete`. Git runs only if nobody but root and the owner can modify the directory, `.git` and the submodules. Other directories in the checkout may belong to other users, as long as an update does not write to them; discarding edits counts as writing to every tracked directory.",
+    "A checkout of a Git repository. When the remote branch has moved, the plan shows the new commit, and the apply checks out exactly that commit. Untracked and ignored files are never overwritten, so the step fails if the new commit has a file at the same path. Removing the step keeps the checkout if it or one of its submodules has modified, untracked or ignored files, local commits, stashes or linked worktrees, unless `on_remove` is `delete`. Git runs only if the directory, `.git` and the submodules are writable by no users other than root and the owner. Other directories in the checkout may belong to other users, as long as an update does not write to them. Discarding edits counts as writing to every tracked directory.",
   example: `step "code" {
   git {
     url   = "https://example.com/shop.git"
@@ -115,7 +115,7 @@ export const gitKind = defineStep({
   import: pathImport,
   display: {
     details: ({ before, after }) => describeChanges(before, after),
-    drift: ({ settings }) => (settings.upstream === null ? undefined : "its branch has moved"),
+    drift: ({ settings }) => (settings.upstream === null ? undefined : "the remote branch has moved"),
     removal: ({ settings }) =>
       settings.on_remove === "delete" ? undefined : "is removed if it has no local files or commits",
   },
@@ -187,14 +187,14 @@ function checkRef(ref: string | undefined, { remote }: GitFacts): readonly Diagn
   const names = [...remote.keys()].map((name) => name.replace(/^refs\/(heads|tags)\//, ""));
   if (names.includes(ref)) return [];
   const hint = /^[0-9a-f]{7,}$/i.test(ref)
-    ? " A commit must be given with all of its digits, in lower case."
+    ? " To select a commit, use its full hash in lowercase."
     : didYouMean(ref, names);
   return [
     lastingObstacle(
       "ref",
       "unknown-git-ref",
-      "No such branch or tag",
-      `The repository has no branch or tag "${ref}".${hint}`,
+      "Unknown Git branch or tag",
+      `The repository has no branch or tag named "${ref}".${hint}`,
     ),
   ];
 }
@@ -203,7 +203,7 @@ function checkRef(ref: string | undefined, { remote }: GitFacts): readonly Diagn
 function warnAboutEdits(planned: Planned<GitSettings>, { checkout }: GitFacts): readonly Diagnostic[] {
   const files = checkout?.editedFiles ?? [];
   if (files.length === 0 || (planned.local_changes ?? "refuse") !== "refuse") return [];
-  const detail = `Edited in ${planned.path}: ${shortened(files).join(", ")}. The step fails rather than overwrite them, unless local_changes is "discard" or "keep".`;
+  const detail = `These files in ${planned.path} were edited on the host: ${shortened(files).join(", ")}. The step will fail rather than overwrite them. To continue, set local_changes to "discard" or "keep".`;
   return [
     warningDiagnostic("git-local-changes", "Checkout has local changes", detail, {
       attribute: at("local_changes"),

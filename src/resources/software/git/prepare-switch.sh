@@ -44,7 +44,7 @@ sub(/\/[^\/]*$/, "") && !seen[$0]++
 END { exit !complete }') || exit
   # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
   printf '%s\n' "$written" | c3x_require_trusted_list c3x_require_trusted && c3x_require_trusted_replaced "$1" "$changed" ||
-    c3x_fail 'Git has to write there to update tracked files or to discard edits. If that user must keep write access, stop tracking files in that directory and give it to the owner of the checkout for one apply.'
+    c3x_fail 'Git must write to that directory to update tracked files or discard edits. If that user needs to keep write access, stop tracking files in the directory, and make the owner of the checkout its owner for one apply.'
   # The awk program reads lists that each follow a line /NAME, and prints the untracked paths that the target needs. A submodule
   # that the target drops counts as untracked. Git does not list the files in /unused submodules, and deletes them if the target has
   # a file in place of the submodule or of a directory above it.

@@ -8,6 +8,6 @@ else
 BEGIN { ref = ENVIRON["ref"] }
 $1 == "ref:" { if ($3 == ref) { print $2; exit }; next }
 $2 == ref || $2 == "refs/heads/" ref || $2 == "refs/tags/" ref { print $2; exit }')
-  [ -n "$source" ] || c3x_fail "the repository has no branch or tag $ref; a commit must be given with all of its digits"
+  [ -n "$source" ] || c3x_fail "the repository has no branch or tag named $ref. To select a commit, use its full hash."
   case $source in refs/heads/*) branch=${source#refs/heads/} ;; esac
 fi

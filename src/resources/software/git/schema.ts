@@ -43,9 +43,9 @@ export const gitSettings = {
     inheritsHostValue: true,
     observed: true,
     description:
-      "The repository, as the host reaches it: a URL, `USER@SERVER:PATH`, or an absolute path. It becomes the remote `origin`. A repository on the host is refused if a user other than root and the checkout's owner can modify it or the path to it; reach such a repository over SSH.",
+      "The location of the repository as seen from the host: a URL, `USER@SERVER:PATH` or an absolute path. It is configured as the remote `origin`. A repository on the host itself is rejected if a user other than root and the checkout's owner can modify it or any of its parent directories. Access such a repository over SSH instead.",
     check: (url, show) =>
-      withoutPassword(url, "use ssh_key_file, or a credential helper of the owner") ??
+      withoutPassword(url, "use ssh_key_file, or configure a Git credential helper for the owner") ??
       matching(/^(\/\P{Cc}*|\w[\w.@+-]*:(?!:)\P{Cc}+)$/u, "a URL, USER@SERVER:PATH or an absolute path")(
         url,
         show,
@@ -54,42 +54,43 @@ export const gitSettings = {
   ref: string({
     optional: true,
     description:
-      "A branch, a tag, a full name such as `refs/pull/7/head`, or a commit with all of its digits. Default: the repository's default branch.",
+      "The branch, tag or commit to check out. A full reference name such as `refs/pull/7/head` is also accepted. A commit must be given as its full hash. Defaults to the repository's default branch.",
     check: matching(
       /^(?![-+/])(?!.*(\.\.|@\{))[^\s\p{Cc}~^:?*[\\]+$/u,
-      "the name of a branch, a tag or a commit",
+      "a branch name, a tag name or a commit hash",
     ),
   }),
   update: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether a branch is followed: each plan then asks the repository for its latest commit. Tags and commits need no network. Default true.",
+      "Whether to follow the branch. If this is `true`, every plan queries the repository for the latest commit of the branch. A tag or commit that is already checked out needs no network access. Defaults to `true`.",
   }),
   depth: number({
     optional: true,
     hostEffect: false,
-    description: "Number of commits of history to fetch, from the next fetch on. Default: all.",
+    description:
+      "The number of commits of history to fetch. A change takes effect at the next fetch. By default, the full history is fetched.",
     check: wholeNumber(1),
   }),
   submodules: bool({
     optional: true,
     default: true,
-    description: "Whether submodules are checked out, recursively. Default true.",
+    description: "Whether to check out submodules recursively. Defaults to `true`.",
   }),
   local_changes: oneOf(["refuse", "discard", "keep"], {
     optional: true,
     hostEffect: false,
     description:
-      "What becomes of edits of tracked files, and of commits made on the host. `refuse` (default): they are drift, and the step fails rather than lose them. `discard`: they are reverted, while untracked and ignored files stay. `keep`: edits are no drift, and stay as long as Git can carry them over.",
+      "How to handle edits to tracked files and commits that were made on the host. With `refuse` (the default), they are reported as drift, and the step fails rather than lose them. With `discard`, they are reverted, but untracked and ignored files are kept. With `keep`, edits are not reported as drift, and they are preserved as long as Git can carry them over to the new commit.",
   }),
   signed_by: stringList({
     optional: true,
     description:
-      "Public keys, OpenSSH or ASCII-armored OpenPGP. The commit, or the tag that `ref` names, must be signed by one of them, or nothing is checked out. Keys that the host trusts do not count.",
+      "The public keys that are trusted to sign the code, in OpenSSH or ASCII-armored OpenPGP format. The commit, or the tag that `ref` names, is checked out only if one of these keys signed it. Other keys that the host trusts are ignored.",
     check: (keys, show) =>
       keys.length === 0
-        ? "must have a key: leave it out to verify nothing"
+        ? "must contain at least one key. To skip signature verification, remove the setting"
         : each((key) => (isPgpKey(key) ? undefined : sshKey(key, () => "")))(keys, show),
   }),
   owner: directoryOwner("git"),
@@ -97,22 +98,23 @@ export const gitSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Path on the host of the private key for an SSH `url`. The server must be among the known hosts of the owner or the system. A path that any user can create or redirect is refused.",
+      "The path on the host of the private key to use for an SSH `url`. The server must be listed in the owner's or the system-wide `known_hosts` file. The step rejects a path that any user could create or redirect.",
     check: hostPath,
   }),
   timeout,
   commit: string({ ...checkedOut, description: "The commit that is checked out." }),
   branch: string({
     ...checkedOut,
-    description: "The branch that is checked out; null for a tag or a commit.",
+    description: "The branch that is checked out, or null if a tag or commit is checked out.",
   }),
   upstream: string({
     ...checkedOut,
-    description: "The latest commit of a followed branch, if that is not the applied one; else null.",
+    description:
+      "The latest commit of the followed remote branch if it differs from the applied commit, and null otherwise.",
   }),
   modified: driftList(
     ["path"],
-    "Tracked files and submodules that differ from the commit, and another owner than `owner`.",
+    "The tracked files and submodules that differ from the commit. The list also has an entry if the directory is not owned by `owner`.",
   ),
   on_remove: onRemove,
 };

@@ -44,7 +44,7 @@ function describeEffect(effect: Effect): string {
     case "remove":
       return `removes ${effect.name} ${effect.version}`.trimEnd();
     case "clean":
-      return `${`removes ${effect.name} ${effect.version}`.trimEnd()}, which nothing needs then`;
+      return `${`removes ${effect.name} ${effect.version}`.trimEnd()}, which is no longer needed`;
     case "change":
       return `changes ${effect.name}${effect.from === "" ? "" : ` from ${effect.from}`} to ${effect.to}`;
     case "held":
@@ -89,7 +89,9 @@ export function checkSideEffects(
   const held = effectsOf(simulation).flatMap(({ does, name }) => (does === "held" ? [name] : []));
   const diagnostic = others ? warningDiagnostic : errorDiagnostic;
   const attribute = at(namingSetting(planned));
-  const then = others ? "Unless something changes that before, apply does nothing here. " : "";
+  const then = others
+    ? "The apply will fail at this step unless an earlier change resolves the conflict. "
+    : "";
   const subject = namesOf(planned).join(", ");
   return [
     ...(unasked.length === 0
@@ -97,8 +99,8 @@ export function checkSideEffects(
       : [
           diagnostic(
             "unrequested-package-removal",
-            "Packages would be removed that no step names",
-            `${subject}: the host's package manager would also remove ${unasked.join(", ")}. ${then}If ${unasked.length === 1 ? "it" : "they"} may go, name ${unasked.length === 1 ? "it" : "them"} in a package step with state = "absent", or set allow_removal = [${unasked.map((name) => JSON.stringify(name)).join(", ")}].`,
+            "Change would remove other packages",
+            `To change ${subject}, the package manager would also remove ${unasked.join(", ")}. ${then}To allow the removal, list ${unasked.length === 1 ? "that package" : "those packages"} in a package step with state = "absent", or set allow_removal = [${unasked.map((name) => JSON.stringify(name)).join(", ")}].`,
             { attribute },
           ),
         ]),
@@ -107,8 +109,8 @@ export function checkSideEffects(
       : [
           diagnostic(
             "held-package-change",
-            "Held packages would be changed",
-            `${subject}: the host's package manager would also have to change ${held.join(", ")}, which ${held.length === 1 ? "is" : "are"} held on the host. ${then}Release ${held.length === 1 ? "it" : "them"} with hold = false in a package step of its own.`,
+            "Change would affect held packages",
+            `To change ${subject}, the package manager would also have to change ${held.join(", ")}, which ${held.length === 1 ? "is" : "are"} held on the host. ${then}Release ${held.length === 1 ? "it" : "them"} with hold = false in a separate package step.`,
             { attribute },
           ),
         ]),
@@ -116,8 +118,8 @@ export function checkSideEffects(
       ? [
           warningDiagnostic(
             "package-simulation-failed",
-            "Package manager cannot do this as the host is now",
-            `${subject}: ${simulation.impossible}`,
+            "Failed to simulate the package change",
+            `The package manager cannot change ${subject} in the current state of the host: ${simulation.impossible}`,
             { attribute },
           ),
         ]

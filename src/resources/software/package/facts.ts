@@ -74,11 +74,11 @@ function realNamesOf(packages: Inventory["packages"]): RealNames | undefined {
 const all = (subjects: readonly (readonly string[])[]): readonly string[] => [...new Set(subjects.flat())];
 
 function unknownManager(word: string): Found<PackageFacts> {
-  if (word === "") throw new AnswerError("the host did not report what manages its packages");
+  if (word === "") throw new AnswerError("the host did not report its package manager");
   const why =
     word === "none"
-      ? "cannot be managed: the host has no package manager that Conn3x knows"
-      : `cannot be managed: the host's packages are managed by ${word}, which this version of Conn3x cannot use`;
+      ? "cannot be managed because no supported package manager was found"
+      : `cannot be managed because this version of Conn3x does not support the package manager ${word}`;
   return { state: "unreadable", why };
 }
 

@@ -55,10 +55,10 @@ export function heldByOthers(
 }
 
 export const heldText = (names: readonly string[], planned: Planned<PackageSettings>): string => {
-  const what = `${names.join(", ")} ${names.length === 1 ? "is" : "are"} held there, and not by Conn3x`;
+  const what = `${names.join(", ")} ${names.length === 1 ? "has" : "have"} a hold that Conn3x did not set`;
   return isRemoval(planned)
     ? `On the host, ${what}. Set hold = false to release and remove ${names.length === 1 ? "it" : "them"}.`
-    : `On the host, ${what}. Set hold = true to change the version and hold it again, or hold = false to release it.`;
+    : `On the host, ${what}. Set hold = true to change the version and keep the hold, or hold = false to release the hold.`;
 };
 
 /** Returns the packages to mark as manually installed. For a virtual package, these are its providers. */

@@ -35,7 +35,7 @@ export function refuseUnreadableHost({
   phase,
 }: ReadFailureRequest<PackageSettings>): readonly Refusal[] {
   if (phase === "plan" || (phase === "delete" && isRemoval(settings))) return [];
-  const why = failure.state === "absent" ? "cannot be seen" : failure.why;
+  const why = failure.state === "absent" ? "could not be queried" : failure.why;
   return [
     refusal(
       "package-management-unavailable",
@@ -65,9 +65,11 @@ export function changePackages(
   const { release, hold } = planHolds(desired, facts, change, prior);
   const keep = toKeep(desired, facts, change);
   const operations = [
-    ...(release.length > 0 ? [tool(`release ${release.join(", ")}`, manager.unhold(release))] : []),
+    ...(release.length > 0
+      ? [tool(`release the hold on ${release.join(", ")}`, manager.unhold(release))]
+      : []),
     ...(change === undefined ? [] : [runTransaction(desired, facts, change, removals, patience)]),
-    ...(keep.length > 0 ? [tool(`mark ${keep.join(", ")} as wanted`, manager.keep(keep))] : []),
+    ...(keep.length > 0 ? [tool(`mark ${keep.join(", ")} as manually installed`, manager.keep(keep))] : []),
     ...(hold.length > 0 ? [tool(`hold ${hold.join(", ")}`, manager.hold(hold))] : []),
   ];
   if (operations.length === 0 || !facts.interrupted || manager.repair === undefined) return operations;
@@ -98,7 +100,7 @@ function runTransaction(
   );
   return {
     ...operation(`${change.verb === "install" ? "install" : "remove"} ${names}`, script),
-    ...(change.verb === "install" ? { warns: "Package lists were not fetched without complaints" } : {}),
+    ...(change.verb === "install" ? { warns: "Package list update reported problems" } : {}),
   };
 }
 

@@ -71,14 +71,14 @@ describe("operate", () => {
     [{ state: "purged" }, "absent", []],
     [{ hold: true }, "installed", ["hold p"]],
     [{ hold: true }, "held", []],
-    [{ hold: false }, "held", ["release p"]],
-    [{ hold: false, version: "2.0" }, "held", ["release p", "install p"]],
+    [{ hold: false }, "held", ["release the hold on p"]],
+    [{ hold: false, version: "2.0" }, "held", ["release the hold on p", "install p"]],
     [{ version: "2.0" }, "held", [undefined]],
     [{ state: "absent" }, "held", [undefined]],
-    [{ state: "absent", hold: false }, "held", ["release p", "remove p"]],
-    [{ automatic: false }, "automatic", ["mark p as wanted"]],
+    [{ state: "absent", hold: false }, "held", ["release the hold on p", "remove p"]],
+    [{ automatic: false }, "automatic", ["mark p as manually installed"]],
     [{ automatic: null }, "automatic", []],
-    [{ automatic: false }, "provided", ["mark exim4 as wanted"]],
+    [{ automatic: false }, "provided", ["mark exim4 as manually installed"]],
     [{ automatic: false, version: "2.0" }, "automatic", ["install p"]],
     [{ hold: true, version: "2.0" }, "held", ["install p", "hold p"]],
     [{ hold: true }, "absent", ["install p", "hold p"]],
@@ -269,9 +269,9 @@ describe("check", () => {
     expect(names?.equivalent?.(["a"] as never, ["b"] as never)).toBe(false);
   });
   test.each<[string, PlainObject]>([
-    ["Missing name", {}],
-    ["Version of several packages", { names: ["a"], version: "1" }],
-    ["Version of nothing", { name: "a", version: "1", state: "absent" }],
+    ["Missing package name", {}],
+    ["Version requires a single package", { names: ["a"], version: "1" }],
+    ["Cannot set the version of an absent package", { name: "a", version: "1", state: "absent" }],
   ])("%s", (summary, settings) => {
     expect(packageKind.check?.(want(settings))).toMatchObject([{ summary }]);
   });

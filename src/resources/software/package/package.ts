@@ -36,7 +36,7 @@ import { packageBatch } from "./series.ts";
 export const packageKind = defineStep({
   name: "package",
   description:
-    "One package, or several that are installed together, with the host's package manager: apt, dnf, yum, zypper, apk or pacman. There are no questions, and edited configuration files stay as they are. A plan tries each change, without doing it, and lists what else would be installed, changed or removed; nothing is removed that no step names, unless `allow_removal` does. (apt is tested on real hosts, the others against their documented output.)",
+    "Installs or removes one or more packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The package manager runs non-interactively and keeps edited configuration files. A plan simulates each change and lists the other packages that it would install, change or remove. A package is removed only if a step or `allow_removal` names it. Support for apt is tested on real hosts, and the other package managers are tested against their documented output.",
   example: `step "tools" {
   for_each = toset(["curl", "git"])
   package {
@@ -76,7 +76,7 @@ export const packageKind = defineStep({
         )
           return undefined;
         const condition =
-          state === "purged" ? "is installed or has configuration files left" : "is installed";
+          state === "purged" ? "is installed or still has configuration files" : "is installed";
         return without(names, found.names).map((name) => ({
           text: `The package ${name} ${condition}.`,
           remedy: `It will be ${state === "purged" ? "purged" : "removed"}.`,
@@ -116,9 +116,14 @@ function validatePackage({ config }: ValidateRequest<PackageSettings>): Problems
   const { name, names, version, state } = config;
   if (name === null && names === null) {
     return [
-      errorDiagnostic("missing-argument", "Missing name", "A package needs name or names.", {
-        attribute: at("name"),
-      }),
+      errorDiagnostic(
+        "missing-argument",
+        "Missing package name",
+        "The step does not specify a package. Set either name or names.",
+        {
+          attribute: at("name"),
+        },
+      ),
     ];
   }
   // An unknown value may turn out to be null.
@@ -127,8 +132,8 @@ function validatePackage({ config }: ValidateRequest<PackageSettings>): Problems
     return [
       errorDiagnostic(
         "version-requires-single-package",
-        "Version of several packages",
-        "version is for one package: give each a step of its own.",
+        "Version requires a single package",
+        "The setting version cannot be combined with names. Use a separate step with name for each package that needs a specific version.",
         {
           attribute: at("version"),
         },
@@ -139,8 +144,8 @@ function validatePackage({ config }: ValidateRequest<PackageSettings>): Problems
     return [
       errorDiagnostic(
         "hold-on-absent-package",
-        "Hold of nothing",
-        `A package with state = "${state}" cannot be held.`,
+        "Cannot hold an absent package",
+        `A package with state = "${state}" cannot be held. Remove hold, or set state = "present".`,
         {
           attribute: at("hold"),
         },
@@ -151,8 +156,8 @@ function validatePackage({ config }: ValidateRequest<PackageSettings>): Problems
     return [
       errorDiagnostic(
         "version-on-absent-package",
-        "Version of nothing",
-        `A package with state = "${state}" has no version.`,
+        "Cannot set the version of an absent package",
+        `A package with state = "${state}" cannot have a version. Remove version, or set state = "present".`,
         {
           attribute: at("version"),
         },
@@ -166,8 +171,8 @@ const alone: PlanContext = { going: { named: new Set() }, others: false };
 
 const interruptedWarning = warningDiagnostic(
   "unfinished-package-installation",
-  "An installation is unfinished on the host",
-  "Apply finishes it first, which may install dependencies that this plan does not show.",
+  "Unfinished package installation",
+  "An earlier package installation on the host did not finish. The apply will complete it first, which may install dependencies that this plan does not show.",
 );
 
 /** Reports held and unknown packages, and side effects that the apply would refuse. */
@@ -208,15 +213,18 @@ function unknownPackages(planned: Planned<PackageSettings>, facts: PackageFacts)
     if (available.length > 0 && fits) return [];
     const [attribute, what] =
       available.length > 0
-        ? ["version", `have no version ${version} of ${name}, but ${available.join(", ")}`]
-        : [namingSetting(planned), `have no package ${name}`];
+        ? [
+            "version",
+            `do not contain version ${version} of ${name}. The available versions are ${available.join(", ")}`,
+          ]
+        : [namingSetting(planned), `do not contain ${name}`];
     const hint = available.length > 0 ? "" : didYouMean(name, facts.simulation?.similar ?? []);
-    const advice = planned.update_cache === false ? "" : " Apply fetches the lists anew, and looks again.";
+    const advice = planned.update_cache === false ? "" : " The apply will update the lists and try again.";
     return [
       diagnostic(
         "unknown-package",
-        "No such package",
-        `The package lists of the host ${what}.${hint}${advice}`,
+        "Package not found",
+        `The host's package lists ${what}.${hint}${advice}`,
         {
           attribute: at(attribute),
         },

@@ -24,7 +24,7 @@ export function parseRpm(
   marks: (name: string) => Pick<PackageState, "held" | "automatic">,
 ): ReadonlyMap<string, PackageState> {
   const reported = /^rpm\n([\s\S]*?)^end$/m.exec(answer)?.[1];
-  if (reported === undefined) throw new AnswerError("rpm did not report its packages");
+  if (reported === undefined) throw new AnswerError("rpm did not list the installed packages");
   const rows = reported
     .split("\n")
     .map((line) => line.split("\t"))
@@ -74,7 +74,7 @@ export function parseOffers(
   offersOf: (listed: string) => readonly Offer[],
 ): Inventory {
   const parts = /^providers\n([\s\S]*?)^(?:reasons\n[\s\S]*?^)?available\n([\s\S]*?)^end$/m.exec(answer);
-  if (parts === null) throw new AnswerError("the host did not report which packages there are");
+  if (parts === null) throw new AnswerError("the package manager did not list the available packages");
   const [, providers, listed] = parts;
   const offers = offersOf(listed!);
   const packages = [...inventory.packages].map(([asked, state]): [string, PackageState] => {

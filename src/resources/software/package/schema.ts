@@ -19,10 +19,12 @@ import {
  */
 function badName(name: string, show: Show): string | undefined {
   if (/[=<>]/.test(name))
-    return `is a name alone${show(`, and "${name}" has more`)}: write a version as version`;
-  if (name.endsWith("-")) return `must not end with "-", which tells apt to remove${show(`: "${name}"`)}`;
+    return `must be a package name without a version${show(`, not "${name}"`)}. Use the version setting instead`;
+  if (name.endsWith("-"))
+    return `must not end with "-", which apt treats as a request to remove the package${show(`: "${name}"`)}`;
   // dnf, yum, zypper and apk would install a file of that name from the working directory.
-  if (/\.(rpm|apk)$/.test(name)) return `must be the name of a package, not of a file${show(`: "${name}"`)}`;
+  if (/\.(rpm|apk)$/.test(name))
+    return `must be a package name rather than a file name${show(`: "${name}"`)}`;
   return /^[A-Za-z0-9][A-Za-z0-9+._-]*(:[a-z0-9-]+)?$/.test(name)
     ? undefined
     : `must be the exact name of a package${show(`, not "${name}"`)}`;
@@ -33,13 +35,13 @@ export const fitsVersion = (wanted: string, version: string): boolean =>
   wanted.endsWith("*") ? version.startsWith(wanted.slice(0, -1)) : wanted === version;
 
 const notNegative = (value: number): string | undefined =>
-  value >= 0 && Number.isInteger(value) ? undefined : "must be a whole number of seconds, not negative";
+  value >= 0 && Number.isInteger(value) ? undefined : "must be a whole number of seconds, 0 or more";
 
 const badPattern = (names: readonly string[], show: Show): string | undefined => {
   const bad = names.find((name) => !/^[A-Za-z0-9*?][A-Za-z0-9+._:*?-]*$/.test(name));
   return bad === undefined
     ? undefined
-    : `must have names of packages, in which * and ? stand for any characters${show(`, not "${bad}"`)}`;
+    : `must contain package names or patterns with the wildcards * and ?${show(`, not "${bad}"`)}`;
 };
 
 /** A configuration cannot set `broken`. A read reports it for an unfinished installation, which then always counts as drift. */
@@ -54,7 +56,7 @@ const state: DeclaredAttribute<
   observed: true,
   inheritsHostValue: true,
   description:
-    "`present` (default); `absent`: not installed; `purged`: its configuration files are gone, too (the same as `absent` with dnf, yum and zypper).",
+    "The desired state of the packages. `present` (the default) installs them, `absent` removes them, and `purged` also removes their configuration files. With dnf, yum and zypper, `purged` is the same as `absent`.",
 });
 
 export type PackageSettings = typeof packageSettings;
@@ -65,7 +67,7 @@ export const packageSettings = {
     identity: true,
     oneOf: "names",
     description:
-      "Exact name of the package, with its architecture if that is not the host's own: `libc6:i386` (with apt, dnf, yum and zypper). A name that other packages provide counts as installed when one of them is. Exactly one of `name` and `names` is needed.",
+      "The exact name of the package. With apt, dnf, yum and zypper, you can append a foreign architecture, as in `libc6:i386`. A virtual package counts as installed if any package that provides it is installed. Exactly one of `name` and `names` is required.",
     check: badName,
   }),
   names: stringList({
@@ -74,9 +76,11 @@ export const packageSettings = {
     oneOf: "names",
     inheritsHostValue: true,
     description:
-      "Names of packages that are installed or removed together, in any order. Packages that are taken off the list stay on the host.",
+      "The names of packages to install or remove in one transaction. The order does not matter. Removing a name from the list does not uninstall that package.",
     check: (names, show) =>
-      names.length === 0 ? "must name a package" : names.map((name) => badName(name, show)).find(Boolean),
+      names.length === 0
+        ? "must contain at least one package name"
+        : names.map((name) => badName(name, show)).find(Boolean),
     equivalent: sameSet,
   }),
   version: string({
@@ -85,7 +89,7 @@ export const packageSettings = {
     computed: true,
     observed: true,
     description:
-      "Version of a single package, in the exact form of its manager, or a prefix and an asterisk: `1.22.*`. Unset: the newest for a new package; an installed one keeps its version.",
+      "The version of a single package. Use the package manager's exact version string, or a prefix followed by an asterisk, such as `1.22.*`. If this is not set, a missing package is installed in its latest version, and an installed package keeps its version.",
     check: (version, show) =>
       /^[A-Za-z0-9.+:~_-]+\*?$/.test(version)
         ? undefined
@@ -98,20 +102,20 @@ export const packageSettings = {
     observed: true,
     explicitOnly: true,
     description:
-      "Whether upgrades of the host leave it at its version. With dnf and yum this needs their versionlock plugin; pacman cannot do it. Unset: left as it is, and a change of a package that somebody else holds is refused.",
+      "Whether to hold the package at its current version during system upgrades. With dnf and yum, this requires the versionlock plugin. With pacman, the step cannot set or release a hold. If this is not set, an existing hold is kept, and the step refuses to change a package that was held outside Conn3x.",
   }),
   automatic: bool({
     computed: true,
     observed: true,
     follows: ["state"],
     description:
-      "Whether the package counts as installed for the sake of others only, so that it goes when they go (`apt-get autoremove`). False for what a step wants to be present: a package that is there already is marked so.",
+      "Whether the package is marked as automatically installed, which allows `apt-get autoremove` to remove it once no other package depends on it. The step marks the packages that it requires as manually installed, even if they were already present, so the value is `false` after an apply.",
   }),
   allow_removal: stringList({
     optional: true,
     hostEffect: false,
     description:
-      'Names of packages that may be removed besides, because they depend on one that goes or conflict with one that comes; `*` and `?` are patterns, and `["*"]` allows all. What the plan did not show stays nevertheless. Packages that other package steps of the circuit want to be absent need not be named. Default: none.',
+      'The names of other packages that the step may remove, because they depend on a package that is being removed or conflict with one that is being installed. The wildcards `*` and `?` are supported, so `["*"]` allows all packages. The apply never removes a package whose removal the plan did not show. You do not need to list packages that other package steps in the circuit remove. Defaults to an empty list.',
     check: badPattern,
   }),
   removed_later: stringList({
@@ -119,7 +123,7 @@ export const packageSettings = {
     hostEffect: false,
     permissionOnly: true,
     description:
-      "Names of packages that later steps of the circuit remove, and that may go earlier. Set by the compiler.",
+      "The names of packages that later steps in the circuit remove, and that this step may therefore remove as a side effect. The compiler sets this value.",
     // What it was when the step was applied means nothing to the next change.
     equivalent: () => true,
   }),
@@ -127,21 +131,21 @@ export const packageSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether the host's package lists are updated before an installation: where their last complete update is longer ago than `cache_valid_time` or than a change of the sources, and once more where a package is not in them or cannot be fetched. Default true.",
+      "Whether to update the host's package lists before an installation. The lists are updated if their last complete update is older than `cache_valid_time` or older than a change to the package sources. They are updated once more if a package is not found or cannot be downloaded. Defaults to `true`.",
   }),
   cache_valid_time: number({
     optional: true,
     hostEffect: false,
     description:
-      "Seconds for which package lists count as current. An update that got only some of them does not count. Default 3600.",
+      "The number of seconds for which the package lists are considered current after an update. An update that downloaded only some of the lists does not count. Defaults to 3600.",
     check: notNegative,
   }),
   lock_timeout: number({
     optional: true,
     hostEffect: false,
     description:
-      "Seconds to wait for another process that works on packages, such as unattended upgrades. Default 300.",
+      "The number of seconds to wait for another process, such as unattended-upgrades, to release the package manager's lock. Defaults to 300.",
     check: notNegative,
   }),
-  on_remove: onRemoveUnused("it is uninstalled"),
+  on_remove: onRemoveUnused("the packages are uninstalled"),
 };

@@ -19,11 +19,11 @@ c3x_check_side_effects() {
   c3x_more=$(c3x_list_affected remove other)
   c3x_held=$(c3x_list_affected held all)
   if [ -n "$c3x_more" ]; then
-    echo "nothing was done: it would also remove ${c3x_more#, }, which the plan did not show or no step names" >&2
+    echo "nothing was changed: this would also remove ${c3x_more#, }, which the plan did not show or the configuration does not allow" >&2
     return 86
   fi
   if [ -n "$c3x_held" ]; then
-    echo "nothing was done: it would also change ${c3x_held#, }, which is held on the host" >&2
+    echo "nothing was changed: this would also change ${c3x_held#, }, which is held on the host" >&2
     return 86
   fi
 }

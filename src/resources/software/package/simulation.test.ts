@@ -129,7 +129,7 @@ const expected: readonly (readonly [string, Change, readonly string[]])[] = [
   ["zypper", change("remove", "x-lib"), two],
   ["zypper", change("install", "x-new", "x-rival"), [two[0]!, "changes x-lib from 1.0-1 to 2.0-1"]],
   ["apk", change("remove", "x-lib"), ["removes x-use1 1.0-r0", "removes x-use2 1.0-r0"]],
-  ["apk", change("remove", "x-use1"), ["removes x-lib 1.0-r0, which nothing needs then"]],
+  ["apk", change("remove", "x-use1"), ["removes x-lib 1.0-r0, which is no longer needed"]],
   [
     "apk",
     change("install", "x-new", "x-rival"),
@@ -146,7 +146,7 @@ describe.each(shells)("in %s", (...shell) => {
     const asked = run(askSimulation(manager, what).text, shell);
     expect(asked.stderr).toBe("");
     expect(listSideEffects(parseSimulation(asked.stdout), [])?.text.toSorted()).toEqual(effects.toSorted());
-    const going = effects.filter((text) => text.startsWith("removes") && !text.includes("nothing needs"));
+    const going = effects.filter((text) => text.startsWith("removes") && !text.includes("no longer needed"));
     const carry = (removable: readonly string[]) =>
       run(carryOut(manager, what, { removable, listsAge: undefined }, { lockTimeout: 0 }).text, shell);
     if (going.length > 0) {

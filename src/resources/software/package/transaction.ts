@@ -86,7 +86,8 @@ echo simulated`;
  */
 export function parseSimulation(answer: string): Simulation {
   const reported = /^simulation\n([\s\S]*?)^simulated$/m.exec(answer)?.[1];
-  if (reported === undefined) throw new AnswerError("the package manager did not report what would happen");
+  if (reported === undefined)
+    throw new AnswerError("the package manager did not return the result of the simulation");
   const rows = reported.split("\n").map((line) => line.split("\t"));
   const complaints = rows.filter(([word]) => word === "impossible").map(([, ...text]) => text.join(" "));
   const names = (label: string) =>
@@ -178,7 +179,7 @@ c3x_status=$?
 case "$c3x_status $c3x_output" in
   '0 '*) exit 0 ;;
   '${refused} '*) ;;
-  *'there is no package '* | ${lists.curable})
+  *'package lists do not contain '* | ${lists.curable})
     c3x_fetch
     c3x_attempt
     exit ;;

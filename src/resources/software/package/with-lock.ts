@@ -7,7 +7,7 @@ import type { Lock, Patience } from "./manager.ts";
 
 /** Shell text that ends the script where it is not root's. */
 export const onlyRoot: Script = raw(
-  `if [ "$(id -u)" != 0 ]; then echo 'only root can change packages: set become in the ssh block' >&2; exit 1; fi`,
+  `if [ "$(id -u)" != 0 ]; then echo 'managing packages requires root. Set become in the ssh block.' >&2; exit 1; fi`,
 );
 
 /** Shell text after which `c3x_try COMMAND…` does so, with what it printed in `$c3x_out`. */
@@ -27,7 +27,7 @@ c3x_try() {
       ${fine}) return 0 ;;
       ${locked})
         if [ "$(date +%s)" -lt "$c3x_deadline" ]; then sleep 1; continue; fi
-        echo 'another process works on packages' >&2 ;;
+        echo 'another process holds the package manager lock' >&2 ;;
     esac
     c3x_print_output "$c3x_out"
     return "$c3x_status"

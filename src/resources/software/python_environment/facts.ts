@@ -63,7 +63,7 @@ export const environmentFacts: FactQuery<
 
 function foundOf(record: Sections): Found<EnvironmentFacts> {
   if (record.has("hidden"))
-    return unreadable("is in a directory that the user may not search", "search-denied");
+    return unreadable("is in a directory that the user cannot access", "search-denied");
   const projects = record.all("project").flatMap((file) => {
     const [, name, version] =
       /^([A-Za-z0-9][\w.-]*?)-(\d[\w.!+]*)(?:-py[\d.]+)?\.(?:dist|egg)-info$/.exec(file) ?? [];

@@ -37,7 +37,7 @@ function venv(desired: Desired<EnvironmentSettings>, how: EnvironmentChange["ven
   const configure = script`${python} -I -m venv --without-pip ${options} "$environment" >&2`;
   const make = script`( cd / && ${python} -I -c ${createBare} "$environment" &&
 "$environment/bin/python" -I -m ensurepip --upgrade --default-pip >/dev/null && ${configure} )`;
-  const requireEnsurepip = script`${python} -I -c 'import ensurepip' || c3x_fail ${`${python} cannot make environments: install its venv package`}`;
+  const requireEnsurepip = script`${python} -I -c 'import ensurepip' || c3x_fail ${`${python} cannot create virtual environments. Install its venv package.`}`;
   switch (how) {
     case "keep":
       return raw("");

@@ -45,7 +45,7 @@ const exists = ({ condition }: EnvironmentFacts): boolean =>
 export const pythonEnvironmentKind = defineStep({
   name: "python_environment",
   description:
-    "A virtual environment of Python with packages from pip. The installed versions are recorded: a package that is removed or replaced on the host is drift, and so is an interpreter that an upgrade of the system has taken away. Packages that others add are left alone. A plan starts no Python and needs no network. An apply fails if a user other than root and the owner can modify the environment, its interpreter, or a file or directory on the host that pip installs from.",
+    "A Python virtual environment with packages installed by pip. The step records the installed versions. It reports drift if a package is removed or replaced on the host, or if a system upgrade removes the interpreter. Packages that are added outside Conn3x are ignored. A plan does not run Python and needs no network access. An apply fails if a user other than root and the owner can modify the environment, its interpreter, or a file or directory on the host that pip installs from.",
   example: `step "venv" {
   python_environment {
     path     = "/opt/shop/venv"
@@ -70,7 +70,7 @@ export const pythonEnvironmentKind = defineStep({
           "The environment has changed.",
         ),
     },
-    onFailure: reportReadFailure("environment"),
+    onFailure: reportReadFailure("virtual environment"),
   },
   preconditions: checkPathAndInterpreter,
   plan: {
@@ -115,13 +115,13 @@ function checkPathAndInterpreter({
   if (condition === "occupied")
     return [inTheWay(`${path} is neither a virtual environment nor an empty directory`)];
   if (otherInterpreters === undefined || python instanceof Unknown) return [];
-  const others = otherInterpreters.length === 0 ? "" : `, but ${otherInterpreters.join(", ")}`;
+  const others = otherInterpreters.length === 0 ? "" : ` The host has ${otherInterpreters.join(", ")}.`;
   return [
     obstacle(
       "python",
       "interpreter-not-found",
-      "No such interpreter",
-      `The host has no ${python}${others}. Install it in an earlier step; on Debian the package is python3-venv.`,
+      "Python interpreter not found",
+      `The interpreter ${python} is not installed.${others} Install ${python} in an earlier step, or change the python setting. On Debian, the package for python3 is python3-venv.`,
     ),
   ];
 }

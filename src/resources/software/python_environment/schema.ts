@@ -30,7 +30,7 @@ export const projectOf = (requirement: string): string =>
     .replace(/[-_.]+/g, "-");
 
 const location = (url: string, show: Show) =>
-  withoutPassword(url, "put it into the owner's .netrc") ??
+  withoutPassword(url, "store the credentials in the owner's .netrc file instead") ??
   matching(/^(\w+:\/)?\/\S+$/, "a URL or an absolute path")(url, show);
 
 export const environmentSettings = {
@@ -41,14 +41,14 @@ export const environmentSettings = {
   packages: stringList({
     optional: true,
     description:
-      "Requirements as pip takes them: `gunicorn`, `django>=5,<6`, `shop @ file:///srv/shop`. Each element is one PEP 508 requirement, optionally with `--hash`; other options of pip belong in `requirements_file`. What satisfies one is not upgraded. A package that is dropped from the list is uninstalled, unless another one needs it.",
+      "The packages to install, such as `gunicorn`, `django>=5,<6` or `shop @ file:///srv/shop`. Each element is one PEP 508 requirement, optionally followed by `--hash`. Put any other pip options in `requirements_file`. An installed package that already satisfies its requirement is not upgraded. A package that you remove from the list is uninstalled, unless another package depends on it.",
     check: each(checkRequirement),
     equivalent: sameSet,
   }),
   requirements_file: string({
     optional: true,
     description:
-      "Path on the host of a `requirements.txt`. A change of it, or of a file that it includes with `-r` or `-c`, is drift; if an earlier step writes it, put that step's `revision` into `triggers`, so that it is installed in the same run. The file, and the files and directories that it refers to, must be writable only by root and the environment's owner. In a shared directory such as `/tmp`, it must name projects and wheels by absolute paths.",
+      "The path of a `requirements.txt` file on the host. A change to this file, or to a file that it includes with `-r` or `-c`, is reported as drift. If an earlier step writes the file, add that step's `revision` to `triggers` so that the new requirements are installed in the same run. The file, and the files and directories that it refers to, must be writable only by root and the environment's owner. If the file is in a shared directory such as `/tmp`, it must refer to projects and wheels by absolute paths.",
     check: hostPath,
   }),
   triggers: stepTriggers,
@@ -56,25 +56,25 @@ export const environmentSettings = {
     optional: true,
     default: "python3",
     description:
-      "The interpreter, by name or path. With another one the environment is built anew. Default `python3`.",
+      "The name or absolute path of the Python interpreter. Switching to a different interpreter rebuilds the environment. Defaults to `python3`.",
     check: matching(/^(\/.+|\w[\w.-]*)$/, "the name or the absolute path of a program"),
   }),
   system_site_packages: bool({
     optional: true,
     default: false,
-    description: "Whether the system's packages can be imported, too. Default false.",
+    description: "Whether the environment can also import the system's site packages. Defaults to `false`.",
   }),
   index_url: string({
     optional: true,
     hostEffect: false,
-    description: "The package index. Default: as pip is configured on the host.",
+    description: "The URL of the package index. Defaults to the index in pip's configuration on the host.",
     check: location,
   }),
   find_links: stringList({
     optional: true,
     hostEffect: false,
     description:
-      "Directories on the host, or URLs, with wheels. Unless `index_url` is set as well, no index is asked.",
+      "URLs or directories on the host in which pip searches for wheels. If this is set, pip uses a package index only if `index_url` is also set.",
     check: each(location),
   }),
   owner: directoryOwner("pip"),
@@ -82,9 +82,10 @@ export const environmentSettings = {
   versions: stringMap({
     computed: true,
     observed: true,
-    description: "The versions of all packages after the last apply, by normalised name.",
+    description:
+      "The versions of all packages in the environment after the last apply, keyed by normalised package name.",
   }),
-  differing: driftList(["path"], "What has changed in the environment since then."),
+  differing: driftList(["path"], "The changes to the environment since the last apply."),
   on_remove: onRemove,
 };
 

@@ -5,7 +5,7 @@
 if grep -Eq '^-----BEGIN (PGP )?PUBLIC KEY' "$key"; then cat "$key" >"$held"; exit; fi
 # shellcheck disable=SC2046 # Each byte is an argument.
 set -- $(od -An -v -tu1 "$key")
-case $1 in 152 | 153 | 154 | 198) ;; *) c3x_fail 'what is at key_url is not a public key' ;; esac
+case $1 in 152 | 153 | 154 | 198) ;; *) c3x_fail 'the file at key_url is not a public key' ;; esac
 crc=$((0xb704ce))
 for byte do
   crc=$((crc ^ byte << 16))

@@ -46,10 +46,10 @@ c3x_manager`,
     const [format, manager] = [formats.get(name), managers.find((one) => one.name === name)];
     if (format === undefined || manager === undefined) {
       const hint =
-        name === "pacman" ? ": write the repositories of pacman into /etc/pacman.conf with a block step" : "";
+        name === "pacman" ? ". To add a pacman repository, use a block step to edit /etc/pacman.conf" : "";
       return {
         state: "unreadable",
-        why: `cannot be managed, as the host has none of ${[...formats.keys()].join(", ")}${hint}`,
+        why: `cannot be managed because the host does not use one of the supported package managers (${[...formats.keys()].join(", ")})${hint}`,
       };
     }
     const content = (path: string) => files[candidates(subject).indexOf(path)]!.content;

@@ -83,7 +83,7 @@ const apt: RepositoryFormat = {
             "suites",
             "missing-argument",
             "Missing suites",
-            'The host uses apt, which needs suites: ["bookworm"], or ["./"] for a flat repository.',
+            'The host uses apt, which requires the suites setting. Set it to a value such as ["bookworm"], or to ["./"] for a flat repository.',
           ),
         ]
       : [],
@@ -159,8 +159,8 @@ const apk: RepositoryFormat = {
           lastingObstacle(
             "trusted",
             "unsupported-apk-setting",
-            "Not possible with apk",
-            "apk cannot turn signatures off for one repository. Set key instead.",
+            "Unsupported setting for apk",
+            "The host uses apk, which cannot disable signature verification for a single repository. Remove trusted, and set key instead.",
           ),
         ]
       : []),
@@ -169,8 +169,8 @@ const apk: RepositoryFormat = {
           lastingObstacle(
             "options",
             "unsupported-apk-setting",
-            "Not possible with apk",
-            "Repositories of apk have no options.",
+            "Unsupported setting for apk",
+            "The host uses apk, which does not support repository options. Remove the options setting.",
           ),
         ]
       : []),
@@ -180,7 +180,7 @@ const apk: RepositoryFormat = {
             "key_name",
             "missing-argument",
             "Missing key name",
-            'apk finds a key by the name of its file. Set key_name, such as "vendor.rsa.pub".',
+            'The host uses apk, which finds a signing key by its file name. Set key_name to a value such as "vendor.rsa.pub".',
           ),
         ]
       : []),

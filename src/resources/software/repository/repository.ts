@@ -40,7 +40,7 @@ const pathPatterns = new Set(
 export const repositoryKind = defineStep({
   name: "repository",
   description:
-    "A package repository of apt, dnf, yum, zypper or apk, in a file of its own, with its signing key. With apt the key counts for this repository alone (`Signed-By`); rpm trusts an imported key for all, and keeps it when the step is removed. Its index is fetched at once, and if that fails the old files are put back. A later `package` step sees its packages.",
+    "A package repository for apt, dnf, yum, zypper or apk, together with its signing key. Each repository is defined in a separate file. With apt, the key is trusted only for this repository (`Signed-By`). With rpm, an imported key is trusted for all repositories and remains imported after the step is removed. The step downloads the repository's index immediately, and restores the previous files if the download fails. Later `package` steps can install packages from the repository.",
   example: `step "vendor" {
   repository {
     name    = "vendor"
@@ -96,8 +96,8 @@ function validateRepository({ config }: ValidateRequest<RepositorySettings>): Pr
       obstacle(
         "key_url",
         "unverified-repository-key",
-        "Key is not protected",
-        "Anybody on the network could replace a key that is fetched without TLS. Use https://, or set key_checksum.",
+        "Insecure repository key URL",
+        "The URL in key_url does not use TLS, so an attacker on the network could replace the key. Use an https:// URL, or set key_checksum.",
       ),
     ];
   if (url === null && typeof checksum === "string")
@@ -105,8 +105,8 @@ function validateRepository({ config }: ValidateRequest<RepositorySettings>): Pr
       obstacle(
         "key_checksum",
         "checksum-requires-url",
-        "Checksum without a URL",
-        "key_checksum goes with key_url.",
+        "Checksum setting requires a URL",
+        "The setting key_checksum can only be used together with key_url. Set key_url, or remove key_checksum.",
       ),
     ];
   if (stringsOf(config.suites).some(isFlat) && stringsOf(config.components).length > 0)
@@ -114,8 +114,8 @@ function validateRepository({ config }: ValidateRequest<RepositorySettings>): Pr
       obstacle(
         "components",
         "flat-repository-with-components",
-        "Flat repository with components",
-        "A suite that ends with a slash is a path, and has no components.",
+        "Flat repository cannot have components",
+        "A suite that ends with a slash is the path of a flat repository, which has no components. Remove the components setting, or remove the trailing slash.",
       ),
     ];
   return [];
@@ -174,7 +174,7 @@ function setUpRepository({
         obsoleteKey,
       }),
       purpose: `set up the repository ${desired.name}`,
-      advice: "Its files on the host are as they were before.",
+      advice: "The repository's files on the host were left in their previous state.",
       own: true,
       timeout: 900,
       work: "packages",

@@ -31,13 +31,16 @@ export const keySettings = ["key", "key_url", "key_checksum", "key_name"] as con
 /** apt appends these words to the URL, so `..` would select a repository other than the one at `url`. */
 const words = each(
   allOf(
-    matching(/^[^\s#]+$/, "one word"),
-    matching(/^(?!(?:.*(?:\/|%2f))?(?:\.|%2e){2}(?:\/|%2f|$))/i, 'a path below url, without ".."'),
+    matching(/^[^\s#]+$/, "a single word"),
+    matching(
+      /^(?!(?:.*(?:\/|%2f))?(?:\.|%2e){2}(?:\/|%2f|$))/i,
+      'a path below url that does not contain ".."',
+    ),
   ),
 );
 const fileName = matching(
   /^[A-Za-z0-9][\w.-]*$/,
-  "letters, digits, dots, dashes and underscores: apt ignores files with other names",
+  "a name that contains only letters, digits, dots, dashes and underscores (apt ignores files with other names)",
 );
 
 export type RepositorySettings = typeof repositorySettings;
@@ -47,40 +50,43 @@ export const repositorySettings = {
     required: true,
     identity: true,
     description:
-      "Name of the repository and its file: `/etc/apt/sources.list.d/NAME.sources`, `/etc/yum.repos.d/NAME.repo`, `/etc/zypp/repos.d/NAME.repo` or `/etc/apk/repositories.d/NAME.list`.",
+      "The name of the repository. It also determines the name of its file: `/etc/apt/sources.list.d/NAME.sources`, `/etc/yum.repos.d/NAME.repo`, `/etc/zypp/repos.d/NAME.repo` or `/etc/apk/repositories.d/NAME.list`.",
     check: fileName,
   }),
   url: string({
     required: true,
     inheritsHostValue: true,
-    description: "Base URL. Variables of the package manager, such as `$releasever`, stay as they are.",
+    description:
+      "The base URL of the repository. Package manager variables such as `$releasever` are written to the file unchanged.",
     check: (url, show) =>
       withoutPassword(
         url,
-        "the file is readable by all. Put it into the package manager's file of credentials",
+        "the repository file is world-readable. Store the credentials in the package manager's credentials file instead",
       ) ??
       matching(
         /^[a-z][a-z0-9+]*:\/\S+$/,
-        "a URL alone: the rest of a deb line goes into suites and components",
+        "a single URL (use suites and components for the other parts of a deb line)",
       )(url, show),
   }),
   suites: stringList({
     optional: true,
     inheritsHostValue: true,
     description:
-      'apt, required there: `["bookworm"]`, or for a flat repository a path with a slash at its end: `["./"]`.',
+      'The suites to use, such as `["bookworm"]`. For a flat repository, use a path with a trailing slash, such as `["./"]`. This setting applies only to apt, which requires it.',
     check: words,
   }),
   components: stringList({
     optional: true,
     inheritsHostValue: true,
-    description: 'apt: default `["main"]`, and none for a flat repository.',
+    description:
+      'The components to use. This setting applies only to apt. Defaults to `["main"]`, or to no components for a flat repository.',
     check: words,
   }),
   architectures: stringList({
     optional: true,
     inheritsHostValue: true,
-    description: "apt: architectures to fetch. Default: those of the host.",
+    description:
+      "The architectures for which package lists are downloaded. This setting applies only to apt. Defaults to the architectures that are configured on the host.",
     check: words,
   }),
   key: string({
@@ -88,31 +94,32 @@ export const repositorySettings = {
     oneOf: "key",
     inheritsHostValue: true,
     description:
-      "The public signing key, ASCII-armored OpenPGP; for apk PEM. Without a key, those that the host trusts count.",
+      "The public signing key, in ASCII-armored OpenPGP format, or in PEM format for apk. If no key is set, the repository is verified with the keys that the host already trusts.",
     check: (key) =>
       /-----BEGIN (PGP )?PUBLIC KEY/.test(key) && !key.includes("PRIVATE KEY")
         ? undefined
-        : "must be the text of a public key, as gpg --export --armor prints it; a URL goes into key_url",
+        : "must be a public key in the format that gpg --export --armor prints. To download the key from a URL, use key_url instead",
   }),
   key_url: string({
     optional: true,
     oneOf: "key",
     inheritsHostValue: true,
-    description: "Where the host downloads the key, armored or binary. It needs curl or wget, but no gpg.",
-    check: (url, show) => checkUrl(url, show, "give the key itself, as key"),
+    description:
+      "The URL from which the host downloads the signing key, which may be ASCII-armored or binary. The host needs curl or wget, but not gpg.",
+    check: (url, show) => checkUrl(url, show, "set key to the content of the key instead"),
   }),
   key_checksum: string({
     optional: true,
     inheritsHostValue: true,
     description:
-      "What the file at `key_url` must hash to: `sha256:HEX`. Required unless the URL is `https://`.",
+      "The expected checksum of the file at `key_url`, in the form `sha256:HEX`. It is required unless the URL starts with `https://`.",
     check: checkChecksum,
   }),
   key_name: string({
     optional: true,
     inheritsHostValue: true,
     description:
-      "apk, required there with a key: the name of its file in `/etc/apk/keys`, which must be the one that the signatures name.",
+      "The name of the key file in `/etc/apk/keys`. It must match the key name in the repository's signatures. This setting applies only to apk, which requires it if a key is set.",
     check: matching(/^\w[\w.@+-]*$/, "a file name"),
   }),
   enabled: bool({
@@ -120,29 +127,26 @@ export const repositorySettings = {
     observed: true,
     default: true,
     inheritsHostValue: true,
-    description: "Whether the package manager uses it. Default true.",
+    description: "Whether the package manager uses the repository. Defaults to `true`.",
   }),
   trusted: bool({
     optional: true,
     default: false,
     inheritsHostValue: true,
     description:
-      "True turns the verification of signatures off. A repository on the host must then be writable only by root. Not with apk. Default false.",
+      "Whether to disable signature verification for the repository. If this is `true`, a repository that is stored on the host must be writable only by root. This setting is not supported with apk. Defaults to `false`.",
   }),
   options: stringMap({
     optional: true,
     inheritsHostValue: true,
     description:
-      'Further fields, which replace those of the same name: `{ Types = "deb deb-src" }`, `{ priority = 10 }`. An empty value leaves a field out. Not with apk.',
-    check: entries(
-      matching(/^(?!enabled$)[A-Za-z][\w-]*$/i, "the name of a field other than enabled"),
-      oneLine,
-    ),
+      'Additional fields for the repository file, such as `{ Types = "deb deb-src" }` or `{ priority = 10 }`. They override generated fields with the same name, and an empty value omits the field. This setting is not supported with apk.',
+    check: entries(matching(/^(?!enabled$)[A-Za-z][\w-]*$/i, 'a field name other than "enabled"'), oneLine),
   }),
   update_cache: bool({
     optional: true,
     hostEffect: false,
-    description: "Whether a change is tried by fetching the index. Default true.",
+    description: "Whether to verify a change by downloading the repository's index. Defaults to `true`.",
   }),
   manager: string({ computed: true, observed: true, description: "The host's package manager." }),
   rendered: { ...renderedText(definitionSettings), inheritsHostValue: true } as const,
@@ -151,7 +155,7 @@ export const repositorySettings = {
     observed: true,
     follows: ["key", "key_url"],
     inheritsHostValue: true,
-    description: "SHA-256 of the key's file; null without one.",
+    description: "The SHA-256 checksum of the key file, or null if no key is set.",
   }),
   on_remove: onRemove,
 };

@@ -32,7 +32,7 @@ import reportOwnerLibrary from "./report-owner.sh";
 export const directoryOwner = (tool: string) =>
   string({
     optional: true,
-    description: `Name of the user who owns the directory, and as whom ${tool} runs. Unset: the owner of an existing directory; a new one belongs to the acting user, or to the user in whose directory it is. Another owner of the directory is drift. One with content is never given to another user: the step fails until that is done by hand, or by a \`directory\` step with \`recurse\`.`,
+    description: `The name of the user who owns the directory. ${tool} runs as this user. If this is not set, an existing directory keeps its owner. A new directory then belongs to the effective user, or to the user in whose directory it is created. A different owner on the host is reported as drift. The step never changes the owner of a directory that is not empty. It fails until you change the owner manually or in a \`directory\` step with \`recurse\`.`,
     check: matching(/^[A-Za-z_][\w.@-]*\$?$/, "the name of a user"),
   });
 
@@ -59,8 +59,8 @@ export const warnAboutOwner = (
     warningAt(
       "owner",
       "directory-owner-mismatch",
-      "Directory has another owner",
-      `${path}: ${problem}. The step fails unless it is given to ${owner} before: by hand, or by a directory step with recurse = true.`,
+      "Unexpected directory owner",
+      `At ${path}, ${problem}. The step will fail unless the owner is first changed to ${owner}, either manually or in a directory step with recurse = true.`,
     ),
   );
 
@@ -129,9 +129,9 @@ ${requireNoSquattedParent(owner ?? undefined)}`;
 
 const giveIfEmpty = (
   owner: string,
-): Script => script`uid=$(id -u -- ${owner} 2>/dev/null) || c3x_fail ${`there is no user ${owner}`}
+): Script => script`uid=$(id -u -- ${owner} 2>/dev/null) || c3x_fail ${`the user ${owner} does not exist`}
 if [ "$uid" != "$c3x_owner" ]; then
-  c3x_is_empty || c3x_refuse "belongs to $(c3x_stat %U .) and is not empty: "${`give it to ${owner} first, with a directory step and recurse = true`}
+  c3x_is_empty || c3x_refuse "belongs to $(c3x_stat %U .) and is not empty. "${`Change its owner to ${owner} first, in a directory step with recurse = true`}
   chown -- "$uid:$(id -g -- ${owner})" . || exit
 fi`;
 

@@ -8,10 +8,10 @@ c3x_find_owner() {
   c3x_user=
   if [ "$c3x_owner" = "$c3x_euid" ]; then
     [ -z "$c3x_shared" ] || [ "$c3x_euid" != 0 ] ||
-      c3x_refuse 'belongs to root, but other users can change it or a directory above it, and so run code as root. Choose a path in a directory that only root can write to, or set owner to the user who controls this one'
+      c3x_refuse 'belongs to root, but other users can modify it or one of its parent directories, which would let them run code as root. Choose a path in a directory that only root can write to, or set owner to the user who controls this one'
   else
-    [ "$c3x_euid" = 0 ] || c3x_refuse "belongs to user $c3x_owner, and only root can act for another user: set become in the ssh block"
+    [ "$c3x_euid" = 0 ] || c3x_refuse "belongs to user $c3x_owner, and only root can run commands as another user. Set become in the ssh block"
     c3x_user=$(c3x_stat %U .)
-    [ "${c3x_user:-UNKNOWN}" != UNKNOWN ] || c3x_refuse "belongs to user $c3x_owner, who has no account"
+    [ "${c3x_user:-UNKNOWN}" != UNKNOWN ] || c3x_refuse "belongs to UID $c3x_owner, which has no user account"
   fi
 }

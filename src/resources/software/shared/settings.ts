@@ -11,7 +11,7 @@ const defaultTimeout = 3600;
 export const timeout = number({
   optional: true,
   hostEffect: false,
-  description: `Seconds after which the work on the host is stopped and fails. Default ${defaultTimeout}.`,
+  description: `The maximum number of seconds that the operation may run on the host before it is stopped and the step fails. Defaults to ${defaultTimeout}.`,
   check: wholeNumber(1),
 });
 

@@ -31,7 +31,7 @@ export type SnapSubject = readonly [name: string, withOptions: boolean];
 /** Without its socket, `snap` waits for two minutes before it gives up. */
 const list = script`list=
 if c3x_has snap; then
-  [ -e /run/snapd.socket ] || c3x_fail 'snapd is not running: start snapd.socket'
+  [ -e /run/snapd.socket ] || c3x_fail 'snapd is not running. Start snapd.socket first'
   list=$(LC_ALL=C.UTF-8 snap list --color=never --unicode=never) || exit
   c3x_section list "$list"
 fi`;
@@ -69,6 +69,8 @@ function parseConfiguration(text: string): unknown {
   try {
     return JSON.parse(text.slice(text.indexOf("{"), text.lastIndexOf("}") + 1));
   } catch (cause) {
-    throw new AnswerError("has options that snap did not print as JSON", { cause });
+    throw new AnswerError("has options that could not be read because snap get did not return valid JSON", {
+      cause,
+    });
   }
 }

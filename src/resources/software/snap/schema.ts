@@ -25,10 +25,10 @@ export const snapSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Name of the snap.",
+    description: "The name of the snap.",
     check: matching(
       /^[a-z0-9]+(-[a-z0-9]+)*(_[a-z0-9]{1,10})?$/,
-      "the name of a snap: lower-case letters, digits and dashes",
+      "a snap name that contains only lowercase letters, digits and dashes",
     ),
   }),
   state: { ...presence(), inheritsHostValue: true } as const,
@@ -36,26 +36,28 @@ export const snapSettings = {
     optional: true,
     observed: true,
     description:
-      "The channel to track: `1.30/stable`; `edge` is `latest/edge`. Unset: the snap's default, or what it tracks.",
+      "The channel to track, such as `1.30/stable`. A risk level such as `edge` is short for `latest/edge`. If this is not set, a new snap uses its default channel, and an installed snap keeps its current channel.",
     check: matching(/^\w[\w.-]*(\/\w[\w.-]*){0,2}$/, 'a channel such as "latest/stable"'),
     equivalent: (a, b) => fullChannel(a) === fullChannel(b),
   }),
   classic: bool({
     optional: true,
     hostEffect: false,
-    description: "Whether a snap without confinement may be installed. Default false.",
+    description:
+      "Whether to allow classic confinement, which runs the snap without a sandbox. Defaults to `false`.",
   }),
   hold: bool({
     optional: true,
     observed: true,
-    description: "Whether automatic refreshes are held back; needs snapd 2.58. Unset: as it is.",
+    description:
+      "Whether to hold automatic refreshes of the snap. This requires snapd 2.58 or later. If this is not set, the current hold is not changed.",
   }),
   options: stringMap({
     optional: true,
     observed: true,
     inheritsHostValue: true,
     description:
-      'Options as `snap set` takes them: `{ "ports.http" = 8080 }`. A value that is JSON counts as that. One that is dropped is unset; others are left alone. Not for secrets: `snap` takes them as arguments.',
+      'Configuration options to apply with `snap set`, such as `{ "ports.http" = 8080 }`. A value that is valid JSON is interpreted as JSON. An option that you remove from the map is unset, and options that were never listed are not changed. Do not use this setting for secrets, because the values are passed to `snap` as command-line arguments.',
     check: entries(matching(/^[a-z0-9]+([.-][a-z0-9]+)*$/, "the name of an option"), oneLine),
   }),
   timeout,

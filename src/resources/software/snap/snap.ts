@@ -28,7 +28,7 @@ import { fullChannel, type SnapSettings, snapSettings } from "./schema.ts";
 
 export const snapKind = defineStep({
   name: "snap",
-  description: "A snap from the store, with its channel and its options.",
+  description: "A snap from the Snap Store, including its channel and configuration options.",
   example: `step "lxd" {
   snap {
     name    = "lxd"

@@ -47,7 +47,7 @@ esac`,
   hold: (names) =>
     script`for p in ${names}; do
   v=$(apk list --installed "$p" 2>/dev/null | sed -n 's/^\([^ ]*\) .*/\1/p' | head -n 1)
-  [ -n "$v" ] || { echo "$p is not installed: it cannot be held" >&2; exit 1; }
+  [ -n "$v" ] || { echo "cannot hold $p because it is not installed" >&2; exit 1; }
   c3x_apk add "$p=\${v#"$p"-}" || exit
 done`,
   unhold: (names) => script`c3x_apk add ${names}`,
@@ -97,7 +97,7 @@ function letGo(wanted: readonly Wanted[]): Script {
 
 function parseInstalled(answer: string, names: readonly string[]): Inventory {
   const parts = /^installed\n([\s\S]*?)^world\n([\s\S]*?)^end$/m.exec(answer);
-  if (parts === null) throw new AnswerError("apk did not report its packages");
+  if (parts === null) throw new AnswerError("apk did not list the installed packages");
   const stanzas = parts[1]!.split("\n\n").map(stanzaOf);
   const world = parts[2]!.split(/\s+/);
   return {
@@ -141,7 +141,7 @@ const isWanted = (name: string, world: readonly string[]): boolean =>
 
 /** `nginx policy:`, then each version indented by two and with a colon, then where it is from, indented by four. */
 function parseMore(answer: string, inventory: Inventory): Inventory {
-  if (!/^end$/m.test(answer)) throw new AnswerError("apk did not report which packages there are");
+  if (!/^end$/m.test(answer)) throw new AnswerError("apk did not list the available packages");
   if (!/^listed$/m.test(answer)) return inventory;
   const known = new Map<string, string[]>();
   let version = "";

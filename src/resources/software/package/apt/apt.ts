@@ -83,7 +83,7 @@ $p:
 "* | *"
 \${p%"$c3x_arch"}:
 "*) ;;
-    *) echo "there is no package $p in the lists of this host" >&2; return 1 ;;
+    *) echo "the host's package lists do not contain $p" >&2; return 1 ;;
   esac
 done`;
 

@@ -51,7 +51,7 @@ export function parseInstalled(answer: string, names: readonly string[]): Invent
   const end = rest.findLastIndex((line) => line.startsWith("status "));
   const rows = rest.slice(0, end).map(parseRow);
   if (native === undefined || !/^(whole|interrupted)$/.test(integrity ?? "") || end < 0) {
-    throw new AnswerError("dpkg did not report its packages");
+    throw new AnswerError("dpkg did not list the installed packages");
   }
   const automatic = automaticIn(rest.slice(end).join("\n"));
   if (!["status 0", "status 1"].includes(rest[end]!)) throw new AnswerError("dpkg-query failed");
@@ -63,7 +63,8 @@ export function parseInstalled(answer: string, names: readonly string[]): Invent
 
 function parseRow(line: string): Row {
   const [name, architecture, want, status, version, ...more] = line.split("\t");
-  if (version === undefined || more.length > 0) throw new AnswerError(`dpkg-query reported "${line}"`);
+  if (version === undefined || more.length > 0)
+    throw new AnswerError(`dpkg-query printed the unexpected line "${line}"`);
   return { name: name!, architecture: architecture!, want: want!, status: status!, version };
 }
 
@@ -113,7 +114,7 @@ done`;
 
 export function parseMore(answer: string, inventory: Inventory): Inventory {
   const parts = /^providers\n([\s\S]*?)^available\n([\s\S]*?)^end\n$/m.exec(answer);
-  if (parts === null) throw new AnswerError("apt did not report its packages");
+  if (parts === null) throw new AnswerError("apt did not list the available packages");
   const providers = parseProviders(parts[1]!);
   const automatic = new Set([...automaticIn(parts[1]!)].map(plainName));
   const known = parts[2]!.startsWith("lists\n") ? parsePolicy(parts[2]!) : undefined;

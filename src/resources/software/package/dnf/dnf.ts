@@ -36,7 +36,7 @@ const queries: Readonly<Record<"dnf" | "yum", (words: Script) => Script>> = {
 export const dnfLike = (tool: "dnf" | "yum"): PackageManager => {
   const program = raw(tool);
   const versionlock = (verb: "add" | "delete", names: readonly string[]): Script =>
-    script`${program} -q versionlock --help >/dev/null 2>&1 || { echo 'holding a package needs the versionlock plugin of ${program}: install it in an earlier step' >&2; exit 1; }
+    script`${program} -q versionlock --help >/dev/null 2>&1 || { echo 'holding a package requires the versionlock plugin for ${program}. Install it in an earlier step.' >&2; exit 1; }
 c3x_dnf versionlock ${verb} ${names.map(rpmName)}`;
   return {
     name: tool,
@@ -167,7 +167,7 @@ if [ $# -gt 0 ]; then
 fi
 for p in "$@"; do
   if ! printf '%s\n' "$c3x_known" | grep -Fqx -e "$p" && [ -z "$(${slowly[tool]})" ]; then
-    echo "there is no package $p in the lists of this host" >&2; return 1
+    echo "the host's package lists do not contain $p" >&2; return 1
   fi
 done`;
 

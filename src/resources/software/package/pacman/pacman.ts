@@ -87,12 +87,12 @@ for p in ${names}; do
 done`;
 
 const cannotHold = raw(
-  "echo 'pacman has no command that holds a package: write it into IgnorePkg of /etc/pacman.conf with a line step' >&2; exit 1",
+  "echo 'pacman has no command to hold a package. Use a line step to edit IgnorePkg in /etc/pacman.conf.' >&2; exit 1",
 );
 
 function parseInstalled(answer: string, names: readonly string[]): Inventory {
   const parts = /^installed\n([\s\S]*?)^status 0\n([\s\S]*?)^end$/m.exec(answer);
-  if (parts === null) throw new AnswerError("pacman did not report its packages");
+  if (parts === null) throw new AnswerError("pacman did not list the installed packages");
   const versions = new Map(parts[1]!.split("\n").map((line) => line.split(" ") as [string, string]));
   const ignored = new Set(
     parts[2]!
@@ -119,7 +119,7 @@ function parseInstalled(answer: string, names: readonly string[]): Inventory {
 /** Fields of `-Si` are `Name            : nginx`, a paragraph for each package. */
 function parseMore(answer: string, inventory: Inventory): Inventory {
   const parts = /^missing\n([\s\S]*?)^available\n([\s\S]*?)^end$/m.exec(answer);
-  if (parts === null) throw new AnswerError("pacman did not report which packages there are");
+  if (parts === null) throw new AnswerError("pacman did not list the available packages");
   const missing = new Set(parts[1]!.split("\n"));
   const known = new Map<string, string[]>();
   for (const paragraph of parts[2]!.split("\n\n")) {
