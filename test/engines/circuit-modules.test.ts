@@ -67,7 +67,7 @@ describe.each(titled(findEngines()))(
       expect(shown).toMatch(/\* m \/ two .*imported from .*\n +- old two\n/);
       expect(shown).toMatch(/\* m \/ copy .*\n +- old copy\n +\+ new\n/);
       expect(shown).toMatch(/\* m \/ site .*\n +- stray\n/);
-      expect(shown).toContain("Warning: Files are removed from a directory");
+      expect(shown).toContain("Warning: Unmanaged files will be removed");
       chmodSync(join(root, "host/two"), 0o600);
       await exits(0, "plan", "-detailed-exitcode");
     });

@@ -8,7 +8,7 @@ describe("kinds in a terminal", () => {
   it("lists each kind by what a circuit writes, on lines that fit", () => {
     const lines = kindList(all, 60).split("\n");
     expect(lines.every((line) => line.length <= 60)).toBe(true);
-    expect(lines).toContainEqual(expect.stringMatching(/^file +A regular file/));
+    expect(lines).toContainEqual(expect.stringMatching(/^file +Manages a regular file/));
     expect(lines).toContainEqual(expect.stringMatching(/^handler service +Restarts or reloads/));
   });
 

@@ -66,7 +66,7 @@ describeLab("kinds that read by scripts", () => {
       "apply -auto-approve",
       1,
     );
-    expect(output).toMatch(/Assertion will stop the host.*Too small/);
+    expect(output).toMatch(/Assertion will fail.*Too small/);
     expect(output).toContain("Assertion failed");
     await host().must("test -e /run/before -a ! -e /run/after");
   });

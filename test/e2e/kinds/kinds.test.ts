@@ -158,7 +158,7 @@ describeLab("kinds", () => {
         plannedPrivate: planned.private,
       });
       expect(failed.diagnostics.map(({ detail }) => detail).join()).toContain(
-        "could not make the directory /srv/dir/in",
+        "could not create the directory /srv/dir/in",
       );
       expect(toPlain(failed.state)).toBeNull();
       await host().must("! ls -d /srv/dir");
@@ -425,7 +425,7 @@ describeLab("kinds", () => {
       const before = await host().bootId();
       expect(object(await made("reboot", { only_if_required: true }))).toMatchObject({ boot_id: null });
       expect(problem(await apply("reboot", { ssh: ssh({ become: false }) }))).toContain(
-        "only root can reboot",
+        "a reboot requires root privileges",
       );
       expect(await host().bootId()).toBe(before);
     });

@@ -62,7 +62,7 @@ done`);
 
   test("a missing path is an error, or is ignored until it appears", async () => {
     const strict = { path: "/srv/later/pipe", mode: "0600" };
-    expect(await planProblems(kind, strict)).toMatchObject([{ summary: "No such file" }]);
+    expect(await planProblems(kind, strict)).toMatchObject([{ summary: "File not found" }]);
     const settings = { ...strict, ignore_missing: true };
     const stored = await settled(kind, settings);
     await sh("mkdir /srv/later && mkfifo -m 644 /srv/later/pipe");
@@ -93,8 +93,8 @@ done`);
   test("a user's program does not become set-id root", async () => {
     for (const path of ["/home/plain/shell", "/srv/shell"]) {
       await sh(`install -o plain -m 4755 /bin/sh ${path}`);
-      expect(problem(await apply(kind, { path, owner: "root" }))).toContain("others than root");
-      expect(problem(await apply(kind, { path, mode: "g+s" }))).toContain("others than root");
+      expect(problem(await apply(kind, { path, owner: "root" }))).toContain("replaced by non-root users");
+      expect(problem(await apply(kind, { path, mode: "g+s" }))).toContain("replaced by non-root users");
       expect(await stat(path)).toBe("4755 plain:root");
       await settled(kind, { path, owner: "root", mode: "ug-s,o=" });
       await settled(kind, { path, mode: "g=" });
@@ -138,7 +138,7 @@ ln -sf half /srv/to-half`);
     };
     const [operation] = setPermissions({ path, mode: "o-r", owner: null, group: null }, read);
     const { stderr } = await host().exec(operation?.do === "script" ? operation.script.text : "");
-    expect(stderr).toContain("was changed while");
+    expect(stderr).toContain("changed while it was being read");
     expect(await stat(path)).toBe("4755 root:root");
   });
 });

@@ -69,7 +69,7 @@ ${host}
   test("what nobody put there goes with the first apply, which the plan says", async () => {
     const plan = await program.run(directory, ["plan"]);
     expect(flat(plan.output)).toContain(
-      "No step put these into /etc/app.d, and purge removes them: old/conf Name in keep",
+      'The following entries in /etc/app.d are not managed by any step, so "purge" will remove them: old/conf To preserve an entry, add it to "keep"',
     );
     const { status, output } = await program.run(directory, ["apply", "-auto-approve"]);
     expect(status, output).toBe(0);

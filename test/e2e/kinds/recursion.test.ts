@@ -62,7 +62,7 @@ describeLab("a recursion", () => {
     write(step("tree", `directory {\n path = "/srv/r"\n ${settings}\n recurse = true\n }`));
     const plan = await run("plan");
     expect(flat(plan.output)).toContain(
-      "of /srv/r is set for these as well: secret sub sub/run Name in keep",
+      'of /srv/r will also be applied to these entries: secret sub sub/run To leave an entry unchanged, add it to "keep"',
     );
     await applyTwice();
     expect(await look()).toEqual(wanted);

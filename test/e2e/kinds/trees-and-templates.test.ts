@@ -65,7 +65,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
     const drifted = await driver("tree").read(first);
     await host().must("rm /home/plain/b/fifo");
     expect((await planProblems("tree", settings))[0]?.detail).toContain(
-      "/home/plain/b/sub is a link, and a directory in the source",
+      "/home/plain/b/sub is a link, but the source has a directory at that path",
     );
     locally("rm -r b/sub");
     await apply("tree", settings, first);
@@ -83,7 +83,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
     expect(await again("fragments", settings, first)).toBe("none");
     await host().must("runuser -u plain -- ln -s /etc/shadow /srv/f/d");
     expect((await planProblems("fragments", settings))[0]?.detail).toContain(
-      'its part "/srv/f/d" resolves through the symbolic link',
+      'the part "/srv/f/d" resolves through the symbolic link',
     );
     expect((await planProblems("fragments", { ...settings, directory: "/srv/none" }))[0]?.detail).toContain(
       "/srv/none does not exist",
@@ -148,7 +148,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
 
   test("more open files than the kernel allows are refused in the plan", async () => {
     const problems = await planProblems("limits", { name: "a", domain: "*", hard: { nofile: "9999999999" } });
-    expect(problems).toMatchObject([{ severity: "error", summary: "Limit of open files is too high" }]);
+    expect(problems).toMatchObject([{ severity: "error", summary: "Open files limit is too high" }]);
   });
 
   const circuit = (steps: Readonly<Record<string, string>>) => {

@@ -27,7 +27,9 @@ describeLab("wait_for with http", () => {
     await lab.hosts[0].must("mv /usr/bin/wget /usr/bin/wget.away 2>/dev/null; ! command -v curl");
     const { status, output } = await apply('http = "http://localhost/"\n      timeout = 60');
     expect(status).toBe(1);
-    expect(flat(output)).toContain('the host has neither curl nor wget: set http_from = "controller"');
+    expect(flat(output)).toContain(
+      'the host has neither curl nor wget. Install one of them in an earlier step, or set http_from = "controller"',
+    );
   });
 
   test("waits for a server that an earlier step starts", async () => {
@@ -46,7 +48,7 @@ describeLab("wait_for with http", () => {
       `http = "http://${address}/nothing?token=hidden"\n      http_from = "controller"\n      timeout = 2`,
     );
     expect(missing.status).toBe(1);
-    expect(flat(missing.output)).toContain(`for http://${address}/nothing?… to answer with status 200`);
+    expect(flat(missing.output)).toContain(`for http://${address}/nothing?… to respond with status 200`);
     expect(flat(missing.output)).toContain("Last result: the server returned HTTP status 404");
     const gone = await apply(
       `http = "http://localhost/nothing"\n      http_status = [404]\n      timeout = 10`,

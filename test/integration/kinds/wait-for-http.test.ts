@@ -69,10 +69,10 @@ describe.each(clients)("with %s of %s", (client, program, ...args) => {
     const closed = await ask(path, "http://127.0.0.1:9/", [200], true);
     expect(closed).toEqual({
       status: 1,
-      said: expect.stringMatching(/^it does not answer: .*(connect|refused)/is),
+      said: expect.stringMatching(/^the server did not respond: .*(connect|refused)/is),
     });
     expect(closed.said).not.toContain("000");
-    expect(missing.said).toBe("it answers with status 404\n");
+    expect(missing.said).toBe("the server returned HTTP status 404\n");
     expect((await ask(path, "http://127.0.0.1:9/", [200], false)).status).toBe(0);
   });
 

@@ -12,9 +12,14 @@ import { bool, defineStep, definite, nothingToRead, string } from "../../framewo
 const assertSettings = {
   condition: bool({
     required: true,
-    description: "What has to be true: of facts, variables, or results of earlier steps.",
+    description:
+      "The condition that must be true. It can refer to facts, variables and the results of earlier steps.",
   }),
-  message: string({ optional: true, hostEffect: false, description: "What is reported where it is false." }),
+  message: string({
+    optional: true,
+    hostEffect: false,
+    description: "The error message to report if the condition is false.",
+  }),
 };
 
 const defaultMessage = "The condition is false.";
@@ -22,7 +27,7 @@ const defaultMessage = "The condition is false.";
 export const assertKind = defineStep({
   name: "assert",
   description:
-    "Stops a host on which a condition does not hold. The plan warns of it; the apply fails there at this step, leaves out the later ones, and goes on with other hosts.",
+    "Checks a condition on each host. If the condition is false, the plan shows a warning and the apply fails at this step on that host. The host's remaining steps are skipped, and other hosts continue.",
   example: `step "enough_memory" {
   assert {
     condition = host.facts.memory_mib >= 2048
@@ -36,7 +41,7 @@ export const assertKind = defineStep({
     modify({ diff }) {
       if (diff.get("condition") !== false) return;
       const detail = definite(diff.get("message")) ?? defaultMessage;
-      diff.warn("condition", "assertion-will-fail", "Assertion will stop the host", detail);
+      diff.warn("condition", "assertion-will-fail", "Assertion will fail", detail);
     },
   },
   apply: ({ desired: { condition, message } }) =>

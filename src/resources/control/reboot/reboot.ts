@@ -42,7 +42,7 @@ const noBootFacts: FactQuery<BootFacts, null, unknown> = {
 export const rebootKind = defineStep({
   name: "reboot",
   description:
-    "Reboots the host when it is created and again whenever `triggers` change, and waits until commands work again. Needs root, so `become`.",
+    "Reboots the host and waits until it accepts commands again. The reboot happens when the step is first applied and whenever `triggers` changes. It requires root privileges, so log in as root or set `become`.",
   example: `step "kernel" {
   package {
     name = "linux-image-amd64"
@@ -63,7 +63,7 @@ step "boot" {
     values: () => ({}),
     onFailure: ({ failure, phase, settings, prior }) =>
       phase === "apply" && condition.hasToRun({ desired: settings, prior })
-        ? [refuse(`the host ${failure.state === "absent" ? "cannot be seen" : failure.why}.`)]
+        ? [refuse(`it ${failure.state === "absent" ? "could not be inspected" : failure.why}.`)]
         : [],
   },
   plan: { modify: condition.modifyPlan, checksHost: false },
@@ -97,7 +97,7 @@ ${rebootRequired}`,
     parse({ response: { stdout } }) {
       const [bootId, uid, need] = stdout.toString("utf8").split("\n");
       if (!uuid.test(bootId ?? ""))
-        throw new AnswerError("has no boot id that could tell one boot from another");
+        throw new AnswerError("did not report a boot ID, which is required to verify a reboot");
       return { bootId: bootId!, isRoot: uid === "0", isRequired: need === "required" };
     },
   };
@@ -109,7 +109,7 @@ function rebootIfNeeded(request: ApplyRequest<RebootSettings, BootFacts>): reado
     facts: { bootId, isRoot, isRequired },
   } = request;
   if (!condition.hasToRun(request) || (desired.only_if_required && isRequired === false)) return [];
-  if (isRoot !== true) return [refuse("only root can reboot it: set become in the ssh block.")];
+  if (isRoot !== true) return [refuse("a reboot requires root privileges. Set become in the ssh block.")];
   return [begin, comeBack(bootId!, desired.timeout ?? standardTimeout)];
 }
 
@@ -117,7 +117,7 @@ const refuse = (why: string): Refusal => ({
   do: "refuse",
   code: "reboot-unavailable",
   summary: "Cannot reboot the host",
-  detail: `It was not rebooted: ${why}`,
+  detail: `The host was not rebooted because ${why}`,
 });
 
 /**
@@ -140,14 +140,14 @@ const comeBack = (before: string, timeout: number): Operation => ({
   question: {
     ask: "script",
     script: script`b=$(cat /proc/sys/kernel/random/boot_id) || exit 1
-if [ "$b" = ${before} ]; then echo 'it still runs as before' >&2; exit 1; fi
-if [ -e /run/nologin ]; then echo 'it does not permit logins yet' >&2; exit 1; fi
+if [ "$b" = ${before} ]; then echo 'the boot ID has not changed' >&2; exit 1; fi
+if [ -e /run/nologin ]; then echo 'the host does not permit logins yet' >&2; exit 1; fi
 echo "$b"`,
   },
   interval: 1,
   timeout,
-  purpose: "the host to come back from its reboot",
+  purpose: "the host to finish rebooting",
   advice:
-    "Look at its console. (A container may have the boot id of the host it runs on, which its own reboot does not change.)",
+    "Check the host's console. If the host is a container, it may share the boot ID of the underlying machine, which does not change when the container reboots.",
   reconnect: true,
 });

@@ -14,16 +14,17 @@ export const rebootSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether it only reboots when the host itself reports that it needs to: `/run/reboot-required` of Debian, `needs-restarting` of RPM hosts. Default false.",
+      "Whether to reboot only if the host reports that a reboot is required. Conn3x checks `/run/reboot-required` on Debian and runs `needs-restarting` on RPM-based hosts. Defaults to `false`.",
   }),
   timeout: number({
     optional: true,
     hostEffect: false,
-    description: `Seconds after which the step fails if the host is not back. Default ${standardTimeout}.`,
-    check: (value) => (value > 0 ? undefined : "must be more than 0: it is a number of seconds"),
+    description: `The number of seconds to wait for the host to finish rebooting before the step fails. Defaults to ${standardTimeout}.`,
+    check: (value) => (value > 0 ? undefined : "must be a number of seconds greater than 0"),
   }),
   boot_id: string({
     computed: true,
-    description: "The kernel's boot id after the last reboot; null if there was none.",
+    description:
+      "The kernel's boot ID after the last reboot. It is null if the step has never rebooted the host.",
   }),
 };

@@ -36,19 +36,19 @@ elif command -v wget >/dev/null 2>&1; then
   fi
   c3x_status=$(printf '%s\n' "$c3x_output" | sed -n 's/^.*HTTP\/[0-9.]* \([0-9][0-9][0-9]\).*/\1/p' | head -n 1)
 else
-  echo 'the host has neither curl nor wget: set http_from = "controller", or install one in an earlier step' >&2
+  echo 'the host has neither curl nor wget. Install one of them in an earlier step, or set http_from = "controller"' >&2
   exit ${noClient}
 fi
 case " ${raw(statuses.join(" "))} " in
-  *" $c3x_status "*) ${raw(wanted ? "exit 0" : 'echo "it answers with status $c3x_status" >&2; exit 1')} ;;
+  *" $c3x_status "*) ${raw(wanted ? "exit 0" : 'echo "the server returned HTTP status $c3x_status" >&2; exit 1')} ;;
 esac
 ${wanted ? reported : raw("exit 0")}`;
 
 /** What it did instead, without lines that have the URL in them. */
 const reported = raw(`case $c3x_status in
-  [1-9]*) echo "it answers with status $c3x_status" ;;
+  [1-9]*) echo "the server returned HTTP status $c3x_status" ;;
   *)
     c3x_output=$(printf '%s\n' "\${c3x_output%000}" | grep -v :// | grep . | tail -n 3)
-    echo "it does not answer\${c3x_output:+: }$c3x_output" ;;
+    echo "the server did not respond\${c3x_output:+: }$c3x_output" ;;
 esac >&2
 exit 1`);

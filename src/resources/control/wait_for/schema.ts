@@ -19,8 +19,8 @@ const seconds = (standard: number, description: string) =>
   number({
     optional: true,
     hostEffect: false,
-    description: `${description} Default ${standard}.`,
-    check: (value) => (value > 0 ? undefined : "must be more than 0: it is a number of seconds"),
+    description: `${description} Defaults to ${standard}.`,
+    check: (value) => (value > 0 ? undefined : "must be a number of seconds greater than 0"),
   });
 
 /** Seconds. */
@@ -37,7 +37,7 @@ export const waitForSettings = {
     optional: true,
     oneOf: "what",
     description:
-      "A TCP port that something on the host listens on, whatever the address. Exactly one of `port`, `path`, `command` and `http` is needed.",
+      "The TCP port to wait for. The condition is met when a process on the host listens on this port on any address. Exactly one of `port`, `path`, `command` and `http` is required.",
     check: (port, show) =>
       Number.isInteger(port) && port >= 1 && port <= 65535
         ? undefined
@@ -47,13 +47,13 @@ export const waitForSettings = {
     optional: true,
     oneOf: "what",
     equivalent: (a, b) => simplePath(a) === simplePath(b),
-    description: "Absolute path of something that exists.",
+    description: "The absolute path to wait for. The condition is met when the path exists.",
     check: anyPath,
   }),
   command: string({
     optional: true,
     oneOf: "what",
-    description: "A script for the host's `/bin/sh` that is run repeatedly until it ends with status 0.",
+    description: "A shell script that the host's `/bin/sh` runs repeatedly until it exits with status 0.",
     check: (text) => (text.trim() === "" ? "must not be empty" : undefined),
   }),
   http: string({
@@ -61,33 +61,33 @@ export const waitForSettings = {
     oneOf: "what",
     equivalent: sameUrl,
     description:
-      "A URL that answers with one of `http_status`: `http://localhost:8080/health`. The content does not matter; redirections are not followed, certificates are checked. On a host that only has busybox's wget, the URL is visible in the process list during the request.",
+      "The URL to wait for, such as `http://localhost:8080/health`. The condition is met when the response has one of the status codes in `http_status`. The response body is ignored, redirects are not followed, and TLS certificates are verified. If the host only has BusyBox wget, the URL is visible in the process list during the request.",
     check: (url, show) =>
-      checkHttpUrl(url, show, "wait for http_status = [401], or for a command that logs in"),
+      checkHttpUrl(url, show, "set http_status = [401], or wait for a command that authenticates"),
   }),
   http_status: numberList({
     default: standardStatuses,
     equivalent: (a, b) => sameSet(a.map(String), b.map(String)),
     optional: true,
-    description: `Statuses that count as an answer. Default \`[${standardStatuses.join(", ")}]\`.`,
+    description: `The HTTP status codes that meet the condition. Defaults to \`[${standardStatuses.join(", ")}]\`.`,
     check: (statuses) =>
       statuses.length > 0 && statuses.every((one) => Number.isInteger(one) && one >= 100 && one <= 599)
         ? undefined
-        : "must be whole numbers from 100 to 599",
+        : "must be a non-empty list of whole numbers from 100 to 599",
   }),
   http_from: oneOf(["host", "controller"], {
     default: "host",
     optional: true,
     description:
-      "Where the request is made: on the `host` (default), with its curl or wget, or on the `controller`, where Conn3x runs.",
+      "The machine that sends the HTTP request. With `host` (the default), the host sends it using curl or wget. With `controller`, the machine that runs Conn3x sends it.",
   }),
   state: oneOf(["present", "absent"], {
     default: "present",
     optional: true,
     description:
-      "`present` (default), or `absent`: nothing listens, nothing exists, the command ends with another status, the URL answers otherwise.",
+      "The state to wait for: `present` (the default) or `absent`. With `absent`, the step waits until the port is closed, the path no longer exists, the command fails, or the URL no longer returns a status in `http_status`.",
   }),
   triggers: stepTriggers,
-  timeout: seconds(standard.timeout, "Seconds after which the step fails."),
-  interval: seconds(standard.interval, "Seconds between two looks."),
+  timeout: seconds(standard.timeout, "The number of seconds to wait before the step fails."),
+  interval: seconds(standard.interval, "The number of seconds between checks."),
 };

@@ -30,11 +30,11 @@ describe("operate", () => {
     [{ port: 80 }, "TCP port 80 to be open"],
     [{ port: 80, state: "absent" }, "TCP port 80 to be closed"],
     [{ path: "/run/app" }, "/run/app to exist"],
-    [{ path: "/run/app", state: "absent" }, "/run/app to vanish"],
+    [{ path: "/run/app", state: "absent" }, "/run/app to be removed"],
     [{ command: "app ready" }, "the command to succeed"],
-    [{ http: "http://a:b@h:1/x?k=secret" }, "http://h:1/x?… to answer with status 200"],
-    [{ http: "http://h", http_status: [200, 401] }, "http://h to answer with status 200 or 401"],
-    [{ http: "http://h", state: "absent" }, "http://h not to answer with status 200"],
+    [{ http: "http://a:b@h:1/x?k=secret" }, "http://h:1/x?… to respond with status 200"],
+    [{ http: "http://h", http_status: [200, 401] }, "http://h to respond with status 200 or 401"],
+    [{ http: "http://h", state: "absent" }, "http://h to stop responding with status 200"],
     [{ command: "app busy", state: "absent" }, "the command to fail"],
   ])("%j waits for %s", (settings, purpose) => {
     expect(wait(settings)).toMatchObject({ purpose, timeout: 300, interval: 1 });
@@ -100,10 +100,10 @@ describe("the question, on this machine", () => {
 });
 
 test("check", () => {
-  expect(waitForKind.check?.(want({}))).toMatchObject([{ summary: "Nothing to wait for" }]);
+  expect(waitForKind.check?.(want({}))).toMatchObject([{ summary: "Missing wait condition" }]);
   expect(waitForKind.check?.(want({ port: 80 }))).toEqual([]);
   expect(waitForKind.check?.(want({ port: 80, http_status: [200] }))).toMatchObject([
-    { summary: "No URL to wait for" },
+    { summary: "Missing URL to wait for" },
   ]);
   for (const url of ["localhost:80", "ftp://h/", "http://", 'http://h/"x', "http://h/a b", "http://h/\n"]) {
     expect(waitForKind.schema.attributes.http?.check?.(url, showValues)).toEqual(expect.any(String));

@@ -31,7 +31,7 @@ const condition = runsWhenChanged(waitForSettings, []);
 export const waitForKind = defineStep({
   name: "wait_for",
   description:
-    "Waits for something on the host: when it is created, and again whenever its settings or `triggers` change. It changes nothing there, and nothing is read in between.",
+    "Waits for a port, path, command or URL on the host. The step waits when it is first applied and whenever its settings or `triggers` change. Other runs do not check the condition, and the step never modifies the host.",
   example: `step "listens" {
   wait_for {
     port    = 8080
@@ -50,9 +50,10 @@ export const waitForKind = defineStep({
 function validateCondition({ config, isSet }: ValidateRequest<WaitForSettings>): Problems {
   const { port, path, command, http } = config;
   if (port === null && path === null && command === null && http === null) {
-    const detail = "Set one of port, path, command and http.";
+    const detail =
+      'Set exactly one of "port", "path", "command" and "http" to specify the condition to wait for.';
     return [
-      errorDiagnostic("missing-wait-condition", "Nothing to wait for", detail, { attribute: at("port") }),
+      errorDiagnostic("missing-wait-condition", "Missing wait condition", detail, { attribute: at("port") }),
     ];
   }
   const idle = (["http_status", "http_from"] as const).find(
@@ -62,8 +63,8 @@ function validateCondition({ config, isSet }: ValidateRequest<WaitForSettings>):
   return [
     errorDiagnostic(
       "missing-wait-url",
-      "No URL to wait for",
-      `${idle} says how http is asked: set that, too.`,
+      "Missing URL to wait for",
+      `The setting "${idle}" only applies to HTTP requests, but "http" is not set. Set "http" or remove "${idle}".`,
       {
         attribute: at(idle),
       },
@@ -94,11 +95,11 @@ const withoutLogin = (url: string): string => url.replace(/\/\/[^/@]*@/, "//").r
 function purpose(desired: Wait, absent: boolean): string {
   const { port, path, http } = desired;
   if (http !== null) {
-    const word = absent ? "not to answer" : "to answer";
+    const word = absent ? "to stop responding" : "to respond";
     return `${withoutLogin(http)} ${word} with status ${desired.http_status.join(" or ")}`;
   }
   if (port !== null) return `TCP port ${port} to be ${absent ? "closed" : "open"}`;
-  if (path !== null) return `${path} to ${absent ? "vanish" : "exist"}`;
+  if (path !== null) return `${path} to ${absent ? "be removed" : "exist"}`;
   return `the command to ${absent ? "fail" : "succeed"}`;
 }
 

@@ -39,7 +39,7 @@ export const factsQuery: FactQuery<SomeValues<FactsSettings>, null, unknown> = {
 export const factsKind = defineStep({
   name: "facts",
   description:
-    "Facts about a host. It changes nothing there. Each refresh reads them again; for a host that does not answer the stored facts are kept. A name, version or address with an invalid syntax is reported as empty, or left out of its list. For facts of your own there is the step `custom_facts`.",
+    "Gathers facts about a host without modifying it. Every refresh reads the facts again. If the host is unreachable, the stored facts are kept. A name, version or address with invalid syntax is reported as an empty string or omitted from its list. To define your own facts, use the `custom_facts` step.",
   example: `step "web" {
   package {
     name = host.facts.os.family == "rhel" ? "httpd" : "apache2"

@@ -15,7 +15,7 @@ export function parseFacts(answer: string): SomeValues<FactsSettings> {
   const text = (word: string) => reported(word)[0] ?? "";
   const [hostname = "", kernel, architecture = ""] = text("uname").split(" ");
   if (kernel === undefined || !byWord.has("reboot"))
-    throw new AnswerError("the host did not report its facts");
+    throw new AnswerError("could not be read because the host returned an incomplete response");
   const timezone = text("timezone").replace(/^.*\/zoneinfo\/(?:posix\/)?/, "");
   return {
     os: operatingSystem(reported("os")),

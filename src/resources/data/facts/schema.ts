@@ -39,7 +39,7 @@ export const factsSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "For OpenTofu and Terraform without `conn3x`: whether a host's first plan also knows the facts that steps can change, such as `hostname`, `addresses` and `mounts`. A `for_each` needs that, and circuits set it where one uses facts. If one of them then changes before it is recorded, the apply stops and has to be repeated. Default false.",
+      "Whether the first plan for a host also includes the facts that steps can change, such as `hostname`, `addresses` and `mounts`. This setting only matters when OpenTofu or Terraform runs without the `conn3x` command. A `for_each` over these facts requires it, and circuits set it automatically in that case. If one of these facts changes before it is recorded, the apply stops and must be run again. Defaults to `false`.",
   }),
   os: ofType(
     objectOf({
@@ -52,75 +52,95 @@ export const factsSettings = {
     {
       ...fact,
       description:
-        "Operating system: `family` (`debian`, `rhel`, `suse`, `alpine`, `arch`, or the name), `name`, `version` and `codename` as in os-release(5), empty if it has none; `major` is the first number of the version, or 0.",
+        "The operating system. `name`, `version` and `codename` come from os-release(5) and are empty if that file does not define them. `family` is `debian`, `rhel`, `suse`, `alpine` or `arch`, and equals `name` for other distributions. `major` is the first number of the version, or 0 if the version has no number.",
     },
   ),
-  kernel: string({ ...fact, description: "Release of the kernel, as of `uname -r`." }),
-  architecture: string({ ...fact, description: "Architecture, as of `uname -m`: `x86_64`, `aarch64`." }),
-  hostname: string({ ...fact, description: "The host's own name." }),
-  fqdn: string({ ...fact, description: "The host's name with its domain, if it has one." }),
-  cpus: number({ ...fact, description: "Number of processors in use." }),
-  memory_mib: number({ ...fact, description: "Memory, in MiB." }),
-  swap_mib: number({ ...fact, description: "Swap space, in MiB." }),
+  kernel: string({ ...fact, description: "The kernel release, as reported by `uname -r`." }),
+  architecture: string({
+    ...fact,
+    description: "The CPU architecture as reported by `uname -m`, such as `x86_64` or `aarch64`.",
+  }),
+  hostname: string({ ...fact, description: "The hostname that is configured on the host." }),
+  fqdn: string({
+    ...fact,
+    description: "The fully qualified domain name, or the hostname if the host has no domain.",
+  }),
+  cpus: number({ ...fact, description: "The number of online processors." }),
+  memory_mib: number({ ...fact, description: "The total memory in MiB." }),
+  swap_mib: number({ ...fact, description: "The total swap space in MiB." }),
   disks: ofType(
     mapOf(objectOf({ size_mib: numberType, rotational: boolType, removable: boolType, model: stringType })),
     {
       ...fact,
-      description: "Whole disks by name (`sda`, `nvme0n1`): `size_mib`, `rotational`, `removable`, `model`.",
+      description:
+        "A map of whole disks, keyed by device name such as `sda` or `nvme0n1`. Each disk has the attributes `size_mib`, `rotational`, `removable` and `model`.",
     },
   ),
   hardware: ofType(objectOf({ vendor: stringType, product: stringType }), {
     ...fact,
-    description: "`vendor` and `product` of the machine, from DMI; empty without that.",
+    description:
+      "The machine's `vendor` and `product` as reported by DMI. Both are empty if DMI data is unavailable.",
   }),
   cloud: string({
     ...fact,
-    description: `Who runs the machine, from DMI and without a request on the network: ${Object.keys(clouds)
+    description: `The cloud provider, detected from DMI data without any network request. The value is one of ${Object.keys(
+      clouds,
+    )
       .map((name) => `\`${name}\``)
-      .join(", ")}; else empty.`,
+      .join(", ")}, or empty if no provider is detected.`,
   }),
   addresses: stringList({
     ...fact,
-    description: "IP addresses that other machines can reach: IPv4, then IPv6, each sorted.",
+    description:
+      "The host's IP addresses with global scope. IPv4 addresses are listed before IPv6 addresses, and each group is sorted.",
   }),
   interfaces: ofType(
     mapOf(objectOf({ mac: stringType, mtu: numberType, up: boolType, addresses: listOf(stringType) })),
     {
       ...fact,
       description:
-        "Network interfaces by name, without the loopback and those of single containers: `mac`, `mtu`, `up`, and `addresses` such as `10.0.1.5/24`.",
+        "A map of network interfaces, keyed by name. Each interface has the attributes `mac`, `mtu`, `up` and `addresses`, which uses CIDR notation such as `10.0.1.5/24`. The loopback interface and per-container interfaces are omitted.",
     },
   ),
   default_route: ofType(objectOf({ interface: stringType, gateway: stringType, address: stringType }), {
     ...fact,
     description:
-      "The default route of IPv4, else of IPv6: `interface`, `gateway`, and the host's own `address` on it; all empty without one.",
+      "The IPv4 default route, or the IPv6 default route if the host has no IPv4 one. It has the attributes `interface`, `gateway` and `address`, which is the host's address on that route. All three are empty if the host has no default route.",
   }),
   dns: ofType(objectOf({ servers: listOf(stringType), search: listOf(stringType) }), {
     ...fact,
-    description: "Name `servers` (behind systemd-resolved, those that it asks) and `search` domains.",
+    description:
+      "The DNS resolver configuration, with the name servers in `servers` and the search domains in `search`. If the host uses systemd-resolved, `servers` lists the upstream servers.",
   }),
   mounts: ofType(listOf(objectOf({ path: stringType, device: stringType, type: stringType })), {
     ...fact,
     description:
-      "Mounted file systems on devices: mount point, device and type. FUSE mounts of other users than root are left out.",
+      "The mounted file systems that are backed by a device, each with its mount point (`path`), `device` and `type`. FUSE file systems mounted by non-root users are omitted.",
   }),
   virtualization: string({
     ...fact,
-    description: "Virtualization: `kvm`, `lxc`, `docker`, …, `none`; empty if unknown.",
+    description:
+      "The virtualization technology, such as `kvm`, `lxc`, `docker` or `none`. It is empty if it cannot be detected.",
   }),
   package_manager: string({
     ...fact,
-    description: "`apt`, `dnf`, `yum`, `zypper`, `apk`, `pacman` or `none`.",
+    description: "The package manager: `apt`, `dnf`, `yum`, `zypper`, `apk`, `pacman` or `none`.",
   }),
-  init_system: string({ ...fact, description: "`systemd`, `openrc`, `sysv` or `none`." }),
-  machine_id: string({ ...fact, description: "Content of `/etc/machine-id`; empty if there is none." }),
-  selinux: string({ ...fact, description: "`enforcing`, `permissive` or `disabled`." }),
-  timezone: string({ ...fact, description: "Its time zone, such as `Europe/Berlin`; empty if unknown." }),
+  init_system: string({ ...fact, description: "The init system: `systemd`, `openrc`, `sysv` or `none`." }),
+  machine_id: string({
+    ...fact,
+    description: "The content of `/etc/machine-id`, or an empty string if that file does not exist.",
+  }),
+  selinux: string({ ...fact, description: "The SELinux mode: `enforcing`, `permissive` or `disabled`." }),
+  timezone: string({
+    ...fact,
+    description: "The time zone, such as `Europe/Berlin`. It is empty if it cannot be detected.",
+  }),
   logged_in_users: stringList({
     ...fact,
     volatile: true,
-    description: "Users with a terminal, as of `who`; sorted. Not known in a host's first plan.",
+    description:
+      "A sorted list of the users who have a terminal session, as reported by `who`. The value is unknown in the first plan for a host.",
   }),
   reboot_required: bool({ ...fact, description: "Whether the host reports that it needs a reboot." }),
 };

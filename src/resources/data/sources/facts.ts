@@ -10,7 +10,7 @@ const { known_in_plan: _onlyForSteps, ...settings } = factsSettings;
 export const factsData = defineDataSource({
   name: "facts",
   description:
-    "Facts about a host. In circuits prefer `host.facts`, which keeps the stored facts of a host that is down.",
+    "Reads facts about a host. In circuits, prefer `host.facts`, which falls back to the stored facts if the host is unreachable.",
   example: `data "conn3x_facts" "db" {
   ssh {
     address = "db1.example.org"

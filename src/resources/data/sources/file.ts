@@ -26,22 +26,26 @@ export const fileData = defineDataSource({
   }
 }`,
   description:
-    "A regular file of up to 4 MiB. A missing file is no error: `exists` is false, and the other attributes are null. In a directory such as `/tmp`, the file must belong to root or the effective user. Wrap a secret content in `sensitive()` where it is used.",
+    "Reads a regular file of up to 4 MiB from a host. If the file does not exist, `exists` is false and the other attributes are null. In a world-writable directory such as `/tmp`, the file must be owned by root or the effective user. If the content is secret, wrap each reference to it in `sensitive()`.",
   settings: {
-    path: { ...absolutePath(() => undefined), identity: false, description: "Absolute path on the host." },
+    path: {
+      ...absolutePath(() => undefined),
+      identity: false,
+      description: "The absolute path of the file on the host.",
+    },
     follow: bool({
       optional: true,
       description:
-        "Whether a symbolic link at the path is followed; one that another user can change never is. Default false.",
+        "Whether to follow a symbolic link at the path. A link that another user can modify is never followed. Defaults to `false`.",
     }),
-    exists: bool({ computed: true, description: "Whether there is a file." }),
-    content: computed("The content as text; null if it is not UTF-8."),
-    content_base64: computed("The content's bytes, in Base64."),
-    sha256: computed("SHA-256 of the content, in hexadecimal."),
-    size: number({ computed: true, description: "Size in bytes." }),
-    mode: computed("Permissions as four octal digits."),
-    owner: computed("Name of the owner, or the number where it has none."),
-    group: computed("Name of the group, or the number where it has none."),
+    exists: bool({ computed: true, description: "Whether the file exists." }),
+    content: computed("The content of the file as a string, or null if it is not valid UTF-8."),
+    content_base64: computed("The content of the file, encoded as Base64."),
+    sha256: computed("The SHA-256 hash of the content, in hexadecimal."),
+    size: number({ computed: true, description: "The size of the file in bytes." }),
+    mode: computed("The permissions of the file as four octal digits."),
+    owner: computed("The name of the file's owner, or the numeric user ID if it has no name."),
+    group: computed("The name of the file's group, or the numeric group ID if it has no name."),
   },
   query: textFileFacts(({ path, follow }: { path: string; follow: boolean | null }) => [
     path,

@@ -24,9 +24,9 @@ test.each([
 ])("a block is written %s", (_, before, settings, after) => expect(edit(before, settings)).toBe(after));
 
 test.each([
-  ["# BEGIN a\ntheirs\n", "BEGIN in line 1; END missing"],
-  ["# END a\n# BEGIN a\n", "BEGIN in line 2; END in line 1"],
-  [block + block, "BEGIN in line 1, 4; END in line 3, 6"],
+  ["# BEGIN a\ntheirs\n", "BEGIN on line 1; END missing"],
+  ["# END a\n# BEGIN a\n", "BEGIN on line 2; END on line 1"],
+  [block + block, "BEGIN on line 1, 4; END on line 3, 6"],
 ])("markers that are not one pair are refused: %j", (text, where) => {
   expect(edit(text)).toContain(where);
   expect(planned(text)).toEqual(["Cannot edit the file"]);

@@ -25,7 +25,7 @@ const file = filePartHooks(blockPart);
 export const blockKind = defineStep({
   name: "block",
   description:
-    "Lines between two markers in a text file. All other lines keep their bytes. Imported as `PATH:NAME`.",
+    "Manages a block of lines between two marker lines in a text file. The rest of the file is preserved byte for byte. The import ID is `PATH:NAME`.",
   example: `step "history" {
   block {
     path    = "/etc/bash.bashrc"
@@ -63,7 +63,8 @@ function checkContent({ content, name, marker }: Config<BlockSettings>): readonl
   if (typeof content !== "string" || typeof name !== "string" || typeof marker !== "string") return [];
   const markers = markersOf({ name, marker }).map((line) => line.trim());
   if (!contentLines(content).some((line) => markers.includes(line.trim()))) return [];
-  const detail = "The markers are written around content. Leave them out of it.";
+  const detail =
+    'The setting "content" includes a marker line of this block. Conn3x adds the markers automatically, so remove that line from "content".';
   return [
     errorDiagnostic("block-contains-marker", "Block contains its own marker", detail, {
       attribute: at("content"),

@@ -42,12 +42,12 @@ function locate(
   const where = (indexes: readonly number[]) =>
     indexes.length === 0
       ? "missing"
-      : `in line ${indexes
+      : `on line ${indexes
           .slice(0, 5)
           .map((index) => index + 1)
           .join(", ")}`;
   throw new EditError(
-    `has markers of this block that are not one pair (BEGIN ${where(begins)}; END ${where(ends)}), so that it is not known which lines belong to it. Repair or remove them`,
+    `has unpaired markers for this block (BEGIN ${where(begins)}; END ${where(ends)}), so Conn3x cannot determine which lines belong to the block. Repair or remove the markers`,
   );
 }
 

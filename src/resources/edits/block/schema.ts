@@ -22,23 +22,24 @@ export const blockSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Distinguishes the blocks of one file.",
+    description: "The name of the block, which distinguishes it from other blocks in the same file.",
     check: badName,
   }),
   content: string({
     optional: true,
     observed: true,
     equivalent: sameContent,
-    description: "The lines; they get the line ends that the file has. Needed unless `state` is `absent`.",
+    description:
+      "The lines between the markers. They are written with the file's existing line endings. This setting is required unless `state` is `absent`.",
   }),
   marker: string({
     optional: true,
     default: standardMarker,
-    description: `The line before and after them, a comment in the file's syntax: \`{mark}\` stands for \`BEGIN\` and \`END\`, \`{name}\` for the name. Another marker is another block. Default \`${standardMarker}\`; \`# {mark} {name}\` with the name \`ANSIBLE MANAGED BLOCK\` takes over Ansible's.`,
+    description: `The template for the marker lines around the block. It should be a comment in the file's syntax. \`{mark}\` is replaced with \`BEGIN\` or \`END\`, and \`{name}\` with the name of the block. Changing it forces replacement. Defaults to \`${standardMarker}\`. To adopt a block that Ansible wrote, use \`# {mark} {name}\` with the name \`ANSIBLE MANAGED BLOCK\`.`,
     check: (marker) =>
       marker.includes("{mark}") && marker.includes("{name}") && !/[\r\n]/.test(marker)
         ? undefined
-        : "must be one line with {mark} and {name} in it, or the block could not be found again",
+        : "must be a single line that contains both {mark} and {name}, which are needed to locate the block",
   }),
   ...anchorSettings("block"),
   state: partPresence(),

@@ -25,7 +25,7 @@ const file = filePartHooks(hostsPart);
 
 export const hostsEntryKind = defineStep({
   name: "hosts_entry",
-  description: "The addresses of one name in `/etc/hosts`. Imported by the name.",
+  description: "Manages the IP addresses of a host name in `/etc/hosts`. The import ID is the host name.",
   example: `step "database" {
   hosts_entry {
     name      = "db.example.com"
@@ -52,6 +52,6 @@ function checkLocalhost({ name, aliases, addresses }: Config<HostsEntrySettings>
   const names = [...stringsOf([name]), ...stringsOf(aliases)];
   if (!names.some((one) => localhost.test(one)) || stringsOf(addresses).every(isLoopback)) return [];
   const detail =
-    "The name or an alias is a name of localhost, which must only have the addresses 127.0.0.0/8 and ::1. If it comes from the facts of a host, set that host's name first.";
+    "The name or one of the aliases refers to localhost, which may only resolve to addresses in 127.0.0.0/8 or to ::1. If the name comes from the facts of a host, set the hostname of that host first.";
   return [obstacle("addresses", "invalid-localhost-address", "Invalid address for localhost", detail)];
 }

@@ -17,7 +17,7 @@ import { sameWords } from "./edit.ts";
 const badHostName = (name: string, show: Show): string | undefined =>
   /^\w[\w.-]*$/.test(name) && isIP(name) === 0
     ? undefined
-    : `must name a host with letters, digits, hyphens and dots${show(`, not "${name}"`)}`;
+    : `must be a host name that consists of letters, digits, hyphens and dots${show(`, not "${name}"`)}`;
 
 export type HostsEntrySettings = typeof hostsEntrySettings;
 
@@ -28,18 +28,21 @@ export const hostsEntrySettings = {
     observed: true,
     equivalent: sameWords,
     description:
-      "All of its IPv4 and IPv6 addresses, one line each. The name is taken out of lines with other addresses. Needed unless `state` is `absent`.",
+      "The complete list of IPv4 and IPv6 addresses for the name. Each address is written on its own line, and the name is removed from lines with any other address. This setting is required unless `state` is `absent`.",
     check(addresses, show) {
-      if (addresses.length === 0) return 'must not be empty: to remove the name set state = "absent"';
+      if (addresses.length === 0) return 'must not be empty. To remove the name, set state = "absent"';
       const bad = addresses.find((address) => isIP(address) === 0);
-      return bad === undefined ? undefined : `must be IPv4 or IPv6 addresses${show(`, not "${bad}"`)}`;
+      return bad === undefined
+        ? undefined
+        : `must contain only IPv4 or IPv6 addresses${show(`, not "${bad}"`)}`;
     },
   }),
   aliases: stringList({
     optional: true,
     observed: true,
     equivalent: sameWords,
-    description: "All further names on its lines. Unset: other names keep the addresses that they have.",
+    description:
+      "The complete list of additional names on the entry's lines. If it is not set, other names keep their current addresses.",
     check: (names, show) => names.map((name) => badHostName(name, show)).find(Boolean),
   }),
   state: partPresence(),

@@ -31,7 +31,7 @@ const file = filePartHooks(iniPart);
 export const iniKind = defineStep({
   name: "ini",
   description:
-    "One key of an INI file, or of any file of keys and values. Comments, order and spacing stay. A new key goes below its commented-out default if there is one, else to the end of its section. Imported as `PATH:[SECTION]KEY` or `PATH:KEY`.",
+    "Manages a single key in an INI file or a similar key-value file. Comments, ordering and spacing are preserved. A new key is inserted below its commented-out default if the file has one, and otherwise at the end of its section. The import ID is `PATH:[SECTION]KEY` or `PATH:KEY`.",
   example: `step "journal_size" {
   ini {
     path    = "/etc/systemd/journald.conf"
@@ -74,7 +74,7 @@ const filesWithContinuations = /\/(?:systemd|samba)\/|(?:[/.]gitconfig|git\/conf
  */
 function checkContinuation(config: Config<IniSettings>): readonly Diagnostic[] {
   const detail =
-    "systemd, Samba and Git join the next line of the file to such a value, so that the setting in that line is lost. Remove the final backslash, or quote the value.";
+    "systemd, Samba and Git treat a trailing backslash as a line continuation, so the setting on the next line of the file would be lost. Remove the trailing backslash, or quote the value.";
   const report =
     typeof config.path === "string" && filesWithContinuations.test(config.path) ? obstacle : warningAt;
   return (["value", "values"] as const)

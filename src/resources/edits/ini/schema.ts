@@ -19,7 +19,7 @@ import { iniPart } from "./edit.ts";
 
 /** Git reads the text after a header's closing bracket as further sections and keys (git-config(1), "Syntax"). */
 function badSection(name: string): string | undefined {
-  if (/^\[.*\]$/.test(name)) return "must be written without its brackets";
+  if (/^\[.*\]$/.test(name)) return "must not be enclosed in brackets";
   if (/\]./.test(name.replace(/"(?:\\.|[^"\\])*"/g, '""')))
     return 'must not have text after a "]" outside double quotes, because the bracket ends the section header';
   return badName(name);
@@ -27,7 +27,7 @@ function badSection(name: string): string | undefined {
 
 const badValue = (value: string): string | undefined =>
   value !== value.trim() || hasLineBreak(value)
-    ? "must be one line, without white space around it"
+    ? "must be a single line without leading or trailing whitespace"
     : undefined;
 
 export type IniSettings = typeof iniSettings;
@@ -37,53 +37,56 @@ export const iniSettings = {
   section: string({
     optional: true,
     identity: true,
-    description: "Name of the section, which is added if it is missing. Unset: before the first section.",
+    description:
+      "The name of the section, which is created if it does not exist. If this setting is omitted, the key is placed before the first section.",
     check: badSection,
   }),
   key: string({
     required: true,
     identity: true,
-    description: "Name of the key.",
+    description: "The name of the key.",
     check: (key) =>
-      /^[#;[]|=/.test(key) ? 'must not contain "=", nor begin with "#", ";" or "["' : badName(key),
+      /^[#;[]|=/.test(key) ? 'must not contain "=" or start with "#", ";" or "["' : badName(key),
   }),
   value: string({
     optional: true,
     observed: true,
     oneOf: "value",
     description:
-      "The value as it is written in the file, with quotes if it needs them. Further lines of the key are removed. A line that the reader would split is an error: more than 4000 bytes in the option files of MySQL, or 900 in `login.defs`.",
+      "The value exactly as it should appear in the file, including any quotes. Duplicate occurrences of the key are removed. Conn3x rejects a line that is so long that the program reading the file would split it. The limit is 4000 bytes in MySQL option files and 900 bytes in `login.defs`.",
     check: badValue,
   }),
   values: stringList({
     optional: true,
     observed: true,
     oneOf: "value",
-    description: "For a key that is repeated: all of its values, in order, one line each.",
+    description:
+      "The complete, ordered list of values for a key that can be repeated. Each value is written on its own line.",
     check: (values) =>
       values.length === 0
-        ? 'must not be empty: to remove the key set state = "absent"'
+        ? 'must not be empty. To remove the key, set state = "absent"'
         : values.map(badValue).find(Boolean),
   }),
   separator: string({
     optional: true,
     description:
-      'What stands between key and value in a new line: `"="`, `" = "`, `": "`, or `" "` for files like `login.defs`. Empty, with an empty value, for a key that stands alone. Default: `=`, spaced as elsewhere in the file.',
+      'The separator between the key and the value on a new line, such as `"="`, `" = "` or `": "`. Use `" "` for files like `login.defs`. For a key without a value, set both the separator and the value to an empty string. Defaults to `=` with the same spacing as the rest of the file.',
     check: (text) =>
       /^[ \t]*[=:]?[ \t]*$/.test(text)
         ? undefined
-        : 'must be "=" or ":" with optional blanks, or only blanks',
+        : 'must be "=" or ":" with optional surrounding spaces, or consist only of spaces',
   }),
   inline_comments: bool({
     optional: true,
     default: false,
     description:
-      "Whether `#` or `;` after white space begins a comment, as in `postgresql.conf`; it is then kept. Default false: it is part of the value.",
+      "Whether a `#` or `;` that follows whitespace starts a comment, as in `postgresql.conf`. Such comments are preserved. Defaults to `false`, which treats these characters as part of the value.",
   }),
   ignore_case: bool({
     optional: true,
     default: false,
-    description: "Whether section and key are found in any case, as Samba and Git do. Default false.",
+    description:
+      "Whether to match the section and the key case-insensitively, as Samba and Git do. Defaults to `false`.",
   }),
   state: partPresence(),
   ...createSettings,

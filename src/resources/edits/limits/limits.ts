@@ -62,7 +62,7 @@ const query: FactQuery<LimitsFacts, PathSubject, Planned<LimitsSettings>> = file
 export const limitsKind = defineStep({
   name: "limits",
   description:
-    "Resource limits of a user's or group's logins, in a file of `/etc/security/limits.d`. They apply from the next login on. Services do not log in: theirs are set in their units, with `LimitNOFILE=` and the like. Imported by the name.",
+    "Manages resource limits for the login sessions of a user or group, using a file in `/etc/security/limits.d`. The limits take effect at the next login. They do not apply to services, whose limits are set in their units with directives such as `LimitNOFILE=`. The import ID is the name.",
   example: `step "open_files" {
   limits {
     name   = "50-www"
@@ -148,7 +148,7 @@ function parseLimits(text: string): Pick<Settings<LimitsSettings>, "domain" | "s
 function checkLimits({ soft, hard }: Config<LimitsSettings>): readonly Diagnostic[] {
   const where = { attribute: at("soft") };
   if (soft === null && hard === null)
-    return [errorDiagnostic("missing-argument", "Missing limits", "Set soft, hard, or both.", where)];
+    return [errorDiagnostic("missing-argument", "Missing limits", 'Set "soft", "hard" or both.', where)];
   const amount = (value: Plain | undefined) =>
     typeof value !== "string" ? NaN : /^\d+$/.test(value) ? Number(value) : Infinity;
   return Object.entries(limitsIn(soft))
@@ -159,11 +159,12 @@ function checkLimits({ soft, hard }: Config<LimitsSettings>): readonly Diagnosti
     .map(([item]) => ({
       ...errorDiagnostic(
         "soft-limit-exceeds-hard-limit",
-        "Soft limit is above the hard one",
-        `Logins would get the hard limit of ${item}. Raise that too.`,
+        "Soft limit exceeds hard limit",
+        `The soft limit for ${item} is higher than its hard limit, so login sessions would be capped at the hard limit. Raise the hard limit or lower the soft limit.`,
         where,
       ),
-      withoutValues: "Logins would get the hard limit. Raise that too.",
+      withoutValues:
+        "A soft limit is higher than its hard limit, so login sessions would be capped at the hard limit. Raise the hard limit or lower the soft limit.",
     }));
 }
 
@@ -177,8 +178,8 @@ function namedDomain({ domain }: Planned<LimitsSettings>): readonly NamedNeed[] 
 function checkOpenFiles(planned: Planned<LimitsSettings>, facts: LimitsFacts): readonly Refusal[] {
   const most = facts.mostOpenFiles || Infinity;
   if (!types.some((type) => Number(limitsIn(planned[type]).nofile) > most)) return [];
-  const detail = `nofile is above the host's fs.nr_open, ${most}: the kernel refuses it, and logins can fail. Lower it, or raise fs.nr_open in an earlier step.`;
+  const detail = `The nofile limit exceeds the host's fs.nr_open value of ${most}. The kernel rejects such a limit, which can cause logins to fail. Lower the limit, or raise fs.nr_open in an earlier step.`;
   return [
-    { do: "refuse", code: "open-files-limit-too-high", summary: "Limit of open files is too high", detail },
+    { do: "refuse", code: "open-files-limit-too-high", summary: "Open files limit is too high", detail },
   ];
 }

@@ -23,14 +23,16 @@ const items =
 
 function badLimit(item: string, value: string, show: Show): string | undefined {
   if (!items.includes(item))
-    return `must have items of limits.conf(5) as keys${show(`, not "${item}". ${suggestion(item, items).replace(/\.$/, "")}`)}`;
+    return `must use item names from limits.conf(5) as keys${show(`, not "${item}". ${suggestion(item, items).replace(/\.$/, "")}`)}`;
   const found = show(`, not ${item} = "${value}"`);
   if (item === "nice" || item === "priority")
-    return /^(-?1?\d|-20)$/.test(value) ? undefined : `must have scheduling values from -20 to 19${found}`;
-  if (item === "nonewprivs") return /^[01]$/.test(value) ? undefined : `must have 0 or 1 for a flag${found}`;
+    return /^(-?1?\d|-20)$/.test(value)
+      ? undefined
+      : `must use values from -20 to 19 for scheduling priorities${found}`;
+  if (item === "nonewprivs") return /^[01]$/.test(value) ? undefined : `must use 0 or 1 for a flag${found}`;
   return /^(\d+|-1|unlimited|infinity)$/.test(value)
     ? undefined
-    : `must have whole numbers without a unit, or "unlimited"${found}`;
+    : `must use whole numbers without a unit or "unlimited" as values${found}`;
 }
 
 /** pam_limits reads 1023 bytes at a time, and treats the rest of a longer line as a rule for another domain. */
@@ -40,7 +42,7 @@ function badDomain(domain: string): string | undefined {
   if (Buffer.byteLength(domain) > maxDomainBytes) return `must not be longer than ${maxDomainBytes} bytes`;
   return /^[^\s#]+$/.test(domain) && !hasLineBreak(domain)
     ? undefined
-    : "must be a user, @group, a range of ids or *, without white space";
+    : "must be a user name, @group, an ID range or *, and must not contain whitespace";
 }
 
 const limits = (description: string) =>
@@ -60,22 +62,24 @@ export const limitsSettings = {
     required: true,
     identity: true,
     description:
-      "Name of the file, without `.conf`. Files are read in the order of their names, and later ones win.",
+      "The name of the file, without the `.conf` extension. Files are read in alphabetical order, and later files take precedence.",
     check: (name) =>
       /^\w[\w.-]*$/.test(name) && !name.endsWith(".conf")
         ? undefined
-        : "must be letters, digits, dots and hyphens, without the ending .conf",
+        : "must consist of letters, digits, dots and hyphens, and must not end in .conf",
   }),
   domain: string({
     required: true,
     description:
-      "Whose limits: a user, `@group`, a range such as `1000:`, or `*`. On Debian and Ubuntu only `root` itself covers root.",
+      "The users that the limits apply to: a user name, `@group`, an ID range such as `1000:`, or `*`. On Debian and Ubuntu, limits apply to root only if the domain is `root`.",
     check: badDomain,
   }),
   soft: limits(
-    "The limits in effect, by item: `{ nofile = 4096 }`. Sizes are in KiB, `cpu` in minutes; `unlimited` lifts one.",
+    "The soft limits, keyed by item, such as `{ nofile = 4096 }`. These limits are in effect when a session starts. Sizes are in KiB and `cpu` is in minutes. Use `unlimited` to remove a limit.",
   ),
-  hard: limits("How far the user can raise them, in the same form."),
+  hard: limits(
+    "The hard limits, in the same format as `soft`. A user can raise a soft limit up to its hard limit.",
+  ),
   rendered: renderedText(renderedFrom),
   on_remove: onRemove,
 };

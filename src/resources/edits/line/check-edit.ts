@@ -45,13 +45,13 @@ export function linesGo(
   goes: readonly string[],
   file: Pick<PathFacts, "mode">,
 ): Diagnostic {
-  const subject = goes.length === 1 ? "a line is" : `${goes.length} lines are`;
-  const sentence = `On the host, ${subject} ${state === "absent" ? "removed from" : "replaced in"} ${path}`;
+  const subject = goes.length === 1 ? "1 line" : `${goes.length} lines`;
+  const sentence = `On the host, ${subject} will be ${state === "absent" ? "removed from" : "replaced in"} ${path}`;
   const shown = goes.slice(0, mostShown).map((text) => `  ${JSON.stringify(text.slice(0, longestShown))}`);
   const more = goes.length > mostShown ? [`  (and ${goes.length - mostShown} more)`] : [];
   const found = warningDiagnostic(
     state === "absent" ? "lines-removed" : "line-replaced",
-    state === "absent" ? "Lines are removed" : "Line is replaced",
+    state === "absent" ? "Lines will be removed" : "Line will be replaced",
     isPrivate(file.mode) ? `${sentence}.` : [`${sentence}:`, ...shown, ...more].join("\n"),
     // What a sensitive line replaces is hidden with it.
     { attribute: at(state === "absent" ? "path" : "line") },

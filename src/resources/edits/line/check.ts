@@ -29,8 +29,8 @@ function regexpMisses({ line, regexp, state, backrefs }: Config<LineSettings>): 
   return [
     warningDiagnostic(
       "regexp-does-not-match-line",
-      "regexp does not match the line itself",
-      "Once the line is there, regexp does not find it: when line is edited later, the new one is added and the old one stays. Write a regexp that matches both what is replaced and line.",
+      "Regular expression does not match the line",
+      'The pattern in "regexp" does not match the value of "line". If you change "line" later, the new line will be added and the old line will remain in the file. Use a pattern that matches both the original line and its replacement.',
       { attribute: at("regexp") },
     ),
   ];
@@ -46,7 +46,7 @@ function whyWrong(config: Config<LineSettings>): readonly Diagnostic[] {
       "line",
       "missing-argument",
       "Missing line",
-      "Say which line it is with line, regexp, or both.",
+      'Set "line", "regexp" or both to identify the line.',
     );
   }
   if (line === null && state === "present") {
@@ -54,17 +54,17 @@ function whyWrong(config: Config<LineSettings>): readonly Diagnostic[] {
       "line",
       "missing-argument",
       "Missing line",
-      'A line that is to be there needs its text. To remove lines set state = "absent".',
+      'The setting "line" is required when "state" is "present". Set "line", or set state = "absent" to remove the matching lines.',
     );
   }
   if (typeof regexp === "string" && matchesAll(regexp)) {
     return wrong(
       "regexp",
       "regexp-matches-every-line",
-      "regexp matches each line",
+      "Regular expression matches every line",
       state === "absent"
-        ? "Every line of the file would be removed. For an empty file write a file step with empty content."
-        : "It does not say which line it is. Write a regexp that matches the line to replace, or leave it out to add the line.",
+        ? 'The pattern in "regexp" would remove every line of the file. To empty the file, use a file step with empty content.'
+        : 'The pattern in "regexp" does not identify a specific line. Use a pattern that matches only the line to replace, or omit "regexp" to add the line.',
     );
   }
   if (backrefs !== true) return [];
@@ -72,8 +72,8 @@ function whyWrong(config: Config<LineSettings>): readonly Diagnostic[] {
     return wrong(
       "backrefs",
       "backreferences-without-groups",
-      "References without groups",
-      "backrefs needs a regexp, whose groups line refers to.",
+      "Missing regular expression for backreferences",
+      'The setting "backrefs" requires "regexp", which defines the capture groups that "line" refers to. Set "regexp" or remove "backrefs".',
     );
   }
   if (typeof line !== "string" || typeof regexp !== "string") return [];
@@ -82,9 +82,12 @@ function whyWrong(config: Config<LineSettings>): readonly Diagnostic[] {
   return wrong(
     "line",
     "unknown-capture-group",
-    "Reference to a group that does not exist",
-    `line has ${unknown}, and regexp has no such group.`,
-  ).map((found) => ({ ...found, withoutValues: "line refers to a group that regexp does not have." }));
+    "Unknown capture group",
+    `The setting "line" refers to ${unknown}, but "regexp" does not define that capture group.`,
+  ).map((found) => ({
+    ...found,
+    withoutValues: 'The setting "line" refers to a capture group that "regexp" does not define.',
+  }));
 }
 
 /** Whether an expression matches whatever it is tried on: it is empty, or as good as that. */

@@ -91,10 +91,14 @@ describe("a plan tells", () => {
 
   test("the lines that go", () => {
     expect(reported({ regexp: "^a", state: "absent" }, "a1\nb\na 2\n")).toEqual([
-      ["warning", "Lines are removed", 'On the host, 2 lines are removed from /etc/conf:\n  "a1"\n  "a 2"'],
+      [
+        "warning",
+        "Lines will be removed",
+        'On the host, 2 lines will be removed from /etc/conf:\n  "a1"\n  "a 2"',
+      ],
     ]);
     expect(reported({ regexp: "^a", line: "a=2" }, "a=1\nb\n")).toEqual([
-      ["warning", "Line is replaced", 'On the host, a line is replaced in /etc/conf:\n  "a=1"'],
+      ["warning", "Line will be replaced", 'On the host, 1 line will be replaced in /etc/conf:\n  "a=1"'],
     ]);
     expect(reported({ regexp: "^a", line: "a=1" }, "a=1\nb\n")).toEqual([]);
     expect(reported({ line: "c" }, "a\n")).toEqual([]);
@@ -102,7 +106,7 @@ describe("a plan tells", () => {
 
   test("no line of a file that only its owner may read, and of many the first", () => {
     expect(reported({ regexp: "^a", state: "absent" }, "a SECRET\n", 0o600)).toEqual([
-      ["warning", "Lines are removed", "On the host, a line is removed from /etc/conf."],
+      ["warning", "Lines will be removed", "On the host, 1 line will be removed from /etc/conf."],
     ]);
     const [[, , detail = ""] = []] = reported({ regexp: "^a", state: "absent" }, "a\n".repeat(30));
     expect(detail.split("\n")).toHaveLength(12);
@@ -261,9 +265,9 @@ describe("check", () => {
   test.each<[string, PlainObject]>([
     ["Missing line", {}],
     ["Missing line", { regexp: "^a" }],
-    ["References without groups", { line: "\\1", backrefs: true }],
-    ["Reference to a group that does not exist", { line: "\\2", regexp: "(a)", backrefs: true }],
-    ["Reference to a group that does not exist", { line: "\\g<b>", regexp: "(?<a>a)", backrefs: true }],
+    ["Missing regular expression for backreferences", { line: "\\1", backrefs: true }],
+    ["Unknown capture group", { line: "\\2", regexp: "(a)", backrefs: true }],
+    ["Unknown capture group", { line: "\\g<b>", regexp: "(?<a>a)", backrefs: true }],
   ])("%s: %j", (summary, settings) => {
     expect(lineKind.check?.(want(settings))).toMatchObject([{ summary }]);
   });
@@ -273,11 +277,11 @@ describe("check", () => {
     { regexp: "^", line: "a" },
   ])("an expression that matches each line is refused: %j", (settings) => {
     expect(lineKind.check?.(want(settings))).toMatchObject([
-      { severity: "error", summary: "regexp matches each line" },
+      { severity: "error", summary: "Regular expression matches every line" },
     ]);
   });
   test("an expression that does not find the line that it puts is warned of", () => {
-    const warned = [{ severity: "warning", summary: "regexp does not match the line itself" }];
+    const warned = [{ severity: "warning", summary: "Regular expression does not match the line" }];
     expect(lineKind.check?.(want({ line: "b=1", regexp: "^a=" }))).toMatchObject(warned);
     expect(lineKind.check?.(want({ line: "b=1", regexp: "^a=", state: "present" }))).toMatchObject(warned);
     expect(lineKind.check?.(want({ line: "a=1", regexp: "^#?a=" }))).toEqual([]);

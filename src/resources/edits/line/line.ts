@@ -38,7 +38,7 @@ import { type LineSettings, lineSettings } from "./schema.ts";
 export const lineKind = defineStep({
   name: "line",
   description:
-    "One line of a text file. All other lines keep their bytes. Regular expressions have RE2's syntax, as in the language's `regex`: `(?i)` at the start ignores case, there is no look-around, and no pattern takes long. They are matched against each line without its end. Imported as `PATH:REGEXP`.",
+    "Manages a single line in a text file. The rest of the file is preserved byte for byte. Regular expressions use RE2 syntax, like the `regex` function, and are matched against each line without its line ending. A leading `(?i)` makes a pattern case-insensitive. RE2 does not support lookaround, and it matches in linear time. The import ID is `PATH:REGEXP`.",
   example: `step "forwarding" {
   line {
     path   = "/etc/sysctl.conf"
@@ -111,8 +111,8 @@ function readValues({
 
 const missingFile = (path: string) => ({
   code: "file-not-found",
-  summary: "No such file",
-  detail: `There is no file ${path} on the host whose line could be set. Make it in an earlier step, or set create = true.`,
+  summary: "File not found",
+  detail: `The file ${path} does not exist on the host. Create it in an earlier step, or set create = true.`,
 });
 
 function checkPlan({ planned, facts }: CheckRequest<LineSettings, TextFile>): readonly Diagnostic[] {

@@ -48,21 +48,24 @@ export const lineSettings = {
     optional: true,
     observed: true,
     inheritsHostValue: true,
-    description: "The line, without its end. Needed unless `state` is `absent` and `regexp` is set.",
+    description:
+      "The text of the line, without a line ending. This setting is required unless `state` is `absent` and `regexp` is set.",
     check: (line) =>
-      /[\r\n]/.test(line) ? "must be one line: use one step for each, or a file for all of them" : undefined,
+      /[\r\n]/.test(line)
+        ? "must be a single line. For multiple lines, use a block step, a file step or one step per line"
+        : undefined,
   }),
   regexp: string({
     optional: true,
     description:
-      'Which line it is: the last one that matches is replaced by `line`; with `state = "absent"` all that match are removed, and the plan shows them. It must match `line` too (a warning says where not), and must not match whatever a line has. Without a match, or unset, `line` itself is looked for, and inserted where it is missing.',
+      'A regular expression that identifies the line. The last matching line is replaced with `line`. With `state = "absent"`, all matching lines are removed, and the plan lists them. The pattern must not match every possible line, and Conn3x warns if it does not match `line` itself. If the pattern is omitted or no line matches, Conn3x searches for the exact text of `line` and inserts it if it is missing.',
     check: badRegexp,
   }),
   backrefs: bool({
     default: false,
     optional: true,
     description:
-      "Whether `line` refers to groups of `regexp`: `\\1` to `\\9`, `\\g<10>`, `\\g<name>`; `\\\\` is a backslash. Without a match nothing is inserted. Default false.",
+      "Whether `line` contains backreferences to the capture groups of `regexp`, written as `\\1` to `\\9`, `\\g<10>` or `\\g<name>`. Use `\\\\` for a literal backslash. If no line matches, the file is left unchanged. Defaults to `false`.",
   }),
   ...anchorSettings("line"),
   state: partPresence(),
@@ -70,7 +73,7 @@ export const lineSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether a missing file is created, with mode `0644`; it is removed with the line if nothing else is in it. Default false: that is an error.",
+      "Whether to create the file with mode `0644` if it does not exist. A file created this way is deleted when the line is removed, unless it has other content. Defaults to `false`, which makes a missing file an error.",
   }),
   ...writeSettings,
   on_remove: onRemove,

@@ -65,6 +65,6 @@ export function replaceForGood(original: string, settings: Replacement): string 
   const { text } = replaceAll(original, settings);
   if (replaceAll(text, settings).changes === 0) return text;
   throw new EditError(
-    "would be changed again in every run: regexp also matches what the replacement leaves. Write one that does not, for instance with ^ and $ around it",
+    'would change again on every run because "regexp" also matches the result of the replacement. Use a more specific pattern, for example by anchoring it with ^ and $',
   );
 }

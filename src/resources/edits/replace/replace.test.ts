@@ -21,12 +21,12 @@ test.each([
 ])("it replaces %s", (_, before, settings, after) => expect(edit(before, settings)).toBe(after));
 
 test("what would grow in every run is refused in the plan", () => {
-  expect(edit("old", { replacement: "older" })).toContain("would be changed again in every run");
+  expect(edit("old", { replacement: "older" })).toContain("would change again on every run");
   expect(planned("old", { replacement: "older" })).toEqual(["Cannot edit the file"]);
 });
 
 test.each([
-  ["old", ["Line is replaced"]],
+  ["old", ["Line will be replaced"]],
   ["new", []],
-  ["other", ["Nothing to replace"]],
+  ["other", ["No match to replace"]],
 ])("a plan for %j reports %j", (text, summaries) => expect(planned(text)).toEqual(summaries));

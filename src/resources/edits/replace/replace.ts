@@ -42,7 +42,7 @@ import { editSettings, type ReplaceSettings, replaceSettings } from "./schema.ts
 export const replaceKind = defineStep({
   name: "replace",
   description:
-    "Replaces every match of a regular expression in a text file. A replacement that would change the file again in the next run is refused. Removing the step leaves the file as it is. Imported as `PATH:REGEXP`.",
+    "Replaces every match of a regular expression in a text file. The replacement must be idempotent, so the step fails if a second run would change the file again. Removing the step does not revert the file. The import ID is `PATH:REGEXP`.",
   example: String.raw`step "umask" {
   replace {
     path        = "/etc/login.defs"
@@ -94,9 +94,10 @@ export const replaceKind = defineStep({
 function checkReferences({ regexp, replacement }: Config<ReplaceSettings>): readonly Diagnostic[] {
   if (typeof regexp !== "string" || typeof replacement !== "string") return [];
   if (unknownReference(replacement, compile(regexp)) === undefined) return [];
-  const detail = "replacement refers to a group that regexp does not have. For a backslash write two.";
+  const detail =
+    'The setting "replacement" refers to a capture group that "regexp" does not define. To insert a literal backslash, write two backslashes.';
   return [
-    errorDiagnostic("unknown-capture-group", "Reference to a group that does not exist", detail, {
+    errorDiagnostic("unknown-capture-group", "Unknown capture group", detail, {
       attribute: at("replacement"),
     }),
   ];
@@ -105,7 +106,7 @@ function checkReferences({ regexp, replacement }: Config<ReplaceSettings>): read
 function replaceInFile(desired: Replacement & WriteSettings, facts: TextFile): readonly Operation[] {
   const { content } = facts;
   if (content === undefined)
-    return [refuseEdit(desired.path, new EditError("does not exist. Make it in an earlier step"))];
+    return [refuseEdit(desired.path, new EditError("does not exist. Create it in an earlier step"))];
   if (replaceAll(textOf(facts), desired).changes === 0) return [];
   const text = attempt(() => replaceForGood(decodeUtf8(content), desired));
   return text instanceof EditError
@@ -138,7 +139,7 @@ const mayBeReplaced = (text: string, replacement: string): boolean =>
 const noMatch = (path: string): Diagnostic =>
   warningDiagnostic(
     "no-match-to-replace",
-    "Nothing to replace",
-    `On the host, ${path} has neither a match of regexp nor the replacement. Unless an earlier step changes the file, check regexp, after and before.`,
+    "No match to replace",
+    `On the host, ${path} contains neither a match for "regexp" nor the replacement text. Unless an earlier step changes the file, check the settings "regexp", "after" and "before".`,
     { attribute: at("regexp") },
   );

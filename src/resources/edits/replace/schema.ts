@@ -33,30 +33,30 @@ export const replaceSettings = {
     inheritsHostValue: true,
     check: badRegexp,
     description:
-      "In RE2's syntax, matched against the whole text: `^` and `$` match at each line, `\\n` is a line end, and `(?s)` lets `.` match that too.",
+      "The regular expression to search for, in RE2 syntax. It is matched against the whole file. `^` and `$` match at the start and end of each line, `\\n` matches a line ending, and `(?s)` allows `.` to match line endings.",
   }),
   replacement: string({
     required: true,
     description:
-      "What each match becomes; empty removes it. `\\1` to `\\9`, `\\g<10>` and `\\g<name>` refer to groups; `\\\\` is a backslash.",
+      "The string that replaces each match. An empty string removes the match. Use `\\1` to `\\9`, `\\g<10>` or `\\g<name>` to refer to capture groups, and `\\\\` for a literal backslash.",
   }),
   after: string({
     optional: true,
     check: badRegexp,
     description:
-      "A regular expression: only what follows its first match is searched, and nothing without one.",
+      "A regular expression that marks the start of the search. Only the text after its first match is searched. If it does not match, the file is left unchanged.",
   }),
   before: string({
     optional: true,
     check: badRegexp,
     description:
-      "A regular expression: the search ends at its first match after `after`. Without one nothing is searched.",
+      "A regular expression that marks the end of the search. The search stops at its first match that follows `after`. If it does not match, the file is left unchanged.",
   }),
   ...writeSettings,
   pending: number({
     computed: true,
     observed: true,
     follows: ["regexp"],
-    description: "How many matches are still to be replaced: 0 after an apply.",
+    description: "The number of matches that still need to be replaced. It is 0 after an apply.",
   }),
 };

@@ -93,9 +93,9 @@ function set(parse: Parse, text: string, key: Key, value: Plain): string {
   const parent = valueAt(document.value, parentKey);
   if (isPlainObject(parent)) return document.insert(parentKey, rest, value);
   if (parent === null && depth > 0) return document.replace(parentKey, nested(rest, value));
-  const found = Array.isArray(parent) ? "a list without that element" : "a single value";
+  const found = Array.isArray(parent) ? "the list has no such element" : "its parent is a scalar value";
   throw new EditError(
-    `has ${found} where key[${depth}] is looked for. Correct key, or set that value as a whole`,
+    `has no place for key[${depth}] because ${found}. Correct "key", or set the parent value as a whole`,
   );
 }
 
@@ -103,7 +103,7 @@ function unset(parse: Parse, text: string, key: Key): string {
   const document = parse(text);
   if (!Array.isArray(valueAt(document.value, key.slice(0, -1)))) return document.remove(key);
   throw new EditError(
-    "has a list there, whose next element would take the place of a removed one. Set the whole list",
+    "has a list element at this key. Removing it would shift the next element into its position, so set the whole list instead",
   );
 }
 
@@ -117,7 +117,7 @@ function checked(parse: Parse, content: Buffer, key: Key, edit: (text: string) =
   )
     return result;
   throw new EditError(
-    "cannot be edited at this key without changing others, which may refer to it. Manage it with a file step",
+    "cannot be edited at this key without changing other keys, which may refer to it. Manage the file with a file step instead",
   );
 }
 
@@ -146,7 +146,9 @@ export function withinTime<T>(work: () => T, seconds = 20): T {
     return runInContext("work()", context, { timeout: seconds * 1000, displayErrors: false });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
-    throw new EditError(`takes more than ${seconds} seconds to read or edit. Manage it with a file step`);
+    throw new EditError(
+      `takes more than ${seconds} seconds to read or edit. Manage the file with a file step instead`,
+    );
   } finally {
     context.work = undefined;
   }

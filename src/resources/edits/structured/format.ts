@@ -69,5 +69,5 @@ export function plainNumber(number: number | bigint): Plain {
 /** Parsers quote the text in their messages, and it may be secret: only the line is reported. */
 export const syntaxError = (format: string, line: unknown): EditError =>
   new EditError(
-    `is not valid ${format}${typeof line === "number" ? ` (line ${line})` : ""}. Repair it first`,
+    `is not valid ${format}${typeof line === "number" ? ` (line ${line})` : ""}. Fix the syntax error first`,
   );

@@ -25,9 +25,14 @@ const json: readonly Row[] = [
   ['{\n  "a": 1, // c, d\n  "b": 2\n}', "b", undefined, '{\n  "a": 1 // c, d\n}'],
   ['{"a": 1, "b": 2}', "a", undefined, '{"b": 2}'],
   ['{"a":1}', "__proto__/b", 1, '{"a":1, "__proto__": {"b": 1}}'],
-  ['{\n"secret" 1}', "a", 1, /^On the host, \/f is not valid JSON \(line 2\)\. Repair it first\.$/],
-  ['{"a":1}', "a/b", 1, /a single value where key\[1\]/],
-  ['{"a":[1,2]}', "a/0", undefined, /Set the whole list/],
+  [
+    '{\n"secret" 1}',
+    "a",
+    1,
+    /^On the host, \/f is not valid JSON \(line 2\)\. Fix the syntax error first\.$/,
+  ],
+  ['{"a":1}', "a/b", 1, /key\[1\] because its parent is a scalar value/],
+  ['{"a":[1,2]}', "a/0", undefined, /set the whole list/],
   [`${"[".repeat(200)}${"]".repeat(200)}`, "0", 1, /levels deep/],
 ];
 
@@ -48,10 +53,10 @@ const yaml: readonly Row[] = [
   ["- a: 1\n  b: 2\n", "0/a", undefined, "- b: 2\n"],
   ["a:\n  b: 1\nc: !secret x\n", "a/b", undefined, "a:\n  {}\nc: !secret x\n"],
   ["a: &d\n  x: 1\nb:\n  <<: *d\n", "b/x", 2, "a: &d\n  x: 1\nb:\n  <<: *d\n  x: 2\n"],
-  ["a: &d\n  x: 1\nb: *d\n", "a/x", 2, /without changing others/],
+  ["a: &d\n  x: 1\nb: *d\n", "a/x", 2, /without changing other keys/],
   ["a: &d\n  x: 1\nb: *d\n", "b/x", 2, /through a YAML alias/],
   ["a: &d [*d]\n", "b", 1, /circular/],
-  ["a: 1\n---\na: 2\n", "a", 3, /several YAML documents/],
+  ["a: 1\n---\na: 2\n", "a", 3, /multiple YAML documents/],
 ];
 
 const toml: readonly Row[] = [
@@ -65,7 +70,7 @@ const toml: readonly Row[] = [
   ["[[r]]\nn = 1\n[[r]]\nn = 2\n", "r/0/d/i", 1, "[[r]]\nn = 1\nd.i = 1\n[[r]]\nn = 2\n"],
   ["[t]\na = 1\n[u]\n[t.v]\nb = 1\n", "t", undefined, "[u]\n"],
   ["[[r]]\n[r.d]\nn = 1\n[[r]]\n[u]\n", "r", undefined, "[u]\n"],
-  ["", "a", [null], /no null/],
+  ["", "a", [null], /does not support null/],
   ["a = 1\na = 2\n", "a", 1, /not valid TOML \(line 2\)/],
 ];
 

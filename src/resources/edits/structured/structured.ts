@@ -51,16 +51,18 @@ const valueSettings = (occupies: Occupies<"key" | "value" | "state" | "follow">)
     required: true,
     identity: true,
     description:
-      'The names that lead to the value: `["log", "level"]`. A number selects an existing element of a list, from 0. Missing objects are added.',
+      'The path to the value as a list of keys, such as `["log", "level"]`. A number selects an existing list element by its zero-based index. Missing parent objects are created.',
     check: (key) =>
-      key.length === 0 ? "must have at least one name: a whole file is a file step" : undefined,
+      key.length === 0
+        ? "must have at least one element. To manage the whole file, use a file step"
+        : undefined,
   }),
   value: dynamic({
     optional: true,
     observed: true,
     equivalent: isDeepStrictEqual,
     description:
-      'A string, number, boolean, list or object: `80` and `"80"` differ. An object is set as a whole, so that other members of it are removed. Needed unless `state` is `absent`.',
+      'The value, which can be a string, number, boolean, list or object. The type matters, so `80` and `"80"` are different values. An object replaces the existing object as a whole, which removes any other keys from it. This setting is required unless `state` is `absent`.',
   }),
   state: partPresence(),
   ...createSettings,
@@ -73,7 +75,7 @@ function valueKind(format: string, parse: Parse, notes: string, example: string)
   const file = filePartHooks(part);
   return defineStep({
     name: `${format.toLowerCase()}_value`,
-    description: `One value of a ${format} file. Everything around it keeps its bytes, comments included. ${notes} Imported as \`PATH:NAME.NAME\`, with \`\\.\` for a dot in a name.`,
+    description: `Manages a single value in a ${format} file. The rest of the file, including comments, is preserved byte for byte. ${notes} The import ID is \`PATH:NAME.NAME\`. Write a dot inside a name as \`\\.\`.`,
     example,
     settings: valueSettings(fileOfPart(part)),
     validate: ({ config }) => checkPresence(config, ["value"]),
@@ -112,7 +114,7 @@ export const jsonValueKind = valueKind(
 export const yamlValueKind = valueKind(
   "YAML",
   parseYaml,
-  "The file must have one document. A value that aliases share with other keys is refused. It is read as YAML 1.2: a `no` or `on` without quotes that the file has already counts as a string.",
+  "The file must contain a single document. Conn3x refuses to edit a value that is shared with other keys through an alias. The file is parsed as YAML 1.2, so an existing unquoted `no` or `on` is a string.",
   `step "keep_hostname" {
   yaml_value {
     path   = "/etc/cloud/cloud.cfg"
@@ -126,7 +128,7 @@ export const yamlValueKind = valueKind(
 export const tomlValueKind = valueKind(
   "TOML",
   parseToml,
-  "Dates and times are given as strings; what is a date or a float in the file stays one.",
+  "Specify dates and times as strings. An existing date or float keeps its TOML type when it is updated.",
   `step "log_driver" {
   toml_value {
     path   = "/etc/containers/containers.conf"

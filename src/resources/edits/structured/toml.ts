@@ -143,7 +143,7 @@ function printLike(old: Item["node"], value: Plain): string {
 }
 
 function print(value: Plain): string {
-  if (value === null) throw new EditError("cannot hold the value: TOML has no null");
+  if (value === null) throw new EditError("cannot store the value because TOML does not support null");
   if (Array.isArray(value)) return `[${value.map(print).join(", ")}]`;
   if (typeof value === "string") return JSON.stringify(value).replaceAll("\x7f", "\\u007f");
   if (!isPlainObject(value)) return String(value);

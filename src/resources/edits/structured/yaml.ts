@@ -47,12 +47,12 @@ function syntaxTree(text: string): { readonly root: ParsedNode | null; readonly 
   const document = yaml().parseDocument(text, { intAsBigInt: true, merge: true });
   const [error] = document.errors;
   if (error?.code === "MULTIPLE_DOCS")
-    throw new EditError("has several YAML documents. Manage it with a file step");
+    throw new EditError("contains multiple YAML documents. Manage the file with a file step instead");
   if (error !== undefined) throw syntaxError("YAML", error.linePos?.[0].line);
   try {
     return { root: document.contents, value: plainOf(document.toJS({ mapAsMap: true })) };
   } catch {
-    throw new EditError("has YAML aliases that are undefined, circular or too many. Repair it first");
+    throw new EditError("contains undefined, circular or too many YAML aliases. Fix the aliases first");
   }
 }
 
@@ -65,7 +65,9 @@ function plainOf(data: unknown): Plain {
 }
 
 const viaAlias = () =>
-  new EditError("gets this key through a YAML alias, which other keys may share. Write it out there first");
+  new EditError(
+    "defines this key through a YAML alias, which other keys may share. Replace the alias with a literal value first",
+  );
 
 function asMap(node: ParsedNode | null): YAMLMap.Parsed {
   if (!yaml().isMap(node)) throw viaAlias();
@@ -75,7 +77,9 @@ function asMap(node: ParsedNode | null): YAMLMap.Parsed {
 function isList(node: ParsedNode | null): node is YAMLSeq.Parsed {
   if (!yaml().isSeq(node)) return false;
   if (!node.items.some(yaml().isPair)) return true;
-  throw new EditError("has this key inside !!omap or !!pairs. Manage it with a file step");
+  throw new EditError(
+    "has this key inside !!omap or !!pairs, which is not supported. Manage the file with a file step instead",
+  );
 }
 
 const memberOf = (map: YAMLMap.Parsed, name: string): Member | undefined =>

@@ -41,14 +41,14 @@ const absentSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether a directory is deleted with everything in it, unless something is mounted there. Default false: one that is not empty is an error.",
+      "Whether to delete a directory together with its contents. The deletion fails if a file system is mounted in the directory. Defaults to `false`, which makes a non-empty directory an error.",
   }),
   exists: bool({
     computed: true,
     observed: true,
     inheritsHostValue: true,
     follows: ["path"],
-    description: "Whether something is at the path: false after an apply.",
+    description: "Whether the path exists. It is false after an apply.",
   }),
 };
 
@@ -68,7 +68,7 @@ const entryFacts: FactQuery<Entry, LinkSubject, { readonly path: string }> = {
 export const absentKind = defineStep({
   name: "absent",
   description:
-    "A path at which nothing may be, such as a package's default site. A file, link or empty directory there is deleted, also when it comes back; of a link never its target. The path is no pattern. Removing the step brings nothing back. What a step has made goes with that step, and needs none of these.",
+    "Ensures that a path does not exist, for example the default site that a package installs. A file, link or empty directory at the path is deleted, and is deleted again if it reappears. The target of a link is never deleted. Wildcards are not expanded. Removing the step does not restore the deleted object. You do not need this step for an object that another step created, because removing that step deletes its object.",
   example: `step "default_site" {
   absent {
     path = "/etc/nginx/sites-enabled/default"
@@ -117,23 +117,24 @@ const notEmpty = lastingObstacle(
   "path",
   "directory-not-empty",
   "Directory is not empty",
-  "The path is a directory with something in it. To delete it with all that, set recurse = true.",
+  "The path is a directory that is not empty. To delete the directory and its contents, set recurse = true.",
 );
 
 function checkPath({ config }: ValidateRequest<AbsentSettings>): Problems {
   const path = definite(config.path);
   if (!path?.startsWith("/")) return [];
   if (/\/(?:\/|$)/.test(path)) {
-    const detail = "It ends with a slash or has two in a row, as it does when a variable in it is empty.";
-    return [obstacle("path", "empty-path-component", "Path has an empty part", detail)];
+    const detail =
+      "The path ends with a slash or contains two consecutive slashes, which can happen if an interpolated variable is empty. Check the variables in the path, or remove the extra slash.";
+    return [obstacle("path", "empty-path-component", "Empty path component", detail)];
   }
   return config.recurse === true && plainPath(path).lastIndexOf("/") === 0
     ? [
         obstacle(
           "recurse",
           "path-too-close-to-root",
-          "Path is too close to the root",
-          "A directory directly below / is only deleted when it is empty.",
+          "Cannot recursively delete a top-level directory",
+          'A directory directly below / can only be deleted if it is empty. Remove "recurse", or choose a deeper path.',
         ),
       ]
     : [];

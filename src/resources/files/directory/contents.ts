@@ -121,7 +121,7 @@ function section(
   if (reported === "-\n") return { rest: after };
   const length = end === "" ? after.length : lengthOfNames(after);
   if (reported !== `${word}\n` || length < 0)
-    throw new AnswerError("could not be searched: the answer about what is in it ends too early");
+    throw new AnswerError("could not be searched: the directory listing is truncated");
   return { names: after.subarray(0, length), rest: after.subarray(length + end.length) };
 }
 
@@ -175,9 +175,9 @@ export const willBeRemoved = (
   extra: readonly string[],
   sparing = "keep",
 ) =>
-  listed(planned, extra, "purge", "directory-files-purged", "Files are removed from a directory", [
-    `No step put these into ${path}, and purge removes them:`,
-    `Name in ${sparing} what is to stay.`,
+  listed(planned, extra, "purge", "directory-files-purged", "Unmanaged files will be removed", [
+    `The following entries in ${path} are not managed by any step, so "purge" will remove them:`,
+    `To preserve an entry, add it to "${sparing}".`,
   ]);
 
 /** Like {@link willBeRemoved}, but for owner, group and mode. */
@@ -185,9 +185,9 @@ export const willBeSet = (
   { path, hands_on: settings, differing: planned }: Planned<DirectorySettings>,
   names: readonly string[],
 ) =>
-  listed(planned, names, "recurse", "recursive-permission-change", "Owner or mode changes in a directory", [
-    `With recurse, ${definite(settings)?.join(" and ") ?? ""} of ${path} is set for these as well:`,
-    "Name in keep what is to stay as it is.",
+  listed(planned, names, "recurse", "recursive-permission-change", "Owner or mode will change recursively", [
+    `Because "recurse" is enabled, the ${definite(settings)?.join(" and ") ?? ""} of ${path} will also be applied to these entries:`,
+    'To leave an entry unchanged, add it to "keep".',
   ]);
 
 /** @param planned what somebody else decides about is planned to stay */
@@ -238,7 +238,7 @@ export function parseNames(names: Buffer): readonly string[] {
   if (names.length === 0) return [];
   const all = names.toString("utf8").split("\0");
   if (all.pop() !== "" || !all.every((name) => name.startsWith("./"))) {
-    throw new AnswerError("the answer about what is in it is not one name after the other");
+    throw new AnswerError("could not be searched: the directory listing is malformed");
   }
   return listNames(all.map((name) => name.slice(2)));
 }

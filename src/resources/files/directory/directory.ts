@@ -84,7 +84,7 @@ const directoryFacts: FactQuery<DirectoryFacts, PathSubject, Planned<DirectorySe
 export const directoryKind = defineStep({
   name: "directory",
   description:
-    "A directory. Missing parents are created with mode `0755`; in a directory of a user they belong to that user. It is only removed when it is empty, unless `on_remove` is `delete`, which removes its content, too; nothing is deleted if something is mounted at the path or below it.",
+    "Manages a directory. Missing parent directories are created with mode `0755`. If they are created inside a user's directory, that user owns them. When the step is removed, the directory is deleted only if it is empty. Set `on_remove` to `delete` to delete its contents as well. Nothing is deleted if a file system is mounted at or below the path.",
   example: `step "site" {
   directory {
     path  = "/srv/site"
@@ -123,7 +123,7 @@ export const directoryKind = defineStep({
     },
     exactNames: ({ facts, settings }) => (facts.kind === "dangling" ? {} : exactPrincipals(facts, settings)),
     onFailure: refuseUnreadablePath(
-      (problem, cause) => refuse("make", problem, cause),
+      (problem, cause) => refuse("create", problem, cause),
       (problem, cause) => refuse("remove", problem, cause),
     ),
   },
@@ -171,8 +171,8 @@ function checkSettings({
       ? [
           errorDiagnostic(
             "recursion-without-attributes",
-            "Nothing to set in the directory",
-            "recurse is about owner, group and mode, and none of them is set.",
+            "Missing owner, group or mode",
+            'The setting "recurse" applies "owner", "group" and "mode" to the contents of the directory, but none of them is set. Set at least one of them, or remove "recurse".',
             { attribute: at("recurse") },
           ),
         ]
@@ -181,8 +181,8 @@ function checkSettings({
       ? [
           errorDiagnostic(
             "keep-without-purge",
-            "Nothing is removed that could be kept",
-            "keep is about what purge removes and recurse sets. Set one of them to true.",
+            "Missing purge or recurse setting",
+            'The setting "keep" only has an effect together with "purge" or "recurse". Set one of them to true, or remove "keep".',
             { attribute: at("keep") },
           ),
         ]
@@ -213,7 +213,7 @@ function listDeletedContents({ goes }: PlannedDirectory, facts: DirectoryFacts):
 function describeNonDirectory(facts: DirectoryFacts): string {
   if (facts.kind !== "dangling") return "not a directory";
   return facts.followed
-    ? "a symbolic link that leads nowhere"
+    ? "a dangling symbolic link"
     : "a symbolic link, which is not followed without follow = true";
 }
 
@@ -223,7 +223,7 @@ function applyDirectory({
 }: ApplyRequest<DirectorySettings, DirectoryFacts | null>): readonly Operation[] {
   const { path } = desired;
   if (facts === null) return [makeDirectory(desired)];
-  if (facts.kind !== "directory") return [refuse("make", `${path} is ${describeNonDirectory(facts)}`)];
+  if (facts.kind !== "directory") return [refuse("create", `${path} is ${describeNonDirectory(facts)}`)];
   const squatted = refuseSquatted(path, facts, desired.owner ?? undefined);
   if (squatted !== undefined) return [squatted];
   const { differing = [], extra = [] } = facts;
@@ -239,14 +239,14 @@ function applyDirectory({
 const purgeContents = (desired: Desired<DirectorySettings>): Operation => ({
   do: "script",
   script: removeExtra(desired),
-  purpose: `remove what no step put into ${desired.path}`,
+  purpose: `remove unmanaged files from ${desired.path}`,
   own: true,
 });
 
 const setContents = (desired: Desired<DirectorySettings>): Operation => ({
   do: "script",
   script: setAll(desired),
-  purpose: `set owner and mode of what is in ${desired.path}`,
+  purpose: `set the owner and mode of the contents of ${desired.path}`,
   own: true,
 });
 
@@ -273,10 +273,10 @@ export const onlyWhenEmpty = (path: string): Script =>
     ),
   ]);
 
-const refuse = (what: "make" | "remove", problem: string, cause?: FailureCause): Refusal => ({
+const refuse = (verb: "create" | "remove", problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
   code: "directory-change-blocked",
-  summary: `Cannot ${what} the directory`,
+  summary: `Cannot ${verb} the directory`,
   detail: refusedFor(problem, cause),
 });
 

@@ -48,7 +48,7 @@ set -f
 IFS='
 '
 d=$PWD
-case $d in / | //) echo 'it is the root directory' >&2; exit 1 ;; esac
+case $d in / | //) echo 'the path is the root directory' >&2; exit 1 ;; esac
 ${mounts}
 set -- ! -name ${temporaryNamePattern} ! -path ${`*/${temporaryNamePattern}/*`} ! -name ${backup} ${kept.flatMap((name) => ["!", "-path", `./${name}`])}
 ${raw(spareMounts)}

@@ -26,7 +26,7 @@ import {
 export const makeDirectory = (settings: PathSettings & MetadataSettings): ScriptOperation => ({
   do: "script",
   script: makeOrNothing(settings),
-  purpose: `make the directory ${settings.path}`,
+  purpose: `create the directory ${settings.path}`,
   own: false,
 });
 
@@ -70,9 +70,9 @@ export const setDirectory = (settings: PathSettings, change: MetadataChange): Sc
   script: script`(
 ${enter(settings.path, follows(settings))}
 ${held}
-[ -z "$c3x_shared" ] || c3x_is_cwd_safe_to ${change.operation} || c3x_refuse "$c3x_reason. Set its owner and mode by hand, or remove it"
+[ -z "$c3x_shared" ] || c3x_is_cwd_safe_to ${change.operation} || c3x_refuse "$c3x_reason. Set its owner and mode manually, or remove it"
 ${change.at(".")}
 )`,
-  purpose: `set owner and mode of ${settings.path}`,
+  purpose: `set the owner and mode of ${settings.path}`,
   own: false,
 });

@@ -240,7 +240,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     for (const script of [findExtra, removeExtra]) {
       const settings = { path: join(root, "slash"), keep: ["*"], follow: true };
       const { status, stderr } = shell(script(want(settings)).text);
-      expect([status, stderr.toString()]).toEqual([1, "it is the root directory\n"]);
+      expect([status, stderr.toString()]).toEqual([1, "the path is the root directory\n"]);
     }
   });
 

@@ -164,7 +164,7 @@ describe("the kind", () => {
     });
     expect(directoryKind.operate(object, { state: "present", facts: uniform })).toEqual([]);
     expect(directoryKind.operate(object, { state: "present", facts: other })).toMatchObject([
-      { own: true, purpose: `set owner and mode of what is in /srv/tree` },
+      { own: true, purpose: `set the owner and mode of the contents of /srv/tree` },
     ]);
   });
 

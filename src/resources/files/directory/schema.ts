@@ -19,11 +19,11 @@ const badNames = (names: readonly string[], show: Show): string | undefined => {
   const bad = names.find((name) => name === "" || name.includes("\0") || /(^|\/)\.\.?(\/|$)/.test(name));
   return bad === undefined
     ? undefined
-    : `must have paths, absolute or relative to the directory, without "." and ".." as parts${show(`, not "${bad}"`)}`;
+    : `must contain paths that are absolute or relative to the directory, without "." or ".." components${show(`, not "${bad}"`)}`;
 };
 
 const followSetting = follow(
-  "the directory that it leads to is the one that is managed. Otherwise a link in its place is an error.",
+  "Conn3x manages the directory that the link points to. Otherwise, a link at the path is an error.",
 );
 
 export type DirectorySettings = typeof directorySettings;
@@ -39,45 +39,46 @@ export const directorySettings = {
     optional: true,
     observed: true,
     description:
-      "Whether `owner`, `group` and `mode`, as far as the configuration sets them, apply to everything in it: differences there are drift. Files get the mode without set-id bits, and execute permission only if somebody has it already. Links are not followed. What a user of the host may have moved there, and could not read before, is an error. Left alone are mount points, what `keep` has, and what other steps put there, with their backups and, where those have `recurse` themselves, all below them. The plan lists what changes. Default false.",
+      "Whether to apply the configured `owner`, `group` and `mode` to all contents of the directory. Entries that differ are reported as drift, and the plan lists them. Files do not receive setuid or setgid bits, and only become executable if they already have an execute bit. Symbolic links are not followed. The step fails on an entry that a user may have moved into the directory without being able to read it. Mount points, entries in `keep`, and the objects of other steps and their backups are skipped. The contents of another managed directory with `recurse` are also skipped. Defaults to `false`.",
   }),
   purge: bool({
     default: false,
     optional: true,
     description:
-      "Whether everything is removed from it, at any depth, that no step put there: files, links, and directories that are then empty. The plan lists them in `extra`. Objects on the same host of circuits in the same configuration directory stay, with their backups, and so do mount points; name anything else in `keep`. Default false.",
+      "Whether to remove all unmanaged files and links from the directory at any depth, along with directories that become empty. The plan lists them in `extra`. Mount points are preserved, as are the objects that any circuit in the same configuration directory manages on the same host, and their backups. To preserve other entries, add them to `keep`. Defaults to `false`.",
   }),
   keep: stringList({
     optional: true,
     equivalent: sameSet,
     description:
-      "What else `purge` and `recurse` spare: paths, relative to the directory or absolute, with everything below them. `*`, `?` and `[…]` are patterns as in find(1)'s `-path`: `*` also matches slashes.",
+      "Additional paths that `purge` and `recurse` skip, including all of their contents. Each path is absolute or relative to the directory. The wildcards `*`, `?` and `[…]` work as in the `-path` test of find(1), so `*` also matches slashes.",
     check: badNames,
   }),
   managed: stringList({
     optional: true,
     hostEffect: false,
     description:
-      "Absolute paths of objects of the circuits' steps on the host, which `purge` and `recurse` spare; with a slash at the end that of a directory with `recurse`, with `/**` one that its step fills. Set by the compiler.",
+      "The absolute paths that other steps manage on the host, which `purge` and `recurse` skip. A trailing slash marks a directory with `recurse`, and a trailing `/**` marks a directory whose contents its step manages. The compiler sets this value.",
   }),
   hands_on: stringList({
     computed: true,
     hostEffect: false,
-    description: "With `recurse`: which of `owner`, `group` and `mode` the configuration sets.",
+    description:
+      "The names of the settings that `recurse` applies. These are the configured settings among `owner`, `group` and `mode`.",
   }),
   differing: stringList({
     computed: true,
     observed: true,
     follows: ["recurse"],
     description:
-      "With `recurse`: names whose owner, group or mode is to be set, relative to the directory; of more than 1,000 the first ones and the number of the rest. Empty after an apply.",
+      "The entries whose owner, group or mode `recurse` will change, relative to the directory. The list is limited to 1,000 entries, followed by a count of the rest. It is empty after an apply.",
   }),
   extra: stringList({
     computed: true,
     observed: true,
     follows: ["purge"],
     description:
-      "With `purge`: names to remove, relative to the directory; of more than 1,000 the first ones and the number of the rest. Empty after an apply.",
+      "The entries that `purge` will remove, relative to the directory. The list is limited to 1,000 entries, followed by a count of the rest. It is empty after an apply.",
   }),
   on_remove: onRemove,
 };

@@ -2,7 +2,7 @@
 # Needs go.sh and mounts.sh. IFS must be a newline, and globbing must be off.
 
 if [ -d /proc/1 ]; then
-  [ -r /proc/self/mountinfo ] || { echo 'what is mounted there is not known: /proc/self/mountinfo cannot be read' >&2; exit 1; }
+  [ -r /proc/self/mountinfo ] || { echo 'cannot check for mount points: /proc/self/mountinfo is not readable' >&2; exit 1; }
   for m in $(c3x_print_mounts "$d"); do
     [ "$m" != "$d" ] || continue
     m=./$(printf '%s\n' "${m#"$d"/}" | sed 's/[][*?\\]/\\&/g')

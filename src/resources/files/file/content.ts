@@ -57,12 +57,12 @@ export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): voi
     const isEdited = file.sha256 !== diff.lastApplied("sha256");
     if (isEdited || !diff.isIgnored("source")) diff.setNew("sha256", file.sha256);
   } else {
-    const why = file?.why ?? "it was not looked at";
+    const why = file?.why ?? "it was not loaded for this plan";
     diff.veto(
       "source",
       "local-file-read-failed",
-      "Local file cannot be read",
-      `${source} on this machine: ${why}.`,
+      "Failed to read local file",
+      `Could not read ${source} on the controller: ${why}.`,
     );
   }
 }

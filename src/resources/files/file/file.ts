@@ -40,7 +40,7 @@ import { contentSettings, type FileSettings, fileSettings } from "./schema.ts";
 export const fileKind = defineStep({
   name: "file",
   description:
-    "A regular file with given content. Missing parent directories are created with mode `0755`; in a directory of a user they belong to that user.",
+    "Manages a regular file and its content. Missing parent directories are created with mode `0755`. If they are created inside a user's directory, that user owns them.",
   example: `step "config" {
   file {
     path    = "/etc/nginx/nginx.conf"
@@ -65,7 +65,7 @@ export const fileKind = defineStep({
     // With `follow`, the file is written through a dangling link instead.
     sideEffects: ({ facts }) =>
       facts.kind === "dangling" && facts.followed !== true
-        ? { text: ["removes a symbolic link that is in its place"] }
+        ? { text: ["removes a symbolic link at this path"] }
         : undefined,
     contents: compareContents,
   },
@@ -79,7 +79,7 @@ export const fileKind = defineStep({
 function checkContentIsSet({ isSet }: ValidateRequest<FileSettings>): Problems {
   if (contentSettings.some(isSet)) return undefined;
   const detail =
-    "A file needs one of content, content_base64, source and secret_content. To set only the mode or owner of a file, use permissions.";
+    'A file requires one of "content", "content_base64", "source" and "secret_content". To set only the mode or owner of a file, use a permissions step.';
   return [obstacle("content", "missing-argument", "Missing content", detail)];
 }
 
@@ -103,12 +103,16 @@ function writeFile({ desired, facts }: ApplyRequest<FileSettings, FileFacts | nu
 function setMetadataOnly(desired: Desired<FileSettings>, facts: FileFacts | null): readonly Operation[] {
   const { path } = desired;
   if (facts?.kind !== "file")
-    return [refuseWrite(`${path} is not a file any more, and somebody else owns its content`)];
+    return [
+      refuseWrite(
+        `${path} is no longer a file, and it cannot be recreated because its content is externally managed`,
+      ),
+    ];
   const adjust = adjustMetadata(path, desired, facts);
   if (adjust.length === 0 || !facts.shared) return adjust;
   return [
     refuseWrite(
-      `others can change the directory of ${path}, or one above it, so that its owner and mode are only set together with its content, which somebody else owns here`,
+      `other users can modify a parent directory of ${path}, so its owner and mode can only be set safely by rewriting the file, but its content is externally managed`,
     ),
   ];
 }

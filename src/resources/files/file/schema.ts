@@ -54,16 +54,16 @@ export const fileSettings = {
     // Only the resulting `sha256` counts as a change. The same holds for the next two settings.
     hostEffect: false,
     description:
-      "Content as text. Exactly one of `content`, `content_base64`, `source` and `secret_content` is needed.",
+      "The content of the file as a string. Exactly one of `content`, `content_base64`, `source` and `secret_content` is required.",
   }),
   content_base64: string({
     optional: true,
     observed: true,
     oneOf: "body",
     hostEffect: false,
-    description: "Content as base64 (RFC 4648), for bytes that are not text.",
+    description: "The content of the file, encoded as Base64 (RFC 4648). Use this setting for binary data.",
     check: (text) =>
-      isBase64(text) ? undefined : "must be base64 with padding (RFC 4648), without white space",
+      isBase64(text) ? undefined : "must be base64 with padding (RFC 4648), without whitespace",
   }),
   source: string({
     optional: true,
@@ -71,7 +71,7 @@ export const fileSettings = {
     oneOf: "body",
     hostEffect: false,
     description:
-      "Path of a file on the controller, the machine that Conn3x runs on, with the content. Relative paths start where Conn3x is run. Only the hash is stored.",
+      "The path of a file to copy from the controller, which is the machine that runs Conn3x. A relative path is resolved from the working directory. Only the hash of the content is stored in the state.",
     check: (path) => (path === "" ? "must be the path of a file" : undefined),
   }),
   secret_content: string({
@@ -82,13 +82,13 @@ export const fileSettings = {
     twin: "sha256",
     oneOf: "body",
     description:
-      "Content as text that is written to the host and stored nowhere else: it is in no plan or state, and `sha256` is null. May be ephemeral. With other engines it needs OpenTofu 1.11, Terraform 1.11 or newer. Changes are detected by a salted slow hash (scrypt).",
+      "The content of the file as a write-only string. It is never stored in a plan or in the state, and `sha256` is null. The value can be ephemeral. Conn3x detects changes using a salted scrypt hash. With an external engine, this setting requires OpenTofu or Terraform 1.11 or later.",
   }),
   mode: fileMode("0644"),
   owner,
   group,
   follow: follow(
-    "its target is then read, written and removed, and the link stays. False: a link is replaced by the file.",
+    "Conn3x reads, writes and removes the target of the link, and keeps the link itself. Otherwise, the file replaces the link.",
   ),
   validate,
   backup,
@@ -97,14 +97,14 @@ export const fileSettings = {
     computed: true,
     observed: true,
     follows: ["content", "content_base64", "source"],
-    description: "SHA-256 of the content in lower-case hexadecimal.",
+    description: "The SHA-256 hash of the content, in lowercase hexadecimal.",
   }),
   secret_intact: bool({
     computed: true,
     observed: true,
     follows: ["secret_content"],
     description:
-      "Whether the file still has the `secret_content` that was written: false when somebody changed it. Null without `secret_content`.",
+      "Whether the file still contains the `secret_content` that Conn3x wrote. It is false if the content was changed outside Conn3x, and null if `secret_content` is not set.",
   }),
   on_remove: onRemove,
 };

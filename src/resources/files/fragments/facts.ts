@@ -63,14 +63,15 @@ export const fragmentFacts = textFacts<FragmentFacts, FragmentSubject, string, P
       ]),
     parse(stdout, subjects) {
       const listings = stdout.toString().split("\0").slice(0, -1);
-      if (listings.length !== subjects.length) throw new AnswerError("the answer about parts ends too early");
+      if (listings.length !== subjects.length)
+        throw new AnswerError("could not be inspected: the list of parts is truncated");
       return listings;
     },
   },
   combine([file], listing, [[path], directory, pattern]) {
     if (!listing.startsWith("/")) {
       const [cause, ...reason] = listing.split(":");
-      const problem = `its parts in ${directory} ${reason.join(":")}`;
+      const problem = `the parts directory ${directory} ${reason.join(":")}`;
       return { state: "present", facts: { ...file!, paths: [], problem, cause: parseFailureCause(cause) } };
     }
     const paths = listing
@@ -113,8 +114,8 @@ export const otherParts: FollowUpHooks<FragmentsSettings, FragmentFacts> = {
       const content = found.state === "present" ? found.facts.content : undefined;
       if (content === undefined) {
         const failure = found.state === "unreadable" ? found : undefined;
-        const why = failure?.why ?? "is gone, or has a name that is not UTF-8";
-        return { ...facts, problem: `its part ${JSON.stringify(path)} ${why}`, cause: failure?.cause };
+        const why = failure?.why ?? "no longer exists, or its name is not valid UTF-8";
+        return { ...facts, problem: `the part ${JSON.stringify(path)} ${why}`, cause: failure?.cause };
       }
       others.set(path.slice(path.lastIndexOf("/") + 1), content);
     }

@@ -44,7 +44,7 @@ test("keeps externally managed content", () => {
 });
 
 test("keeps the file if the parts cannot be read", () => {
-  const found = present(facts("old\n", { problem: "its parts in /etc/motd.d does not exist" }));
+  const found = present(facts("old\n", { problem: "the parts directory /etc/motd.d does not exist" }));
   expect(fragmentsKind.operate(object({ directory: "/etc/motd.d" }), found)).toMatchObject([
     { code: "file-assembly-blocked" },
   ]);

@@ -42,7 +42,7 @@ import { type FragmentsSettings, fragmentsSettings, renderedFrom } from "./schem
 export const fragmentsKind = defineStep({
   name: "fragments",
   description:
-    "A file that is assembled from parts: those given here, and those that others put into a directory of the host. All are joined in the byte order of their names, and each ends with a line end.",
+    "Assembles a file from multiple parts. The parts can be defined in the configuration, read from a directory on the host, or both. They are sorted by name in byte order and concatenated, and a newline is added to any part that does not end with one.",
   example: String.raw`step "motd" {
   fragments {
     path      = "/etc/motd"
@@ -57,7 +57,7 @@ export const fragmentsKind = defineStep({
   validate: ({ isSet }) =>
     isSet("parts") || isSet("directory")
       ? []
-      : [obstacle("parts", "missing-argument", "Missing parts", "Set parts, directory, or both.")],
+      : [obstacle("parts", "missing-argument", "Missing parts", 'Set "parts", "directory" or both.')],
   occupies: { id: pathId, lock: pathLock },
   read: {
     query: fragmentFacts,
@@ -145,7 +145,7 @@ function writeAssembled(
 ): readonly Operation[] {
   const { content, others, problem } = facts;
   if (problem !== undefined) {
-    const detail = `On the host, ${settings.path} is left as it is: ${problem}.`;
+    const detail = `On the host, ${settings.path} cannot be assembled: ${problem}.`;
     const refusal: Refusal = {
       do: "refuse",
       code: "file-assembly-blocked",

@@ -29,43 +29,48 @@ export const fragmentsSettings = {
   parts: stringMap({
     optional: true,
     description:
-      'Texts by name: `{ "10-global" = "…" }`. One takes the place of a file of the same name in `directory`.',
+      'A map from part names to their content, such as `{ "10-global" = "…" }`. A part overrides a file with the same name in `directory`.',
     check: rejectNullValues,
   }),
   directory: string({
     optional: true,
     inheritsHostValue: true,
     description:
-      "Absolute path of a directory on the host with further parts, which are only read and are stored nowhere. Left out are directories, hidden files, and copies by editors and package managers (`*~`, `*.bak`, `*.dpkg-*`, `*.rpmnew`, …). The step fails if a user other than root, the effective user and the owner of the file or of the file's directory can modify this directory or a part.",
+      "The absolute path of a directory on the host that contains additional parts. Conn3x only reads these parts and never stores them. It skips subdirectories, hidden files, and backups left by editors and package managers, such as `*~`, `*.bak`, `*.dpkg-*` and `*.rpmnew`. The step fails if an untrusted user can modify this directory or a part. The trusted users are root, the effective user, and the owners of the assembled file and its directory.",
     check: absolutePath(() => undefined).check!,
   }),
   pattern: string({
     optional: true,
     default: "*",
     check: badGlob,
-    description: "Which files of `directory` are parts, as in `fileset`: `*.conf`. Default `*`.",
+    description:
+      "A pattern that selects the files in `directory` to use as parts, such as `*.conf`. The syntax is the same as for `fileset`. Defaults to `*`.",
   }),
-  header: string({ optional: true, description: "Text before the first part." }),
+  header: string({ optional: true, description: "The text to insert before the first part." }),
   separator: string({
     optional: true,
     default: "",
-    description: 'Text between two parts: `"\\n"` for an empty line.',
+    description: 'The text to insert between parts. Use `"\\n"` for an empty line.',
   }),
   triggers: stringMap({
     optional: true,
     description:
-      "Revisions of the steps that write into `directory`: `{ site = step.site.revision }`. With them the file is assembled in the same run as they change; without, in the next.",
+      "The revisions of the steps that write to `directory`, such as `{ site = step.site.revision }`. With these triggers, the file is reassembled in the same run that changes a part. Without them, it is reassembled in the next run.",
   }),
   mode: fileMode("0644"),
   owner,
   group,
   ...writeSettings,
-  rendered: { ...renderedText(renderedFrom), description: "The text of the file. Null with `directory`." },
+  rendered: {
+    ...renderedText(renderedFrom),
+    description: "The assembled content of the file. It is null if `directory` is set.",
+  },
   assembled: bool({
     computed: true,
     observed: true,
     follows: ["directory"],
-    description: "With `directory`: whether the file is what its parts come to. True after an apply.",
+    description:
+      "Whether the file matches its assembled parts. It is true after an apply, and null if `directory` is not set.",
   }),
   on_remove: onRemove,
 };

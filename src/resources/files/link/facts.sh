@@ -31,7 +31,7 @@ c3x_print_links() (
     elif [ -f "$p" ]; then if [ -n "$h" ] && [ "$p" -ef "$h" ]; then echo same; else echo file; fi
     elif [ -e "$p" ]; then echo other
     elif [ -x . ]; then echo absent
-    else echo 'hidden search-denied'; echo 'is below a directory that the user may not search'; exit; fi
+    else echo 'hidden search-denied'; echo 'is in a directory that the user cannot access'; exit; fi
   done
   if [ $# -gt 0 ]; then readlink -- "$@" 2>/dev/null || for p do readlink -- "$p"; done; fi
 )

@@ -46,7 +46,7 @@ export function describeEntry(facts: LinkFacts): string {
     case "directory":
       return "a directory that is not empty";
     case "squatted":
-      return "a symbolic link of another user, who may have created it in advance and can change it";
+      return "a symbolic link owned by another user, who may have created it in advance and can change it";
     case "other":
       return "neither a file nor a directory";
   }
@@ -106,14 +106,14 @@ export const linkFacts: FactQuery<
         );
     }
     if (answer.length !== 1 || answer[0] !== "")
-      throw new AnswerError("the answer about links has another number of lines than there are links");
+      throw new AnswerError("could not be inspected: the response has an unexpected number of lines");
     return found;
   },
 };
 
 function foundOf(word: string | undefined, target: string | undefined): Found<LinkFacts> {
   if (target === undefined)
-    throw new AnswerError("the answer about links has another number of lines than there are links");
+    throw new AnswerError("could not be inspected: the response has an unexpected number of lines");
   switch (word) {
     case "link":
       return { state: "present", facts: { kind: "link", target } };
@@ -127,6 +127,6 @@ function foundOf(word: string | undefined, target: string | undefined): Found<Li
     case "absent":
       return { state: "absent" };
     default:
-      throw new AnswerError(`the answer about links has "${word}"`);
+      throw new AnswerError(`could not be inspected: the response contains the unexpected value "${word}"`);
   }
 }

@@ -212,7 +212,7 @@ test("removal leaves what has taken its place", () => {
 
 test("a hard link has an absolute target", () => {
   const object = { path: "/srv/link", target: "x", kind: "hard" };
-  expect(linkKind.check?.(object)).toMatchObject([{ summary: "Target is not absolute" }]);
+  expect(linkKind.check?.(object)).toMatchObject([{ summary: "Invalid hard link target" }]);
   expect(linkKind.check?.({ ...object, target: "/x" })).toEqual([]);
   expect(linkKind.check?.({ ...object, kind: null })).toEqual([]);
 });

@@ -41,7 +41,7 @@ import { type LinkSettings, linkSettings } from "./schema.ts";
 export const linkKind = defineStep({
   name: "link",
   description:
-    "A symbolic link, or with `kind` a hard link. Missing parent directories are created with mode `0755`; in a directory of a user they belong to that user. The target of a symbolic link need not exist.",
+    "Manages a symbolic link or, depending on `kind`, a hard link. The target of a symbolic link does not have to exist. Missing parent directories are created with mode `0755`. If they are created inside a user's directory, that user owns them.",
   example: `step "current" {
   link {
     path   = "/srv/current"
@@ -61,7 +61,7 @@ export const linkKind = defineStep({
       (kind === "file" && settings.kind === "hard" && wasCreated === true),
     values: readValues,
     onFailure: refuseUnreadablePath(
-      (problem, cause) => refuse("make", problem, cause),
+      (problem, cause) => refuse("create", problem, cause),
       (problem, cause) => refuse("remove", problem, cause),
     ),
   },
@@ -69,7 +69,7 @@ export const linkKind = defineStep({
     check: warnOfOtherEntry,
     sideEffects: ({ planned, facts }) =>
       willChange(planned, facts) && findReplaced(planned, facts) !== "nothing"
-        ? { text: [`removes ${describeEntry(facts)} that is in its place`] }
+        ? { text: [`removes ${describeEntry(facts)} at this path`] }
         : undefined,
   },
   apply: setLink,
@@ -82,8 +82,9 @@ export const linkKind = defineStep({
 function checkHardLinkTarget({ config }: ValidateRequest<LinkSettings>): Problems {
   const target = definite(config.target);
   if (config.kind !== "hard" || target === undefined || target.startsWith("/")) return undefined;
-  const detail = "A hard link is to a file that is named by its absolute path.";
-  return [obstacle("target", "relative-link-target", "Target is not absolute", detail)];
+  const detail =
+    'The target of a hard link must be an absolute path. Set "target" to a path that starts with "/".';
+  return [obstacle("target", "relative-link-target", "Invalid hard link target", detail)];
 }
 
 /** The observed target of a hard link that has another inode than its configured target. */
@@ -102,7 +103,7 @@ function setLink({
   if (facts === null) return [makeLink(desired, "new")];
   if (isUpToDate(desired, facts)) return [];
   const replaced = findReplaced(desired, facts, prior);
-  if (replaced === "nothing") return [refuse("make", `${desired.path} is ${describeEntry(facts)}`)];
+  if (replaced === "nothing") return [refuse("create", `${desired.path} is ${describeEntry(facts)}`)];
   return [makeLink(desired, replaced)];
 }
 
@@ -140,7 +141,7 @@ function removeLink({ prior, facts }: DeleteRequest<LinkSettings, LinkFacts | nu
   return [{ do: "script", script: removeLinkAt(prior.path, isHard), purpose, own: false }];
 }
 
-const refuse = (verb: "make" | "remove", problem: string, cause?: FailureCause): Refusal => ({
+const refuse = (verb: "create" | "remove", problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
   code: "link-change-blocked",
   summary: `Cannot ${verb} the link`,

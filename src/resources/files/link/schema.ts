@@ -18,12 +18,13 @@ export const linkSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      "Target as written into the link: an absolute path, or one relative to the link's directory. For a hard link the absolute path of the file, on the same file system.",
+      "The target of the link. For a symbolic link, this is an absolute path or a path relative to the link's directory. For a hard link, it is the absolute path of a file on the same file system.",
     check: (target, show) => {
       if (target === "") return "must not be empty";
       const advice = unexpandedHome(target, show);
-      if (advice !== undefined) return `would lead nowhere: ${advice}. Put "./" before a file of that name`;
-      return /[\n\0]/.test(target) ? "must be in one line" : undefined;
+      if (advice !== undefined)
+        return `would create a dangling link: ${advice}. To refer to a file with that literal name, prefix it with "./"`;
+      return /[\n\0]/.test(target) ? "must be a single line" : undefined;
     },
   }),
   kind: oneOf(["symbolic", "hard"], {
@@ -32,13 +33,13 @@ export const linkSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      "`symbolic` (default), or `hard`: another name of the target's file. A hard link is renewed when the target was replaced by a new file, as `file` and editors do: put its step after the one that writes the file. Hard links cannot be imported.",
+      "The type of link: `symbolic` (the default) or `hard`. A hard link is recreated if its target has been replaced with a new file, which is how the `file` step and most editors write files. Place the link step after the step that writes the target. Hard links cannot be imported.",
   }),
   force: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether a file or an empty directory in its place is removed. Default false: that is an error. Another link is always replaced.",
+      "Whether to replace an existing file or empty directory at the path. An existing link is always replaced. Defaults to `false`, which makes an existing file or directory an error.",
   }),
   on_remove: onRemove,
 };

@@ -45,7 +45,7 @@ export function setPermissions(
     change.at(raw('"$1"')),
     raw("}"),
   ]);
-  const purpose = `set owner and mode of ${path}`;
+  const purpose = `set the owner and mode of ${path}`;
   return [{ do: "script", script: changeHeld(path, action, change.operation), purpose, own: false }];
 }
 
@@ -55,7 +55,7 @@ const stillAsRead = ({ kind, mode, uid, gid }: PathFacts): Script =>
 set -- "$1" $(c3x_stat "%u:%g $c3x_f_perms" -L "$1")
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 [ "$2:$((0$3))" = ${`${uid}:${gid}:${mode}`} ] && [ ${raw(kind === "directory" ? "-d" : "! -d")} "$1" ] ||
-  c3x_refuse 'was changed while it was looked at'`;
+  c3x_refuse 'changed while it was being read'`;
 
 const untrustedProgram =
-  'can be changed or replaced by others than root, who could run any program with its set-id bits. Take them away with "ug-s", or write it with a file step.';
+  'can be modified or replaced by non-root users, who could use its setuid or setgid bit to run any program. Remove these bits with "ug-s", or manage the file with a file step.';

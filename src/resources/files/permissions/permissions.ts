@@ -47,7 +47,7 @@ const permissionFacts: FactQuery<PermissionFacts, PathSubject, Planned<Permissio
 export const permissionsKind = defineStep({
   name: "permissions",
   description:
-    "Mode, owner and group of an existing file or directory. Its content is neither read nor written, and removing the step changes nothing. Root's symbolic links are followed. Set-id bits stay when the owner changes; a file that others than root can change neither gets them nor takes them to a new owner or group. Imported by its path.",
+    "Manages the mode, owner and group of an existing file or directory without reading or writing its content. Removing the step does not change the host. Symbolic links owned by root are followed. The setuid and setgid bits are preserved when the owner changes. If non-root users can modify the file, Conn3x refuses to add these bits or to carry them over to a new owner or group. The import ID is the path.",
   example: `step "private_crontab" {
   permissions {
     path           = "/etc/crontab"
@@ -64,8 +64,8 @@ export const permissionsKind = defineStep({
           obstacle(
             "mode",
             "missing-argument",
-            "Nothing to set",
-            "Set at least one of mode, owner and group.",
+            "Missing owner, group or mode",
+            'Set at least one of "mode", "owner" and "group".',
           ),
         ],
   occupies: { id: pathId, lock: pathLock },
@@ -115,6 +115,6 @@ const missingPath = (path: string): Diagnostic =>
   obstacle(
     "path",
     "file-not-found",
-    "No such file",
-    `The host has no ${path}. Make it in an earlier step, or set ignore_missing = true.`,
+    "File not found",
+    `The path ${path} does not exist on the host. Create it in an earlier step, or set ignore_missing = true.`,
   );

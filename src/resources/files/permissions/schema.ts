@@ -20,7 +20,7 @@ import {
 function badMode(mode: string, show: Show): string | undefined {
   const change = parseModeChange(mode);
   if (change === undefined)
-    return `must be octal, such as "0640", or symbolic with u, g, o or a in front of each part, such as "a+x,go-w"${show(`, not "${mode}"`)}`;
+    return `must be an octal mode such as "0640", or a symbolic mode in which each clause starts with u, g, o or a, such as "a+x,go-w"${show(`, not "${mode}"`)}`;
   return isIdempotent(change)
     ? ambiguousModeProblem(mode, show)
     : "must give the same result when it is applied twice";
@@ -35,17 +35,27 @@ export const permissionsSettings = {
     optional: true,
     observed: true,
     description:
-      "All bits in octal, `0640`, or some of them as for chmod(1): `go-w`, `u-s`, `u=rwX,g=rX,o=`. Write `a+x` for `+x`, which depends on the umask. Unset: it stays as it is.",
+      "The permissions, either as an octal mode such as `0640` or as a symbolic chmod(1) mode such as `go-w`, `u-s` or `u=rwX,g=rX,o=`. Write `a+x` instead of `+x`, which depends on the umask. If this setting is omitted, the mode is left unchanged.",
     check: badMode,
     equivalent: (a, b) => isOctalMode(a) && isOctalMode(b) && parseMode(a) === parseMode(b),
     fits: areCompatibleModes,
   }),
-  owner: { ...owner, computed: false, description: "User name or number. Unset: it stays as it is." },
-  group: { ...group, computed: false, description: "Group name or number. Unset: it stays as it is." },
+  owner: {
+    ...owner,
+    computed: false,
+    description:
+      "The name or numeric ID of the owner. If this setting is omitted, the owner is left unchanged.",
+  },
+  group: {
+    ...group,
+    computed: false,
+    description:
+      "The name or numeric ID of the group. If this setting is omitted, the group is left unchanged.",
+  },
   ignore_missing: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether the step does nothing while the path does not exist. Default false: that is an error.",
+      "Whether to skip the step if the path does not exist. Defaults to `false`, which makes a missing path an error.",
   }),
 };

@@ -27,23 +27,23 @@ export const templateStep: KindReference = {
   schema: {
     ...fileKind.schema,
     description:
-      "A file that is rendered from a template on the controller. The plan shows the rendered text. In `drift.ignore` and in references that text is `content`, as for a `file`.",
+      "Manages a file whose content is rendered from a template on the controller. The plan shows the rendered text. In `drift.ignore` and in references, the rendered text is called `content`, as it is for a `file` step.",
     attributes: {
       path: path!,
       source: string({
         required: true,
         description:
-          "Path of the template on the controller, in the syntax of `templatefile`. Relative paths start where Conn3x is run.",
+          "The path of the template on the controller. The template uses the same syntax as `templatefile`. A relative path is resolved from the working directory.",
       }),
       vars: dynamic({
         optional: true,
         description:
-          "The template's variables, as an object; it sees no others. For what is found on the host pass `host.facts`.",
+          "An object with the variables for the template. The template cannot access any other variables. To use facts about the host, pass `host.facts`.",
       }),
       secret: bool({
         optional: true,
         description:
-          "Whether the text is kept out of plans and state, as a file's `secret_content`. Must be written out. Default false.",
+          "Whether to keep the rendered text out of plans and the state, like the `secret_content` of a file. The value must be a literal. Defaults to `false`.",
       }),
       ...shared,
     },

@@ -13,7 +13,7 @@ if [ -d /proc/1 ]; then c3x_words=%U:%G:%n; else c3x_words=%Su:%Sg:%N; fi
 c3x_enter_tree() {
   c3x_cd_parent "$1" "$2" || { [ $? -ne 2 ] || exit; c3x_refuse "$c3x_reason"; }
   [ ! -L "./$c3x_name" ] || c3x_refuse 'is a symbolic link, which is followed only with follow = true'
-  [ -x . ] || { c3x_cause=search-denied; c3x_refuse 'is below a directory that the user may not search'; }
+  [ -x . ] || { c3x_cause=search-denied; c3x_refuse 'is in a directory that the user cannot access'; }
   [ -e "./$c3x_name" ] || exit
   [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory'
   c3x_cd_entry

@@ -59,7 +59,7 @@ export function planFiles(diff: SettingsDiff<TreeSettings>, tree: LocalTree | un
   }
   const problem = "problem" in tree ? tree.problem : [...tree.entries].map(whyNotCopied).find(Boolean);
   if ("problem" in tree || problem !== undefined) {
-    diff.veto("source", "local-directory-read-failed", "Local directory cannot be copied", `${problem}.`);
+    diff.veto("source", "local-directory-read-failed", "Failed to read local directory", `${problem}.`);
     return;
   }
   const [file = 0o644, directory] = [
@@ -84,7 +84,8 @@ function formatEntry(entry: LocalEntry, fileMode: number, directoryMode: number 
 /** Answers have a line for each name, and engines store all text in Unicode's normal form C. */
 function whyNotCopied([name, entry]: readonly [string, LocalEntry]): string | undefined {
   const texts = entry.type === "link" ? `${name}/${entry.target}` : name;
-  if (entry.type === "other") return `${onOneLine(name)} is no file, directory or link. Name it in exclude`;
+  if (entry.type === "other")
+    return `${onOneLine(name)} is not a regular file, directory or link, so it cannot be copied. Add it to "exclude"`;
   if (!/[\r\n]/.test(texts) && texts === texts.normalize("NFC")) return undefined;
-  return `${onOneLine(name)} has a line end or a decomposed accent in its name. Rename it, or name it in exclude`;
+  return `${onOneLine(name)} has a line break or a decomposed Unicode character in its name. Rename it, or add it to "exclude"`;
 }

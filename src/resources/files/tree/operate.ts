@@ -50,7 +50,7 @@ const rootOf = ({ path }: Tree): string => simplePath(path);
 const refuse = (problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
   code: "tree-change-blocked",
-  summary: "Cannot change the tree",
+  summary: "Cannot update the directory tree",
   detail: refusedFor(problem, cause),
 });
 
@@ -123,7 +123,9 @@ function write(tree: Tree, name: string, entry: Entry, found: EntryFacts | undef
   const type = found && typeOf(found);
   if (type === "other" || (type !== undefined && (type === "directory") !== (entry.type === "directory")))
     return [
-      refuse(`${path} is a ${type === "other" ? "special file" : type}, and a ${entry.type} in the source`),
+      refuse(
+        `${path} is a ${type === "other" ? "special file" : type}, but the source has a ${entry.type} at that path`,
+      ),
     ];
   if (entry.type === "link") return [makeLink({ path, target: entry.target }, type ?? "new")];
   const settings = { path, mode: entry.mode, owner: tree.owner, group: tree.group };
@@ -172,7 +174,7 @@ function purge(tree: Tree, leaves: readonly Buffer[]): readonly Operation[] {
     noneMovedBelow,
     removeNames([...leaves, ...parents]),
   ]);
-  const purpose = `remove what no step put into ${rootOf(tree)}`;
+  const purpose = `remove unmanaged files from ${rootOf(tree)}`;
   return [{ do: "script", script: inside(tree, "purge", remove), purpose, own: true }];
 }
 

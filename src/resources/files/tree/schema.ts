@@ -33,30 +33,30 @@ export const treeSettings = {
     inheritsHostValue: true,
     hostEffect: false,
     description:
-      "The directory on the controller whose contents are copied, with or without a slash at its end. Relative paths start where Conn3x is run.",
+      "The directory on the controller whose contents are copied. A trailing slash makes no difference. A relative path is resolved from the working directory.",
     check: (path) => (path === "" ? "must be the path of a directory" : undefined),
   }),
   exclude: stringList({
     ...inFiles,
     description:
-      "What is neither sent nor removed, with all below it. Patterns as in `fileset`; one without a slash matches at any depth: `.git`, `*.log`, `/cache`.",
+      "Patterns for entries that are neither copied nor removed, such as `.git`, `*.log` or `/cache`. Excluding a directory also excludes its contents. The syntax is the same as for `fileset`, and a pattern without a slash matches at any depth.",
     check: (patterns, show) => patterns.map((pattern) => badGlob(pattern, show)).find(Boolean),
   }),
   file_mode: string({
     ...inFiles,
     description:
-      "Permission bits of files, in octal. Whoever may read a file that is executable in the source may execute it. Default `0644`.",
+      "The permissions of files, in octal. If a file is executable in the source, an execute bit is added for each read bit. Defaults to `0644`.",
     check: fileMode("0644").check!,
   }),
   directory_mode: string({
     ...inFiles,
     description:
-      "Permission bits of directories. Unset: a new one gets `0755`, an existing one keeps its own.",
+      "The permissions of directories, in octal. If this setting is omitted, new directories are created with mode `0755` and existing directories keep their mode.",
     check: fileMode("0755").check!,
   }),
   owner: string({
     optional: true,
-    description: `Of files and directories. ${owner.description}`,
+    description: `${owner.description} This setting applies to the copied files and directories.`,
     check: owner.check!,
   }),
   group: string({ optional: true, description: group.description, check: group.check! }),
@@ -64,7 +64,7 @@ export const treeSettings = {
     optional: true,
     default: false,
     description:
-      "Whether everything else in the directory is removed, but for what `exclude` matches, what other steps put there, and mount points. The plan lists it. Default false.",
+      "Whether to remove all entries from the directory that are not in the source. Entries that match `exclude`, objects that other steps manage, and mount points are preserved. The plan lists the entries that will be removed. Defaults to `false`.",
   }),
   follow,
   managed,
@@ -72,7 +72,8 @@ export const treeSettings = {
     computed: true,
     observed: true,
     follows: ["source"],
-    description: "By relative path: `file MODE SHA256`, `directory`, `directory MODE` or `link TARGET`.",
+    description:
+      "A map of the copied entries, keyed by relative path. Each value has the form `file MODE SHA256`, `directory`, `directory MODE` or `link TARGET`.",
   }),
   extra,
   on_remove: onRemove,

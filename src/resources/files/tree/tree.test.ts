@@ -34,8 +34,8 @@ test.each([
 
 test("creates the directories before the files", () => {
   expect(treeKind.operate(object(), parse({}))).toMatchObject([
-    { purpose: "make the directory /srv/site" },
-    { purpose: "make the directory /srv/site/css" },
+    { purpose: "create the directory /srv/site" },
+    { purpose: "create the directory /srv/site/css" },
     { do: "put", path: "/srv/site/css/a", mode: 0o644, content: { localPath: "site/css/a" } },
   ]);
 });

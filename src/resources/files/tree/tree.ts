@@ -41,7 +41,7 @@ import { type TreeSettings, treeSettings } from "./schema.ts";
 export const treeKind = defineStep({
   name: "tree",
   description:
-    "The files, links and directories of a directory on the controller, in a directory of the host. They are compared by their hashes, and only what differs is sent, each file atomically. What leaves the source is removed from the host. The directory at `path` itself is created if it is missing, and otherwise keeps its owner and mode.",
+    "Copies the files, links and subdirectories of a directory on the controller to a directory on the host. Files are compared by hash, only changed files are transferred, and each file is written atomically. Entries that are deleted from the source are also removed from the host. The directory at `path` is created if it does not exist. If it already exists, its owner and mode are left unchanged.",
   example: `step "site" {
   tree {
     path    = "/srv/site"
