@@ -44,7 +44,7 @@ import { type AclSettings, aclSettings } from "./schema.ts";
 export const aclKind = defineStep({
   name: "acl",
   description:
-    "One entry in the access control list of a file or directory (acl(5)); other entries stay. Needs the package `acl`. The group digit of the file's mode becomes the list's mask: a step that sets `mode` must allow there what the entry allows. No other user or group gains access: if the mask has to be widened for this entry, other entries lose the permissions that it used to mask.",
+    "Manages one entry in the access control list (ACL) of a file or directory, as described in acl(5). Other entries are kept. The host needs the package `acl`. The group digit of the file's mode acts as the ACL mask, so a step that sets `mode` must include the permissions of this entry in that digit. No other user or group gains access: if the mask has to be widened for this entry, the previously masked permissions are removed from the other entries.",
   example: `step "read_logs" {
   acl {
     path        = "/var/log/nginx"
@@ -117,8 +117,8 @@ function checkSettings({ config }: ValidateRequest<AclSettings>): Problems {
       obstacle(
         "entry",
         "acl-entry-not-removable",
-        "The entry cannot be absent",
-        'Every default list has it. Set permissions = "-" instead.',
+        "Cannot remove a base ACL entry",
+        'Every default ACL must have entries for the owner, the owning group and others. To grant no access, set permissions = "-" instead of state = "absent".',
       ),
     ];
   if (config.permissions === null && definite(config.state) !== undefined && config.state !== "absent")
@@ -126,8 +126,8 @@ function checkSettings({ config }: ValidateRequest<AclSettings>): Problems {
       obstacle(
         "permissions",
         "missing-argument",
-        "Missing permissions",
-        'Set permissions, or state = "absent".',
+        "Missing required setting",
+        'The setting "permissions" is required. Set it, or set state = "absent" to remove the entry.',
       ),
     ];
   return [];
@@ -171,22 +171,22 @@ function findProblem(
     return obstacle(
       "path",
       "file-not-found",
-      "No such file",
-      `The host has no ${path}. Make it in an earlier step.`,
+      "File not found",
+      `The path ${path} does not exist on the host. Create it in an earlier step.`,
     );
   if (lacks === "account")
     return obstacle(
       "entry",
       type === "user" ? "unknown-user" : "unknown-group",
-      `No such ${type}`,
-      `The host has no ${type} ${name}.`,
+      type === "user" ? "User not found" : "Group not found",
+      `The ${type} ${name} does not exist on the host. Create it in an earlier step.`,
     );
   return isDefault && !isDirectory
     ? obstacle(
         "entry",
         "not-a-directory",
         "Not a directory",
-        `Only directories have default entries, and ${path} is none.`,
+        `The path ${path} is not a directory, and only directories can have default ACL entries. Remove the "default:" prefix from the entry.`,
       )
     : undefined;
 }
@@ -273,7 +273,7 @@ function removeEntry({
 }: DeleteRequest<AclSettings, AclFacts>): readonly Operation[] {
   if (prior.state === "absent") return [];
   if (isBaseEntry(prior.entry))
-    return [{ do: "script", script: reportKept, purpose: "keep the default list", own: false }];
+    return [{ do: "script", script: reportKept, purpose: "keep the default ACL", own: false }];
   // The facts show whether every file below has the entry, but not whether any has it.
   const differsBelow = facts.isDirectory && facts.lacks === undefined;
   return setEntry({ ...prior, state: "absent" }, { ...facts, differsBelow }, createdContainer);

@@ -135,7 +135,7 @@ ${numeric.startsWith("default:") ? script`` : compare("f")}`,
   },
   parse({ response: { status, stdout, stderr }, facts }) {
     if (status !== 0)
-      throw new AnswerError(`could not be looked at: ${stderr.toString("utf8").trim()}`, {
+      throw new AnswerError(`could not be inspected: ${stderr.toString("utf8").trim()}`, {
         failureCause: "query-failed",
       });
     return { ...facts, differsBelow: stdout.length > 0 };

@@ -7,9 +7,9 @@ import { entryText, parseEntry, permissionsText } from "./entry.ts";
 function badEntry(text: string): string | undefined {
   const entry = parseEntry(text);
   if (entry === undefined)
-    return 'must be "user:NAME" or "group:NAME", after "default:" for what new files inherit, and without permissions';
+    return 'must be "user:NAME" or "group:NAME" without permissions, optionally prefixed with "default:" for an entry that new files inherit';
   return entry.name === "" && !entry.isDefault
-    ? "must name a user or group: the owner's, the group's and others' permissions are the file's mode"
+    ? "must name a user or group, because the file's mode sets the permissions of the owner, the owning group and others"
     : undefined;
 }
 
@@ -26,7 +26,7 @@ export const aclSettings = {
     required: true,
     identity: true,
     description:
-      "Whom it is for: `user:alice`, `group:2000`. After `default:` it is what new files in a directory inherit; there `user`, `group` and `other` without a name are possible too.",
+      "The user or group that the entry applies to, such as `user:alice` or `group:2000`. The prefix `default:` selects a default entry, which new files in a directory inherit. A default entry can also be `user`, `group` or `other` without a name.",
     check: badEntry,
     equivalent: (a, b) => longForm(a) === longForm(b),
   }),
@@ -35,8 +35,11 @@ export const aclSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      "Of `r`, `w` and `x`; `-` for none. `X` is `x` for directories and for files that somebody may execute. What the mask takes away counts as drift. Needed unless `state` is `absent`.",
-    check: (text) => (/^[rwxX-]{1,3}$/.test(text) ? undefined : 'must be letters such as "rw" or "r-x"'),
+      "The permissions to grant, as a combination of `r`, `w` and `x`, or `-` for no access. `X` grants `x` only on directories and on files that are already executable. A permission that the ACL mask blocks is reported as drift. Required unless `state` is `absent`.",
+    check: (text) =>
+      /^[rwxX-]{1,3}$/.test(text)
+        ? undefined
+        : 'must consist of the letters r, w, x and X, such as "rw" or "r-x"',
     equivalent: (a, b) => permissionsText(a) === permissionsText(b),
   }),
   recurse: bool({
@@ -44,12 +47,12 @@ export const aclSettings = {
     observed: true,
     default: false,
     description:
-      "Whether all files and directories below have it too. Links are not followed, and other file systems are not entered. Default false.",
+      "Whether to also apply the entry to all files and directories under `path`. Conn3x does not follow symbolic links or cross into other file systems. Defaults to `false`.",
   }),
   triggers: stringMap({
     optional: true,
     description:
-      "Revisions of the steps that add files there: `{ site = step.site.revision }`. With them new files get the entry in the same run; without, in the next.",
+      "The revisions of the steps that add files under `path`, such as `{ site = step.site.revision }`. With these triggers, the entry is applied to new files in the same run. Without them, it is applied in the next run.",
   }),
   state: { ...presence("the entry is removed."), inheritsHostValue: true } as const,
   on_remove: onRemove,

@@ -63,7 +63,7 @@ import { otherStepsWarning, ownKeyWarning } from "./warnings.ts";
 export const authorizedKeyKind = defineStep({
   name: "authorized_key",
   description:
-    "Public keys that may log in as a user. Other lines of the file keep their bytes. A plan warns when the key that the run logs in with is removed. By default, removing the step removes the keys that Conn3x added and keeps those that existed before.",
+    "Manages the SSH public keys that can log in as a user. Other lines in the `authorized_keys` file are left unchanged. The plan warns if it would remove the key that Conn3x uses to log in. By default, removing the step removes the keys that Conn3x added and keeps the keys that existed before.",
   example: `step "alice_key" {
   authorized_key {
     user = "alice"
@@ -117,7 +117,7 @@ export const authorizedKeyKind = defineStep({
       return { user, key: key.join("/") };
     },
   },
-  display: { title: ({ settings }) => `of ${settings.user}` },
+  display: { title: ({ settings }) => `for ${settings.user}` },
 });
 
 const digestOf = (keys: readonly KeyLine[]): string =>
@@ -139,12 +139,13 @@ const isDecided = ({ key, options, state, exclusive, replace_existing_options }:
 
 function checkSettings(settings: Config<AuthorizedKeySettings>): readonly Diagnostic[] {
   if (settings.state === "absent" && settings.exclusive === true) {
-    const detail = 'With state = "absent" only the named keys are removed. Leave exclusive out.';
-    return [obstacle("exclusive", "conflicting-settings", "Settings exclude each other", detail)];
+    const detail =
+      'The setting "exclusive" cannot be combined with state = "absent", which removes only the listed keys. Remove "exclusive".';
+    return [obstacle("exclusive", "conflicting-settings", "Conflicting settings", detail)];
   }
   const own = parseKeyLines(definite(settings.key)).findIndex(({ before }) => before.length > 0);
   if (typeof settings.options !== "string" || own < 0) return [];
-  const detail = `Key ${own + 1} in "key" has options of its own, which could weaken "options". Remove them from that key, or move it to a separate step.`;
+  const detail = `Key ${own + 1} in "key" has its own options, which could weaken the restrictions in "options". Remove the options from that key, or move the key to a separate step.`;
   return [obstacle("key", "conflicting-key-options", "Conflicting key options", detail)];
 }
 
@@ -205,8 +206,8 @@ function applyKeys({
   const home = facts.missingHome;
   if (desired.state !== "absent" || home === undefined || placeholderHomes.includes(home))
     return writeKeys(desired, facts, prior);
-  const detail = `The home of ${desired.user}, ${quoted(home)}, is missing or not mounted: the key may log in again when it is back. Mount it, or name the file with path if the user has no home.`;
-  return [asRefusal({ code: "key-revocation-failed", summary: "Key cannot be revoked", detail })];
+  const detail = `The home directory of ${desired.user}, ${quoted(home)}, is missing or not mounted, so the key may work again once the directory is available. Mount the directory. If the user has no home directory, set "path" to the authorized keys file.`;
+  return [asRefusal({ code: "key-revocation-failed", summary: "Cannot revoke key", detail })];
 }
 
 /** A key in a shared file does not block the removal of the step. The plan warns about it. */

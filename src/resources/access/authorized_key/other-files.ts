@@ -32,7 +32,7 @@ export function ignoredFileProblem(facts: KeyFiles, desired: AuthorizedKey): Dia
   // A key in a shared file would log in as other users too.
   const [file] = userFiles(facts);
   const advice = file === undefined ? "Change AuthorizedKeysFile" : `Set ${setPath(file)}`;
-  const detail = `AuthorizedKeysFile in the configuration of sshd does not include ${locate(desired)}, so keys in that file cannot log in. ${advice}.`;
+  const detail = `The AuthorizedKeysFile option of sshd does not include ${locate(desired)}, so the keys in that file cannot be used to log in. ${advice}.`;
   return warningAt("path", "key-file-unused-by-sshd", "Key file is not used by sshd", detail);
 }
 
@@ -42,8 +42,7 @@ export function revocationProblem(
   desired: AuthorizedKey,
   prior?: AuthorizedKey,
 ): Diagnostic | undefined {
-  const problem = (detail: string) =>
-    warningAt("key", "key-revocation-failed", "Key cannot be revoked", detail);
+  const problem = (detail: string) => warningAt("key", "key-revocation-failed", "Cannot revoke key", detail);
   const revokes =
     desired.state === "absent" || desired.exclusive === true || formerKeys(desired, prior).length > 0;
   for (const file of desired.state === "absent" ? facts.others : userFiles(facts)) {
@@ -70,6 +69,6 @@ export const sharedFileWarnings = ({ others }: KeyFiles, desired: AuthorizedKey)
         "exclusive",
         "shared-file-keys-kept",
         "Keys in a shared file are kept",
-        `The keys in ${quoted(file.path)} can still log in as ${desired.user}. exclusive does not edit that file, because other users may depend on it. To manage it, add a step with ${setPath(file)}.`,
+        `The keys in ${quoted(file.path)} can still be used to log in as ${desired.user}. The setting "exclusive" does not apply to that file, because other users may depend on it. To manage the file, add a step with ${setPath(file)}.`,
       ),
     );

@@ -20,7 +20,7 @@ import { badKeys, formatKeyLine, hasControlCharacter, parseKeyLines } from "../s
 const optionList = /^(?:[\w-]+(?:="(?:\\"|\\(?!")|[^"\\])*")?(?:,(?!$)|$))*$/;
 
 const optionSyntax =
-  'joined by commas, without spaces and with values in double quotes: restrict,from="10.0.0.0/8"';
+  'separated by commas, with no spaces and with values in double quotes, such as restrict,from="10.0.0.0/8"';
 
 const badKeyOptions = (text: string): string | undefined =>
   parseKeyLines(text).every(({ before }) => optionList.test(before.join(" ")))
@@ -36,7 +36,8 @@ export const authorizedKeySettings = {
   user: string({
     required: true,
     identity: true,
-    description: "The user. A missing `~/.ssh` is created with mode `0700`, the file with `0600`.",
+    description:
+      "The name of the user that the keys log in as. If `~/.ssh` is missing, it is created with mode `0700`. A new `authorized_keys` file is created with mode `0600`.",
     check: badAccountName,
   }),
   key: string({
@@ -44,7 +45,7 @@ export const authorizedKeySettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      'One key or several, each on a line as in `authorized_keys`: options if any, type, key, comment. `restrict,from="10.0.0.0/8" ssh-ed25519 AAAA… backup`. A key that is edited out is removed from the host, unless another step declares it.',
+      'One or more public keys, one per line, in `authorized_keys` format: any options, then the key type, the key and a comment. An example is `restrict,from="10.0.0.0/8" ssh-ed25519 AAAA… backup`. If you remove a key from this setting, it is removed from the host unless another step declares it.',
     check: (text) => badKeys(text) ?? badKeyOptions(text),
     equivalent: (a, b) => sameSet(parseKeyLines(a).map(formatKeyLine), parseKeyLines(b).map(formatKeyLine)),
   }),
@@ -53,7 +54,7 @@ export const authorizedKeySettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      'Options of sshd(8) for every key in `key`, such as `restrict,command="/usr/bin/rrsync -ro /srv"`. A key that has options of its own is then an error, also with `options = ""`. Use it whenever the keys come from a file, a variable or another host.',
+      'The sshd(8) options to apply to every key in `key`, such as `restrict,command="/usr/bin/rrsync -ro /srv"`. If this is set, even to `""`, a key that has its own options is an error. Set it whenever the keys come from a file, a variable or another host.',
     check: (text) =>
       optionList.test(text) && !hasControlCharacter(text)
         ? undefined
@@ -63,23 +64,23 @@ export const authorizedKeySettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether `options` also replaces the options of a key that was authorized before this step declared it. Default false: such a key is an error unless `exclusive` is set, so that a value from another host cannot restrict an administrator's key.",
+      "Whether `options` also replaces the options of a key that was authorized before this step declared it. Defaults to `false`, in which case such a key is an error unless `exclusive` is set. This prevents a value from another host from restricting an administrator's key.",
   }),
   exclusive: bool({
     optional: true,
     observed: true,
     default: false,
     description:
-      'Whether all other keys are removed, also those of other steps; a plan names them. It covers the same files as `state = "absent"`, except files that users share. Default false.',
+      'Whether to remove all other keys of the user, including keys that other steps manage. The plan lists the keys that will be removed. This applies to the same files as `state = "absent"`, except for files that several users share. Defaults to `false`.',
   }),
   state: partPresence(
-    "these keys are removed, whatever their options and comments are, from every file that sshd reads for the user, such as `authorized_keys2`.",
+    "the keys are removed from every file that sshd reads for the user, such as `authorized_keys2`, regardless of their options and comments.",
   ),
   path: string({
     optional: true,
     identity: true,
     description:
-      "Absolute path of the file, where sshd's `AuthorizedKeysFile` is not `~/.ssh/authorized_keys`. The step then reads and changes only this file.",
+      "The absolute path of the authorized keys file. Set this if sshd's `AuthorizedKeysFile` is not `~/.ssh/authorized_keys`. The step then reads and changes only this file.",
     check: printablePath,
     occupies: fileUnlessAbsent(),
   }),

@@ -41,6 +41,6 @@ export function sharedPathWarning(
   settings: AuthorizedKey,
 ): readonly Diagnostic[] {
   if (!isReadForRoot) return [];
-  const detail = `sshd does not read ${quoted(String(settings.path))} only for ${settings.user}. A key in it can also log in as root, if sshd permits root logins, and as other users. Use a file for each user, such as /etc/ssh/keys/%u in AuthorizedKeysFile. If this access is intended, set user = "root".`;
+  const detail = `sshd reads ${quoted(String(settings.path))} for other users besides ${settings.user}. A key in that file can also log in as those users, including root if sshd permits root logins. Use a separate file for each user, for example by setting AuthorizedKeysFile to /etc/ssh/keys/%u. If this access is intended, set user = "root".`;
   return [warningAt("path", "shared-key-file", "Key file is shared with other users", detail)];
 }

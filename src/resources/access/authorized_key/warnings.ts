@@ -33,7 +33,7 @@ export function ownKeyWarning(
   return [
     lockoutWarning(
       "key",
-      `This run ${logsIn} as ${login.user} with the key ${fingerprintOf(lost)}, which this step removes or restricts. Make sure that the next run has a key that works.`,
+      `This run ${logsIn} as ${login.user} with the key ${fingerprintOf(lost)}, which this step removes or restricts. Make sure that the next run can log in with another key.`,
     ),
   ];
 }
@@ -47,6 +47,8 @@ export function otherStepsWarning(settings: AuthorizedKey, { provided }: PlanCon
     )
   )
     return [];
-  const detail = `Another step, or another instance of this one, adds a key to ${locate(settings)}, and exclusive removes it again. Give all keys to one step: key = join("\\n", …).`;
-  return [warningAt("exclusive", "managed-key-removed", "Removes the key of another step", detail)];
+  const detail = `Another step, or another instance of this step, adds a key to ${locate(settings)}, but "exclusive" removes that key. Declare all keys in one step, for example with key = join("\\n", …).`;
+  return [
+    warningAt("exclusive", "managed-key-removed", "Step removes a key that another step manages", detail),
+  ];
 }

@@ -36,7 +36,7 @@ const fullNames = ({ capabilities }: Planned<CapabilitiesSettings>): readonly st
 export const capabilitiesKind = defineStep({
   name: "capabilities",
   description:
-    "The capabilities of a program (capabilities(7)). Needs `setcap`. Root's symbolic links are followed. A file that is replaced, as by an upgrade, loses them: the next plan shows that.",
+    "Manages the file capabilities of an executable, as described in capabilities(7). The host needs `setcap`. Symbolic links that root owns are followed. A file loses its capabilities when it is replaced, for example by a package upgrade, and the next plan reports this as drift.",
   example: `step "low_ports" {
   capabilities {
     path         = "/usr/local/bin/caddy"
@@ -93,8 +93,8 @@ function findProblem(
   return obstacle(
     "path",
     "file-not-found",
-    "No such file",
-    `The host has no regular file ${settings.path}. Make it in an earlier step.`,
+    "File not found",
+    `The path ${settings.path} does not exist on the host or is not a regular file. Create the file in an earlier step.`,
   );
 }
 
@@ -110,7 +110,7 @@ function setCapabilities(
 set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 [ -z "$c3x_shared" ] && c3x_is_trusted "$1" && [ $((0x$2 & 0x12)) -eq 0 ] ||
-  c3x_refuse 'can be changed or replaced by others than root, who would get the capabilities for any program. Give it and its directories to root, or use AmbientCapabilities of its systemd unit.'
+  c3x_refuse 'can be changed or replaced by users other than root, who could then run any program with the capabilities. Make the file and its directories writable only by root, or use AmbientCapabilities in its systemd unit.'
 setcap ${`${names.join(",")}=${sortedFlags(settings.flags)}`} "./$c3x_name"`;
   const change = script`${goToHolder(path, true)}
 ${names.length === 0 ? script`setcap -r "./$c3x_name"` : grant}`;

@@ -31,7 +31,7 @@ if c3x_has getcap && [ $# -gt 0 ]; then c3x_section set; getcap -v "$@" 2>/dev/n
     return paths.map((_, i) => {
       const file = files[i] ?? "";
       const line = file === "" || !hasTools ? file : lines.next().value;
-      if (!line?.startsWith(file)) return unreadable("could not be looked at by getcap", "query-failed");
+      if (!line?.startsWith(file)) return unreadable("could not be inspected with getcap", "query-failed");
       return {
         state: "present",
         facts: { isFile: file !== "", hasTools, sets: parseCapabilities(line.slice(file.length)) },

@@ -15,9 +15,10 @@ import { capabilityNames, fullName, sortedFlags } from "./text.ts";
 
 function badCapability(name: string, show: Show): string | undefined {
   if (capabilityNames.includes(fullName(name))) return undefined;
-  if (/[=+]/.test(name)) return 'must be a name alone: "ep" goes into flags';
+  if (/[=+]/.test(name))
+    return 'must be a capability name without flags. Put flags such as "ep" in the setting "flags"';
   const near = nearest(fullName(name), capabilityNames);
-  return `is no capability${show(`: ${JSON.stringify(name)}${near ? `, which may mean "${near}"` : ""}`)}`;
+  return `must be a known capability${show(`, not ${JSON.stringify(name)}${near ? ` (did you mean "${near}"?)` : ""}`)}`;
 }
 
 export type CapabilitiesSettings = typeof capabilitiesSettings;
@@ -29,7 +30,7 @@ export const capabilitiesSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      "All that the file has: `cap_net_bind_service`, or `NET_BIND_SERVICE`. An empty list takes all away.",
+      "The complete list of capabilities for the file, written as `cap_net_bind_service` or `NET_BIND_SERVICE`. An empty list removes all capabilities.",
     check: each(badCapability),
     equivalent: (a, b) => sameSet(a.map(fullName), b.map(fullName)),
   }),
@@ -38,11 +39,12 @@ export const capabilitiesSettings = {
     observed: true,
     inheritsHostValue: true,
     default: "ep",
-    description: "The sets that they are in: `e`ffective, `i`nheritable, `p`ermitted. Default `ep`.",
+    description:
+      "The capability sets to add the capabilities to, as a combination of `e` (effective), `i` (inheritable) and `p` (permitted). Defaults to `ep`.",
     check: (flags) =>
       /^[eip]+$/.test(flags) && /[ip]/.test(flags)
         ? undefined
-        : 'must be letters of "eip", with "p" or "i" among them',
+        : 'must be a combination of "e", "i" and "p" that includes "p" or "i"',
     equivalent: (a, b) => sortedFlags(a) === sortedFlags(b),
   }),
   on_remove: onRemove,

@@ -47,7 +47,7 @@ import { type CertificateSettings, certificateSettings, contentSettings, keyFile
 export const certificateKind = defineStep({
   name: "certificate",
   description:
-    "An X.509 certificate, made with the host's `openssl`: self-signed, an authority of your own, signed by one, or a signing request. The private key is generated on the host and never leaves it. A certificate that is about to expire, or that no longer fits its settings, key or authority, is drift, and is issued again with the same key. For one authority and many hosts, let each make a `request`, sign its `pem` as the `csr` of a step that runs on the authority's host, and write that step's `pem` with `file`.",
+    "Manages an X.509 certificate, which is created with `openssl` on the host. It can be a self-signed certificate, a private certificate authority (CA), a certificate signed by such a CA, or a certificate signing request (CSR). The private key is generated on the host and never leaves it. A certificate that is about to expire, or that no longer matches its settings, key or CA, is reported as drift and reissued with the same key. To use one CA for many hosts, create a `request` on each host, pass its `pem` as the `csr` of a step that runs on the CA's host, and write that step's `pem` back with a `file` step.",
   example: `step "authority" {
   certificate {
     path        = "/etc/ssl/shop/ca.crt"
@@ -111,7 +111,7 @@ step "server" {
   import: pathImport,
   display: {
     details: ({ before, after }) => listRevertedDrift(before.differing, after.differing),
-    drift: ({ settings }) => (needsIssuing(settings.differing) ? "is issued again" : undefined),
+    drift: ({ settings }) => (needsIssuing(settings.differing) ? "is reissued" : undefined),
   },
 });
 
@@ -122,37 +122,49 @@ function checkSettings({ config }: ValidateRequest<CertificateSettings>): Proble
   const { renew_days, valid_days, is_ca } = config;
   const isLifetimeKnown = !(valid_days instanceof Unknown || is_ca instanceof Unknown);
   const rules: readonly (readonly [broken: boolean, setting: keyof CertificateSettings, detail: string])[] = [
-    [isUnset("key_path") && isUnset("csr"), "key_path", "A certificate needs key_path or csr."],
-    [isSet("key_path") && config.key_path === config.path, "key_path", "The key needs a file of its own."],
+    [
+      isUnset("key_path") && isUnset("csr"),
+      "key_path",
+      'A certificate requires either "key_path" or "csr". Set one of them.',
+    ],
+    [
+      isSet("key_path") && config.key_path === config.path,
+      "key_path",
+      'The private key must be in a separate file. Set "key_path" to a different file than "path".',
+    ],
     [
       isSet("ca_path") && config.ca_path === config.path,
       "ca_path",
-      "Leave ca_path out for a self-signed certificate.",
+      'The settings "ca_path" and "path" refer to the same file. For a self-signed certificate, remove "ca_path".',
     ],
-    [isSet("ca_key_path") && isUnset("ca_path"), "ca_path", "ca_key_path goes with ca_path."],
+    [
+      isSet("ca_key_path") && isUnset("ca_path"),
+      "ca_path",
+      'The setting "ca_key_path" requires "ca_path". Set both or neither.',
+    ],
     [
       isSet("ca_path") && isUnset("ca_key_path"),
       "ca_key_path",
-      "Signing needs the authority's key: set ca_key_path.",
+      'Signing requires the private key of the certificate authority. Set "ca_key_path".',
     ],
     [
       isSet("csr") && isUnset("ca_path"),
       "csr",
-      "A request is signed by an authority: set ca_path and ca_key_path.",
+      'The request in "csr" must be signed by a certificate authority. Set "ca_path" and "ca_key_path".',
     ],
     [
       config.request === true && isSet("ca_path"),
       "request",
-      "A request has no authority: leave ca_path out.",
+      'A signing request is not signed by a certificate authority. Remove "ca_path", or remove request = true.',
     ],
     [
       typeof renew_days === "number" && isLifetimeKnown && renew_days >= validDaysOf({ valid_days, is_ca }),
       "renew_days",
-      "renew_days must be less than valid_days, or every run would issue a new certificate.",
+      'The setting "renew_days" must be less than "valid_days". Otherwise every run would issue a new certificate.',
     ],
   ];
   return rules.flatMap(([broken, name, detail]) =>
-    broken ? [obstacle(name, "conflicting-settings", "Settings do not fit together", detail)] : [],
+    broken ? [obstacle(name, "conflicting-settings", "Conflicting settings", detail)] : [],
   );
 }
 
@@ -203,8 +215,8 @@ function checkCanIssue({
       obstacle(
         "path",
         "file-contains-private-key",
-        "File holds a private key",
-        `${path} is not overwritten. Choose another path for the certificate.`,
+        "File contains a private key",
+        `The file ${path} contains a private key, so Conn3x will not overwrite it. Choose another path for the certificate.`,
       ),
     ];
   if (typeof ca !== "string") return [];
@@ -213,13 +225,16 @@ function checkCanIssue({
     obstacle(
       "ca_path",
       "invalid-certificate-authority",
-      "Authority cannot sign",
-      `On the host, ${ca} ${why}.`,
+      "Invalid certificate authority",
+      `The CA certificate ${ca} on the host ${why}.`,
     ),
   ];
-  if (authority === undefined) return refuse("is missing, or is no certificate in PEM");
-  if (!authority.ca) return refuse("is not the certificate of an authority: it needs is_ca = true");
-  return Date.parse(authority.validTo) < facts.now ? refuse(`expired at ${expiryOf(authority)}`) : [];
+  if (authority === undefined)
+    return refuse("is missing or is not a PEM certificate. Create it in an earlier step");
+  if (!authority.ca) return refuse("is not allowed to sign other certificates. Issue it with is_ca = true");
+  return Date.parse(authority.validTo) < facts.now
+    ? refuse(`expired at ${expiryOf(authority)}. Renew it in an earlier step`)
+    : [];
 }
 
 const run = (purpose: string, script: Script): Operation => ({ do: "script", script, purpose, own: true });
@@ -236,14 +251,14 @@ function applyCertificate({
   if (squatted !== undefined) return [squatted];
   const adjust =
     keyPath !== null && hasWrongKeyFile(facts, desired)
-      ? [run(`set owner and mode of ${keyPath}`, rewriteKey(desired, keyPath))]
+      ? [run(`set the owner and mode of ${keyPath}`, rewriteKey(desired, keyPath))]
       : [];
   // The content of a request is not read back, so it is written whenever it may differ.
   if (desired.pem !== null || (!desired.request && reasonsToIssue(facts, desired).length === 0))
     return adjust;
   const generate =
     keyPath !== null && facts.key === undefined
-      ? [run(`generate the key ${keyPath}`, generateKey(desired, keyPath))]
+      ? [run(`generate the private key ${keyPath}`, generateKey(desired, keyPath))]
       : [];
   return [...adjust, ...generate, run(`issue ${path}`, issue(desired, facts.authorityPem))];
 }

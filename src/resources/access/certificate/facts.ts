@@ -84,7 +84,7 @@ export const certificateFacts = textFacts<
         : undefined;
     if (key.state !== "absent" && keyFile === undefined)
       return unreadable(
-        `needs the key ${keyPath}, which ${key.state === "unreadable" ? key.why : "is no file that may be read"}`,
+        `needs the key ${keyPath}, which ${key.state === "unreadable" ? key.why : "is not a readable file"}`,
         key.state === "unreadable" ? key.cause : undefined,
       );
     const facts = {
@@ -101,7 +101,7 @@ export const certificateFacts = textFacts<
 
 /** Prints a private key, for a pipe: opened once, and only if no other user can have put it there. */
 export const printKey = (path: string): Script =>
-  script`{ ${printHeld(path, true, "")} || { printf '%s\n' ${`${path} is missing or may not be read; in a directory of a user, a key must belong to that user`} >&2; false; }; }`;
+  script`{ ${printHeld(path, true, "")} || { printf '%s\n' ${`${path} is missing or not readable. A key in a user's directory must belong to that user`} >&2; false; }; }`;
 
 export const derOf = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/g, ""), "base64");
 

@@ -48,7 +48,7 @@ export function generateKey(desired: Certificate, keyPath: string): Script {
 
 /** {@link printKey} could not tell such a key from one that a user has moved there, and it would never be read or replaced. */
 const refuseAmongOthers = script`[ -z "$c3x_shared" ] ||
-  refuse 'other users can change its directory: set key_owner to the user whose directory it is, or choose another key_path'`;
+  refuse 'other users can change its directory. Set key_owner to the owner of the directory, or choose another key_path'`;
 
 /** Sets owner and mode by way of a new file, which is safe in the directories of users, too. */
 export const rewriteKey = (desired: Certificate, keyPath: string): Script =>
@@ -76,10 +76,10 @@ function keyPair(desired: Certificate): Script {
   if (desired.csr === null)
     return script`key=$(${printKey(desired.key_path!)}) || exit
 printf '%s\n' "$key" | openssl pkey -passin pass: -pubout -out public 2>/dev/null ||
-  { echo 'the file at key_path is no private key, or has a passphrase. It is never replaced: remove it to get a new one' >&2; exit 1; }`;
+  { echo 'the file at key_path is not a private key, or has a passphrase. Conn3x never replaces it. Remove it to generate a new key' >&2; exit 1; }`;
   return script`case $(printf %s ${desired.csr} | openssl req -verify -noout -pubkey -out public 2>&1) in
   *'verify OK'*) ;;
-  *) echo 'csr is damaged: its signature does not verify' >&2; exit 1 ;;
+  *) echo 'the request in csr has an invalid signature' >&2; exit 1 ;;
 esac
 key=$(openssl genpkey -algorithm ${keyAlgorithms["ecdsa-p256"]!}) || exit`;
 }

@@ -71,8 +71,8 @@ export const keyFileSettings = ["key_owner", "key_group", "key_mode"] as const;
 
 const among = (words: readonly string[]) =>
   matching(new RegExp(`^(${words.join("|")})$`), `one of ${words.join(", ")}`);
-const subjectText = matching(/^(?! )\P{Cc}{1,64}(?<! )$/u, "1 to 64 characters in one line");
-const principal = matching(/^[^:\n]+$/, "a name or a number");
+const subjectText = matching(/^(?! )\P{Cc}{1,64}(?<! )$/u, "a single line of 1 to 64 characters");
+const principal = matching(/^[^:\n]+$/, "a name or a numeric ID");
 
 export type CertificateSettings = typeof certificateSettings;
 
@@ -83,58 +83,67 @@ export const certificateSettings = {
     oneOf: "key",
     occupies: () => ({ what: "file", followsLinks: true }),
     description:
-      "Path of the private key. It is generated if it is missing, and never replaced. Removing the step deletes a generated key only if `on_remove` is `delete`.",
+      "The path of the private key on the host. The key is generated if it is missing, and an existing key is never replaced. Removing the step deletes a generated key only if `on_remove` is `delete`.",
     check: hostPath,
   }),
   csr: string({
     optional: true,
     oneOf: "key",
     description:
-      "Instead of `key_path`: a signing request in PEM, to be signed by `ca_path`. Only its public key is used: names and rights come from this step.",
+      "A certificate signing request in PEM format, to be signed by the CA in `ca_path`. Use it instead of `key_path`. Only the public key of the request is used. The names and usages of the certificate come from this step.",
     check: (text) =>
       /-----BEGIN (NEW )?CERTIFICATE REQUEST-----/.test(text) && !text.includes("PRIVATE KEY")
         ? undefined
-        : "must be a certificate request in PEM",
+        : "must be a certificate signing request in PEM format",
   }),
   request: bool({
     optional: true,
     default: false,
-    description: "True writes a signing request (CSR) instead of a certificate. Default false.",
+    description:
+      "Whether to write a certificate signing request (CSR) instead of a certificate. Defaults to `false`.",
   }),
   ca_path: string({
     optional: true,
-    description: "Path on the host of the certificate of the authority that signs. Unset: self-signed.",
+    description:
+      "The path on the host of the CA certificate to sign with. If omitted, the certificate is self-signed.",
     check: hostPath,
   }),
   ca_key_path: string({
     optional: true,
     hostEffect: false,
     description:
-      "Path on the host of that authority's private key. Nothing is signed if anyone but root, the effective user, `key_owner` and system accounts can modify it or `ca_path`.",
+      "The path on the host of the CA's private key. Signing fails if this file or `ca_path` can be modified by a user other than root, the effective user, `key_owner` or a system account.",
     check: hostPath,
   }),
-  common_name: string({ required: true, description: "The subject's common name.", check: subjectText }),
+  common_name: string({
+    required: true,
+    description: "The common name (CN) of the certificate's subject.",
+    check: subjectText,
+  }),
   subject: stringMap({
     optional: true,
-    description: `Further fields of the subject: ${subjectFields.map((name) => `\`${name}\``).join(", ")}.`,
+    description: `Additional fields of the certificate's subject. The supported keys are ${subjectFields.map((name) => `\`${name}\``).join(", ")}.`,
     check: (fields, show) =>
       entries(among(subjectFields), subjectText)(fields, show) ??
-      (/^[A-Z]{2}$/.test(fields.C ?? "XX") ? undefined : "must have a country code of two capitals as C"),
+      (/^[A-Z]{2}$/.test(fields.C ?? "XX")
+        ? undefined
+        : "must have a two-letter uppercase country code as C"),
   }),
   dns_names: stringList({
     optional: true,
     description:
-      "Host names that it is valid for. Default: `common_name`, if that is one and this is no authority: clients ignore the common name itself.",
+      "The host names that the certificate is valid for. Clients ignore the common name, so this defaults to `common_name` if that is a host name and the certificate is not a CA.",
     check: each((name, show) =>
       isIP(name) === 0
-        ? matching(/^(\*\.)?[\w-]+(\.[\w-]+)*$/, "a host name in ASCII")(name, show)
-        : "is an address, and belongs into ip_addresses",
+        ? matching(/^(\*\.)?[\w-]+(\.[\w-]+)*$/, "an ASCII host name")(name, show)
+        : "is an IP address, which belongs in ip_addresses",
     ),
     equivalent: sameSet,
   }),
   ip_addresses: stringList({
     optional: true,
-    description: "IPv4 and IPv6 addresses that it is valid for. Default: `common_name`, if that is one.",
+    description:
+      "The IPv4 and IPv6 addresses that the certificate is valid for. Defaults to `common_name` if that is an IP address and the certificate is not a CA.",
     check: each((address) =>
       isIP(address) === 0 || address.includes("%") ? "must be an IP address" : undefined,
     ),
@@ -143,19 +152,21 @@ export const certificateSettings = {
   is_ca: bool({
     optional: true,
     default: false,
-    description: "Whether it may sign other certificates. Default false.",
+    description:
+      "Whether the certificate is a certificate authority (CA) that can sign other certificates. Defaults to `false`.",
   }),
   usages: stringList({
     optional: true,
-    description: `Extended key usages: ${Object.keys(usageIds)
+    description: `The extended key usages of the certificate. The valid values are ${Object.keys(usageIds)
       .map((name) => `\`${name}\``)
-      .join(", ")}. Default: the first two, and none for an authority.`,
+      .join(", ")}. Defaults to \`server_auth\` and \`client_auth\`, or to an empty list for a CA.`,
     check: each(among(Object.keys(usageIds))),
     equivalent: sameSet,
   }),
   valid_days: number({
     optional: true,
-    description: "Its lifetime in days. Unset: a new one gets 365, an authority 3650.",
+    description:
+      "The lifetime of the certificate in days. If omitted, a new certificate is valid for 365 days, and a new CA for 3650 days.",
     check: (days, show) =>
       wholeNumber(1)(days, show) ?? (days > 365_000 ? "must be at most 365000" : undefined),
   }),
@@ -163,24 +174,26 @@ export const certificateSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "It is issued again when fewer days than these are left, by the host's clock. Default: a third of `valid_days`.",
+      "The number of days before expiry at which the certificate is reissued, measured by the host's clock. Defaults to one third of `valid_days`.",
     check: wholeNumber(0),
   }),
   key_algorithm: oneOf(Object.keys(keyAlgorithms), {
     optional: true,
     hostEffect: false,
     description:
-      "Of a key that is generated: `ecdsa-p256` (default), `ecdsa-p384`, `ed25519`, `rsa-2048`, `rsa-3072` or `rsa-4096`.",
+      "The algorithm for a newly generated key: `ecdsa-p256` (default), `ecdsa-p384`, `ed25519`, `rsa-2048`, `rsa-3072` or `rsa-4096`.",
   }),
   key_owner: string({
     optional: true,
-    description: "Owner of the key's file. Unset: a new one belongs to the acting user.",
+    description:
+      "The owner of the private key file. If omitted, a new key file belongs to the effective user.",
     check: principal,
   }),
-  key_group: string({ optional: true, description: "Group of the key's file.", check: principal }),
+  key_group: string({ optional: true, description: "The group of the private key file.", check: principal }),
   key_mode: string({
     optional: true,
-    description: "Permission bits of the key's file. Unset: a new one gets `0600`.",
+    description:
+      "The permission bits of the private key file. If omitted, a new key file is created with mode `0600`.",
     check: (mode, show) =>
       ambiguousModeProblem(mode, show) ??
       matching(/^0?[4-7][0-7]{2}$/, 'octal permission bits such as "0640"')(mode, show),
@@ -188,19 +201,28 @@ export const certificateSettings = {
   triggers: {
     ...stepTriggers,
     description:
-      "Values whose change has it checked again in the same run: `{ ca = step.authority.revision }`. Without them, an authority that a run replaces is drift in the next plan.",
+      "Values that cause the certificate to be checked again in the same run when they change, such as `{ ca = step.authority.revision }`. Without a trigger, a CA that is replaced during a run only shows up as drift in the next plan.",
   },
-  pem: string({ computed: true, observed: true, description: "The certificate or request in PEM." }),
+  pem: string({
+    computed: true,
+    observed: true,
+    description: "The certificate or signing request in PEM format.",
+  }),
   not_after: string({
     computed: true,
     observed: true,
-    description: "When it expires, in RFC 3339; null for a request.",
+    description:
+      "The time at which the certificate expires, in RFC 3339 format. It is null for a signing request.",
   }),
   key_sha256: string({
     computed: true,
     observed: true,
-    description: "SHA-256 of the key's file, by which a replaced key is noticed; null with `csr`.",
+    description:
+      "The SHA-256 checksum of the private key file, which is used to detect a replaced key. It is null if `csr` is set.",
   }),
-  differing: driftList(["path"], "Why it has to be issued again, or what is wrong with the key's file."),
+  differing: driftList(
+    ["path"],
+    "The reasons why the certificate must be reissued, and any drift in the owner or mode of the key file.",
+  ),
   on_remove: onRemove,
 };

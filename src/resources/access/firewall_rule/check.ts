@@ -41,8 +41,8 @@ export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSetting
       obstacle(
         "protocol",
         "missing-argument",
-        "Missing port",
-        'A protocol needs a port. For all of its ports set port = "1-65535".',
+        "Missing required setting",
+        'The setting "protocol" requires "port". To match all ports of the protocol, set port = "1-65535".',
       ),
     ];
   if (isCatchAll(rule) && rule.action === "allow")
@@ -50,13 +50,18 @@ export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSetting
       obstacle(
         "port",
         "firewall-rule-allows-everything",
-        "The rule would allow everything",
-        'Set port or source; or action = "deny" to refuse what no other rule allows.',
+        "Firewall rule would allow all traffic",
+        'The rule has neither a port nor a source. Set "port" or "source", or set action = "deny" to block all traffic that no other rule allows.',
       ),
     ];
   if (definite(config.zone) !== undefined && (config.backend ?? "firewalld") !== "firewalld")
     return [
-      obstacle("zone", "conflicting-settings", "Settings exclude each other", "Only firewalld has zones."),
+      obstacle(
+        "zone",
+        "conflicting-settings",
+        "Conflicting settings",
+        'Only firewalld has zones. Remove "zone", or set backend = "firewalld".',
+      ),
     ];
   return [];
 }
@@ -66,8 +71,8 @@ export function noFirewall(planned: Planned<FirewallRuleSettings>): Diagnostic {
   const detail =
     backend === "firewalld"
       ? "firewalld is not running on the host. Install and start it in earlier steps."
-      : `The host has ${backend ? `no ${backend}` : "neither nftables nor ufw, and no running firewalld"}. Install the package ${backend ?? "nftables"} in an earlier step.`;
-  return obstacle("backend", "firewall-not-found", "No firewall", detail);
+      : `${backend ? `${backend} is not installed on the host` : "Neither nftables nor ufw is installed on the host, and firewalld is not running"}. Install the package ${backend ?? "nftables"} in an earlier step.`;
+  return obstacle("backend", "firewall-not-found", "Firewall not found", detail);
 }
 
 /** Returns the errors for a firewall that cannot be read. There are none if the step would not change it anyway. */
@@ -82,7 +87,7 @@ export function reportUnreadableFirewall({
   }
   if (!isDecided(settings) || failure.state !== "unreadable") return [];
   const detail = `The rule ${failure.why}${failure.why.endsWith("?") ? "" : "."}`;
-  return [obstacle("zone", "host-read-failed", "Cannot be read on the host", detail)];
+  return [obstacle("zone", "host-read-failed", cannotRead("The rule", failure).summary, detail)];
 }
 
 export function checkRulePlan({
@@ -99,8 +104,8 @@ export function checkRulePlan({
 
 function stillOpen(rule: Rule, facts: FirewallFacts | null): readonly Diagnostic[] {
   if (facts === null || !hasRule(facts.firewall.implied, { ...rule, action: "allow" })) return [];
-  const detail = `${facts.backend} also allows ${matchText(rule)} by a service, a profile or a wider rule, which stays. To close it, set action = "deny".`;
-  return [warningAt("state", "port-remains-open", "The port stays open", detail)];
+  const detail = `${facts.backend} also allows ${matchText(rule)} through a service, a profile or a broader rule, which this step does not remove. To close the port, set action = "deny" instead of state = "absent".`;
+  return [warningAt("state", "port-remains-open", "Port remains open", detail)];
 }
 
 function caveats(
@@ -109,11 +114,11 @@ function caveats(
   context?: PlanContext,
 ): readonly Diagnostic[] {
   const warn = (detail: string) => [
-    warningAt("backend", "firewall-rule-ineffective", "The rule may have no effect", detail),
+    warningAt("backend", "firewall-rule-ineffective", "Firewall rule may have no effect", detail),
   ];
   if (droppingTable !== undefined && rule.action === "allow")
     return warn(
-      `The host's nftables ${droppingTable} drops what it does not accept itself, whatever another table allows. Allow it there, or remove that table.`,
+      `The nftables ${droppingTable} on the host drops all traffic that it does not explicitly accept, even if another table allows it. Allow the traffic in that table, or remove the table.`,
     );
   // Once for a host is enough.
   const isFirst = (context?.provided?.(firewallRuleType).size ?? 0) <= 1;
@@ -154,7 +159,7 @@ function ownPortWarning(
   return [
     lockoutWarning(
       "port",
-      `This run logs in on port ${serverPort}${from}, and the firewall would refuse that. If it does, the change is undone and the step fails. Allow that port in an earlier step.`,
+      `This run logs in on port ${serverPort}${from}, and the firewall would block that connection. If the login fails after the change, the change is rolled back and the step fails. Allow the port in an earlier step.`,
     ),
   ];
 }

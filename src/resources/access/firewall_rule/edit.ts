@@ -51,8 +51,8 @@ export function operationsFor(firewall: Firewall, edit: Edit): readonly Operatio
   if (add === undefined && remove.length === 0) return [];
   const { save = script``, apply, undo, store } = firewall.edit(edit);
   const purpose = add
-    ? `set the firewall's rule "${ruleText(add)}"`
-    : `remove the firewall's rule "${ruleText(remove[0]!)}"`;
+    ? `set the firewall rule "${ruleText(add)}"`
+    : `remove the firewall rule "${ruleText(remove[0]!)}"`;
   // A change may also load stored rules that are not running.
   const running = new Set(firewall.running.map(ruleText));
   const coming = [...(add ? [add] : []), ...firewall.stored.filter((rule) => !running.has(ruleText(rule)))];

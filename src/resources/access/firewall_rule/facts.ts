@@ -66,7 +66,10 @@ export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject, Planned<Fi
 
 function choose(sections: Sections, subject: FirewallSubject): Found<FirewallFacts> {
   if (sections.has("denied"))
-    return { state: "unreadable", why: "is in the firewall, which only root may read: set become = true" };
+    return {
+      state: "unreadable",
+      why: "cannot be read, because only root can read the firewall. Set become = true",
+    };
   const installed: FirewallFacts[] = [];
   for (const backend of allowedBy(subject)) {
     const firewall = backend.parse(sections, subject[1]);

@@ -39,7 +39,7 @@ const formatId = (settings: MatchSettings & { readonly zone?: string | null }): 
 export const firewallRuleKind = defineStep({
   name: "firewall_rule",
   description:
-    'A rule for incoming connections, IPv4 and IPv6, in force now and after a reboot. The most specific rule decides, whatever the order of steps: the smaller `source` first, then the narrower `port`. A rule with nothing but `action = "deny"` refuses all the rest, and turns ufw on: put it last. A change that refuses more stays only if a second login succeeds; otherwise it is undone, by a timer on the host if need be. Ports that Docker or Podman publish are forwarded, and not subject to it.',
+    'Manages a firewall rule for incoming IPv4 and IPv6 connections. The rule takes effect immediately and persists across reboots. The most specific rule wins, regardless of the order of the steps: rules are ranked by the narrowest `source`, and then by the narrowest `port`. A rule that sets only `action = "deny"` blocks all remaining traffic and enables ufw, so put it last. A change that blocks more traffic is kept only if a second login succeeds. Otherwise it is rolled back, if necessary by a timer on the host. The rules do not apply to ports that Docker or Podman publish, because that traffic is forwarded.',
   example: `step "open" {
   for_each = toset(["22", "443"])
   firewall_rule {
@@ -123,7 +123,7 @@ function planInSync({ diff }: ModifyRequest<FirewallRuleSettings>): void {
       "in_sync",
       "setting-changed-on-host",
       "Setting changed on the host",
-      'The rule is not both running and stored. It is left so, as drift { mode = "warn" } asks.',
+      'The rule is not in both the live ruleset and the saved ruleset. Conn3x leaves it unchanged because the step sets drift { mode = "warn" }.',
     );
   else diff.setNew("in_sync", true);
 }

@@ -44,9 +44,9 @@ fi`,
     const part = (name: string) => sections.lines(`${name}:${zone}`).map((line) => line.trim());
     const [[status], [zones], listing] = [part("failed"), part("zones"), part("running")];
     if (status !== undefined)
-      return `needs firewalld, and "firewall-cmd --list-all" ends with status ${status}`;
+      return `requires firewalld, but "firewall-cmd --list-all" exited with status ${status}`;
     if (zones !== undefined)
-      return `needs the zone ${zone}, which firewalld does not have. ${suggestion(zone, zones.split(" "))}`;
+      return `refers to the zone ${zone}, which does not exist in firewalld. ${suggestion(zone, zones.split(" "))}`;
     if (listing.length === 0) return undefined;
     const [running, stored] = [itemsOf(listing), itemsOf(part("stored"))];
     return {
@@ -129,6 +129,6 @@ ${commands(adding(stored), removing(stored), "--permanent")}`;
   return {
     apply: commands(adding(running), removing(running)),
     undo: commands(removing(running), adding(running)),
-    store: [{ do: "script", script: permanent, purpose: "make the firewall's rule permanent", own: true }],
+    store: [{ do: "script", script: permanent, purpose: "make the firewall rule permanent", own: true }],
   };
 }

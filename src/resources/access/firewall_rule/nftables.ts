@@ -64,7 +64,7 @@ fi`,
       implied: [],
       caveat: hasSystemd
         ? undefined
-        : `The host has no systemd: see to it that ${file} is loaded at boot, as Alpine's service nftables does.`,
+        : `The host does not use systemd, so Conn3x cannot load the rules at boot. Make sure that ${file} is loaded at boot, for example by enabling the nftables service on Alpine.`,
       edit({ add, remove }) {
         const kept = (saved.length > 0 ? stored : live.flatMap(parseRule)).filter(
           (rule) => !hasRule(remove, rule),
@@ -153,7 +153,7 @@ function storeTable(text: string, needsUnit: boolean): readonly Operation[] {
   const enable: Operation = {
     do: "script",
     script: script`systemctl enable --quiet --now ${unit}`,
-    purpose: "have the firewall's rules loaded at boot",
+    purpose: "enable loading the firewall rules at boot",
     own: true,
   };
   return [put(file, text), ...(needsUnit ? [put(unitFile, unitText), enable] : [])];
@@ -163,7 +163,7 @@ const removeFiles: Operation = {
   do: "script",
   script: script`[ ! -e ${unitFile} ] || systemctl disable --quiet --now ${unit} || exit
 rm -f ${unitFile} ${file}`,
-  purpose: "remove the firewall's files",
+  purpose: "remove the firewall configuration files",
   own: true,
 };
 

@@ -17,9 +17,9 @@ function badSource(text: string, show: Show): string | undefined {
   const network = parseNetwork(text);
   if (network === undefined)
     return `must be an IP address or a network such as "10.0.0.0/8"${show(`, not ${JSON.stringify(text)}`)}`;
-  if (network.prefix === 0) return "must be left out for connections from anywhere";
+  if (network.prefix === 0) return "must be omitted to match connections from any address";
   return network.hasHostPart
-    ? `must be either an address without a length, or a network${show(`: "${networkText(text)}"`)}`
+    ? `must be either an address without a prefix length, or a network address${show(` such as "${networkText(text)}"`)}`
     : undefined;
 }
 
@@ -28,17 +28,19 @@ export type FirewallRuleSettings = typeof firewallRuleSettings;
 export const firewallRuleSettings = {
   port: string({
     optional: true,
-    description: "A port of the host, or a range: `8000-8100`. Unset: all ports and protocols.",
+    description:
+      "The destination port on the host, or a port range such as `8000-8100`. If omitted, the rule matches all ports and protocols.",
     check: badPort,
   }),
   protocol: oneOf(["tcp", "udp"], {
     optional: true,
     default: "tcp",
-    description: "Of the port: `tcp` (default) or `udp`.",
+    description: "The protocol of `port`: `tcp` (default) or `udp`.",
   }),
   source: string({
     optional: true,
-    description: "The address or network that connections come from. Unset: anywhere.",
+    description:
+      "The source IP address or network to match. If omitted, the rule matches connections from any address.",
     check: badSource,
     equivalent: (a, b) => networkText(a) === networkText(b),
   }),
@@ -47,28 +49,29 @@ export const firewallRuleSettings = {
     observed: true,
     inheritsHostValue: true,
     default: "allow",
-    description: "`allow` (default); `deny` drops packets; `reject` answers that the port is closed.",
+    description:
+      "The action for matching connections. `allow` (default) accepts them, `deny` silently drops the packets, and `reject` responds that the port is closed.",
   }),
   state: {
-    ...presence("the rule for this port and source is removed, whoever made it."),
+    ...presence("the rule for this port and source is removed, even if Conn3x did not create it."),
     inheritsHostValue: true,
   } as const,
   backend: oneOf(["firewalld", "ufw", "nftables"], {
     optional: true,
     identity: true,
     description:
-      "Unset: the first of `firewalld`, `ufw` and `nftables` that is in use, else ufw if it is installed, else nftables. There the rules have a table of their own, `inet conn3x`.",
+      "The firewall to configure: `firewalld`, `ufw` or `nftables`. If omitted, Conn3x uses the first of these that is active. If no firewall is active, it uses ufw if that is installed, and nftables otherwise. With nftables, the rules are kept in a separate table, `inet conn3x`.",
   }),
   zone: string({
     identity: true,
     optional: true,
-    description: "firewalld's zone. Unset: its default zone.",
+    description: "The firewalld zone to add the rule to. If omitted, firewalld's default zone is used.",
     check: (zone) => (/^\w[\w/-]*$/.test(zone) ? undefined : "must be the name of a zone"),
   }),
   in_sync: bool({
     computed: true,
     observed: true,
-    description: "Whether the rule is both running and stored for the next boot.",
+    description: "Whether the rule is both in the live ruleset and saved for the next boot.",
   }),
   on_remove: onRemove,
 };

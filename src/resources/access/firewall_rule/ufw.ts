@@ -71,7 +71,7 @@ export const ufw: Backend = {
       ),
       caveat: isActive
         ? undefined
-        : 'ufw is disabled on the host, so its rules are only stored. A last firewall_rule with nothing but action = "deny" turns it on.',
+        : 'ufw is disabled on the host, so its rules are saved but not enforced. To enable it, add a final firewall_rule step that sets only action = "deny".',
       edit: (edit) =>
         change(edit, families, {
           isActive,

@@ -62,7 +62,7 @@ const groupFacts: FactQuery<GroupFacts, string, Planned<GroupSettings>> = {
 
 export const groupKind = defineStep({
   name: "group",
-  description: "A local group, with shadow-utils or on BusyBox.",
+  description: "Manages a local group. Both shadow-utils and BusyBox hosts are supported.",
   example: `step "operators" {
   group {
     name = "operators"
@@ -123,8 +123,8 @@ function checkGidIsFree(
     obstacle(
       "gid",
       "gid-in-use",
-      "The gid is taken",
-      `On the host the group ${holder.name} has the gid ${gid}. Choose another.`,
+      "GID is already in use",
+      `The group ${holder.name} already has the GID ${gid} on the host. Choose a different GID.`,
     )
   );
 }
@@ -139,8 +139,8 @@ function checkNotPrimary(
     obstacle(
       "name",
       "group-in-use",
-      "The group is in use",
-      `${planned.name} is the primary group of ${user.name}. Delete that user or give it another group first.`,
+      "Group is in use",
+      `The group ${planned.name} cannot be deleted, because it is the primary group of ${user.name}. Delete that user or change its primary group first.`,
     )
   );
 }
@@ -159,7 +159,7 @@ function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings,
       ? [
           lockoutWarning(
             "members",
-            `This run logs in as ${user}, who leaves the group ${planned.name}. What sudo or sshd allow that group no longer applies to the user.`,
+            `This run logs in as ${user}, and this step removes that user from the group ${planned.name}. The user will lose any sudo or SSH access that is granted through the group.`,
           ),
         ]
       : []),
@@ -170,8 +170,8 @@ function describeSideEffects(planned: Planned<GroupSettings>, { group }: GroupFa
   if (group === undefined || wantsAbsent(planned)) return [];
   const { leaving } = memberChanges(planned, group);
   return [
-    ...(leaving.length === 0 ? [] : [`takes ${leaving.join(", ")} out of the group`]),
-    ...(newGid(planned, group) === undefined ? [] : [`files keep the old gid ${group.gid}`]),
+    ...(leaving.length === 0 ? [] : [`removes ${leaving.join(", ")} from the group`]),
+    ...(newGid(planned, group) === undefined ? [] : [`leaves existing files with the old GID ${group.gid}`]),
   ];
 }
 

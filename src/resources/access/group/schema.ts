@@ -17,30 +17,37 @@ import {
 export type GroupSettings = typeof groupSettings;
 
 export const groupSettings = {
-  name: string({ required: true, identity: true, description: "Name of the group.", check: badAccountName }),
+  name: string({
+    required: true,
+    identity: true,
+    description: "The name of the group.",
+    check: badAccountName,
+  }),
   state: {
-    ...presence("the group is deleted. A user's primary group cannot be."),
+    ...presence("the group is deleted. A user's primary group cannot be deleted."),
     inheritsHostValue: true,
   } as const,
   gid: number({
     optional: true,
     computed: true,
     observed: true,
-    description: "Its number. Unset: the host picks one. When it changes, files keep the old number.",
+    description:
+      "The numeric group ID (GID). If omitted, the host assigns one. When the GID changes, existing files keep the old GID.",
     check: badAccountId,
   }),
   members: stringList({
     optional: true,
     observed: true,
     description:
-      "All users that have it as a supplementary group: others are removed from it. Unset: members are left alone, for `groups` of `user` to set.",
+      "The complete list of users that have this group as a supplementary group. Any other members are removed. If omitted, membership is not managed, so you can set it with `groups` in `user` steps.",
     check: each(badAccountName),
     equivalent: sameSet,
   }),
   system: bool({
     optional: true,
     hostEffect: false,
-    description: "Whether a new group gets a number from the system's range. Default false.",
+    description:
+      "Whether a new group is assigned a GID from the range for system groups. Defaults to `false`.",
   }),
   on_remove: onRemoveUnused("the group is deleted"),
 };

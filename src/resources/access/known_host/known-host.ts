@@ -44,7 +44,7 @@ const declaredKeys = ({ state, key }: KnownHost): readonly string[] =>
 export const knownHostKind = defineStep({
   name: "known_host",
   description:
-    "The keys by which `ssh` on the host knows another host. Hashed entries are recognised; other names on the same line, and `@revoked` lines, stay.",
+    "Manages the entries for one remote host in a `known_hosts` file, which `ssh` uses to verify that host. Hashed entries are recognised. Other host names on the same line and `@revoked` lines are kept.",
   example: `step "git_server" {
   known_host {
     name = "git.example.com"
@@ -108,14 +108,21 @@ export const knownHostKind = defineStep({
 
 function checkKnownHost({ name, key, state, hash }: Config<KnownHostSettings>): readonly Diagnostic[] {
   if (key === null && state === "present")
-    return [obstacle("key", "missing-argument", "Missing key", 'Set key, or state = "absent".')];
+    return [
+      obstacle(
+        "key",
+        "missing-argument",
+        "Missing required setting",
+        'The setting "key" is required. Set it, or set state = "absent" to remove the entry.',
+      ),
+    ];
   if (hash === true && /[*?]/.test(definite(name) ?? ""))
     return [
       obstacle(
         "hash",
         "host-pattern-not-hashable",
-        "A pattern cannot be hashed",
-        "Its hash would match no host. Leave hash out.",
+        "Cannot hash a host pattern",
+        'The setting "name" contains a wildcard, and a hashed pattern would not match any host. Remove "hash".',
       ),
     ];
   return [];

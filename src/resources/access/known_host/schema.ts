@@ -11,12 +11,12 @@ export const systemFile = "/etc/ssh/ssh_known_hosts";
 
 function badName(name: string): string | undefined {
   if (/^[^:[]+:\d+$|\]:22$/.test(name))
-    return 'must be written as ssh looks it up: "[host]:2222" with a port, and the name alone for port 22';
+    return 'must use the format that ssh looks up: "[host]:2222" for a custom port, or only the host name for port 22';
   const canonical = canonicalHostName(name);
   // A single number is more likely a HostKeyAlias, which ssh does not parse as an address.
   if (canonical !== name.toLowerCase() && !/^\d+$/.test(name))
     return `must be written as "${canonical}", because ssh looks up an address in its canonical form`;
-  return /^[\w.:%*?[\]-]+$/.test(name) ? undefined : "must be one host name, address or pattern";
+  return /^[\w.:%*?[\]-]+$/.test(name) ? undefined : "must be a single host name, address or pattern";
 }
 
 export type KnownHostSettings = typeof knownHostSettings;
@@ -25,7 +25,8 @@ export const knownHostSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Name or address of the other host, `[name]:2222` for another port than 22, or a pattern.",
+    description:
+      "The name or address of the remote host, or a pattern. For a port other than 22, use the form `[name]:2222`.",
     check: badName,
     equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
   }),
@@ -34,19 +35,20 @@ export const knownHostSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      "All its keys, one on each line, as a `.pub` file or `ssh-keyscan` has them; after `@cert-authority`, the key that signs its certificate. Other keys of that name are removed. Needed unless `state` is `absent`.",
+      "All public keys of the remote host, one per line, in the format of a `.pub` file or of `ssh-keyscan` output. Prefix a key with `@cert-authority` if it signs the host's certificate. Any other keys for this name are removed. Required unless `state` is `absent`.",
     check: (text) =>
       badKeys(text) ??
       (/^\s*@(?!cert-authority\s)/m.test(text)
-        ? "must have no other marker than @cert-authority"
+        ? "must not contain a marker other than @cert-authority"
         : undefined),
     equivalent: (a, b) => sameSet(wantedKeys(a), wantedKeys(b)),
   }),
-  state: partPresence("all keys of that name are removed."),
+  state: partPresence("all keys for this name are removed."),
   hash: bool({
     optional: true,
     hostEffect: false,
-    description: "Whether new entries have the name hashed, as with `HashKnownHosts`. Default false.",
+    description:
+      "Whether to hash the host name in new entries, as `HashKnownHosts` does. Defaults to `false`.",
   }),
   ...locationSettings("known_hosts", systemFile),
   on_remove: onRemove,

@@ -15,16 +15,16 @@ export const sshConfigOptionSettings = {
     required: true,
     identity: true,
     description:
-      "What follows `Host`: names or patterns, `*` for all. A new block goes before the blocks with patterns, since the first value counts.",
+      "The host names or patterns of the `Host` block, or `*` for all hosts. A new block is inserted before any blocks with patterns, because `ssh` uses the first value that it finds.",
     check: (host) =>
       /^[^\s#"']+( [^\s#"']+)*$/.test(host) && !hasLineBreak(host)
         ? undefined
-        : "must be names or patterns without quotes, with one space between them",
+        : "must be host names or patterns without quotes, separated by single spaces",
   }),
   name: string({
     required: true,
     identity: true,
-    description: "The keyword, in any letter case: `IdentityFile`.",
+    description: "The keyword of the option, such as `IdentityFile`. It is case-insensitive.",
     check: badKeyword,
     equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
   }),
@@ -33,11 +33,13 @@ export const sshConfigOptionSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      "Its arguments; a line for each where the keyword is repeated. Needed unless `state` is `absent`.",
+      "The value of the option. To repeat the keyword, put each value on its own line. Required unless `state` is `absent`.",
     check: badValue,
     equivalent: (a, b) => valuesOf(a).join("\n") === valuesOf(b).join("\n"),
   }),
-  state: partPresence("the option is removed from the block, and the block if nothing is left."),
+  state: partPresence(
+    "the option is removed from the block. The block is also removed if it has no other options.",
+  ),
   ...locationSettings("config", systemFile),
   on_remove: onRemove,
 };

@@ -61,7 +61,7 @@ const formatId = (option: ConfigOption): string =>
 export const sshConfigOptionKind = defineStep({
   name: "ssh_config_option",
   description:
-    "One option of the host's `ssh` client, in a `Host` block of ssh_config(5). The host's own `ssh` checks it while planning. All other lines keep their bytes. For the server there is `sshd`.",
+    "Manages one option of the `ssh` client on the host, in a `Host` block of an ssh_config(5) file. The option is validated with the host's `ssh` during planning. All other lines are left unchanged. To configure the SSH server, use `sshd`.",
   example: `step "deploy_key" {
   ssh_config_option {
     user  = "deploy"
@@ -73,7 +73,14 @@ export const sshConfigOptionKind = defineStep({
   settings: sshConfigOptionSettings,
   validate: ({ config }) =>
     config.value === null && config.state === "present"
-      ? [obstacle("value", "missing-argument", "Missing value", 'Set value, or state = "absent".')]
+      ? [
+          obstacle(
+            "value",
+            "missing-argument",
+            "Missing required setting",
+            'The setting "value" is required. Set it, or set state = "absent" to remove the option.',
+          ),
+        ]
       : [],
   occupies: {
     id: {
@@ -145,18 +152,25 @@ export const sshConfigOptionKind = defineStep({
 const checkVerdict = ({ objection }: OptionFacts): readonly Diagnostic[] =>
   objection === undefined
     ? []
-    : [lastingObstacle("value", "ssh-option-rejected", "The host's ssh refuses the option", objection)];
+    : [
+        lastingObstacle(
+          "value",
+          "ssh-option-rejected",
+          "Invalid SSH client option",
+          `The ssh client on the host rejected the option: ${objection}`,
+        ),
+      ];
 
 function checkPlan({
   planned,
   facts,
 }: CheckRequest<SshConfigOptionSettings, OptionFacts>): readonly Diagnostic[] {
   if (declaredValues(planned).length === 0) return [];
-  const detail = `${locate(planned)} sets ${planned.name} for all hosts before this block, and ssh takes the first value. Move that line to a "Host *" block at the end.`;
+  const detail = `${locate(planned)} sets ${planned.name} for all hosts before this block, and ssh uses the first value that it finds. Move that line to a "Host *" block at the end of the file.`;
   return [
     ...checkVerdict(facts),
     ...(isOverridden(editLines(facts.lines, planned), planned.host, planned.name)
-      ? [warningAt("name", "ssh-option-ineffective", "The option has no effect", detail)]
+      ? [warningAt("name", "ssh-option-ineffective", "SSH option has no effect", detail)]
       : []),
   ];
 }

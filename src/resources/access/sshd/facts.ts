@@ -49,7 +49,7 @@ export const sshdFacts: FactQuery<SshdFacts, string, Planned<SshdSettings>> = {
     const [unreadable] = sections.lines("unreadable");
     if (unreadable !== undefined)
       return [
-        { state: "unreadable", why: `needs ${unreadable}, which only root may read: set become = true` },
+        { state: "unreadable", why: `depends on ${unreadable}, which only root can read. Set become = true` },
       ];
     const paths = sections.names.filter((name) => name.startsWith("/"));
     const files = new Map(paths.map((path) => [path, sections.lines(path)]));

@@ -18,11 +18,11 @@ function badSettings(settings: Readonly<Record<string, string>>, show: Show): st
   const names = Object.keys(settings);
   if (names.length === 0) return "must not be empty";
   if (new Set(names.map((name) => name.toLowerCase())).size < names.length)
-    return "must have each keyword once, whatever its letter case";
+    return "must not contain the same keyword twice (keywords are case-insensitive)";
   for (const name of names) {
     const [keyword, value] = [badKeyword(name, show), badValue(settings[name]!)];
     if (keyword !== undefined) return `has a key that ${keyword}`;
-    if (value !== undefined) return `has a value${show(`, that of ${name},`)} that ${value}`;
+    if (value !== undefined) return `has a value${show(` for ${name}`)} that ${value}`;
   }
   return undefined;
 }
@@ -37,16 +37,16 @@ export const sshdSettings = {
     required: true,
     identity: true,
     description:
-      "The file is `00-NAME.conf`: sshd takes the first value of a keyword, so it wins over cloud-init's and the distribution's files.",
+      "The name of the drop-in file, which is written as `00-NAME.conf`. Because sshd uses the first value of each keyword, this file takes precedence over the files from cloud-init and the distribution.",
     check: (name) =>
-      /^\w[\w.-]*$/.test(name) ? undefined : 'must have only letters, digits, "_", "." and "-"',
+      /^\w[\w.-]*$/.test(name) ? undefined : 'must contain only letters, digits, "_", "." and "-"',
   }),
   settings: stringMap({
     required: true,
     observed: true,
     inheritsHostValue: true,
     description:
-      'Keywords of sshd_config(5) with their arguments; a line for each where a keyword is repeated: `Port = "22\\n2222"`. `true` and `false` are `yes` and `no`. A value that an earlier line of another file overrides counts as drift.',
+      'A map of sshd_config(5) keywords to their values. To repeat a keyword, put each value on its own line, as in `Port = "22\\n2222"`. The values `true` and `false` are written as `yes` and `no`. A value that is overridden by an earlier line in another file is reported as drift.',
     check: allOf(rejectNullValues, badSettings),
     equivalent: (a, b) => sameSet(meaningOf(a), meaningOf(b)),
   }),
@@ -55,7 +55,7 @@ export const sshdSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      "Criteria of a `Match` line, for settings that apply only to some connections: `Group sftp`.",
+      "The criteria of a `Match` line, such as `Group sftp`. If set, the settings apply only to matching connections.",
     check: (text) =>
       /^\S(\P{Cc}*\S)?$/u.test(text) && !hasLineBreak(text) && !/^match\b/i.test(text)
         ? undefined

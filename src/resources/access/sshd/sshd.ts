@@ -41,7 +41,7 @@ const addsInclude = `adds "${includeLine}" at the top of ${mainFile}`;
 export const sshdKind = defineStep({
   name: "sshd",
   description:
-    "Settings of the SSH server, in a file of their own in `/etc/ssh/sshd_config.d` (OpenSSH 8.2 or newer). They are checked with `sshd -t`, sshd is restarted, and they stay only if a second login then succeeds; otherwise they are undone, by a timer on the host if need be. When `Port` moves, the run follows it.",
+    "Manages SSH server settings in a drop-in file in `/etc/ssh/sshd_config.d`. This requires OpenSSH 8.2 or newer. Conn3x validates the settings with `sshd -t`, restarts sshd, and keeps the change only if a second login succeeds. Otherwise the change is rolled back, if necessary by a timer on the host. If `Port` changes, the rest of the run connects to the new port.",
   example: `step "keys_only" {
   sshd {
     name = "keys-only"
@@ -113,15 +113,15 @@ function checkTakesEffect(
   after: ConfigFiles,
 ): Diagnostic | undefined {
   const problem = (detail: string): Diagnostic =>
-    obstacle("settings", "sshd-setting-ineffective", "The setting would have no effect", detail);
+    obstacle("settings", "sshd-setting-ineffective", "SSH server setting would have no effect", detail);
   const [first] = overriding(after, file);
   if (first !== undefined)
     return problem(
-      `${first.file}:${first.line} sets ${first.keyword} before ${file} does, and sshd takes the first value. Remove that line.`,
+      `${first.file}:${first.line} sets ${first.keyword} before ${file} does, and sshd uses the first value that it finds. Remove that line.`,
     );
   if (hasFixedSocket && after.has(file) && !isDeepStrictEqual(listeningPorts(files), listeningPorts(after)))
     return problem(
-      "On this host a socket unit of systemd listens for sshd, and ignores Port. Set ListenStream of that unit, or disable it and enable the service.",
+      "On this host, a systemd socket unit listens on behalf of sshd, so Port is ignored. Set ListenStream in the socket unit, or disable the socket unit and enable the service.",
     );
   return undefined;
 }
@@ -136,8 +136,8 @@ function checkSshdPlan({ planned, facts, context }: CheckRequest<SshdSettings, S
       : obstacle(
           "settings",
           "sshd-settings-rejected",
-          "The host's sshd refuses the settings",
-          plan.objection,
+          "Invalid SSH server settings",
+          `sshd on the host rejected the settings: ${plan.objection}`,
         );
   if (problem !== undefined) return [lasting(problem)];
   if (context?.login === undefined) return [];
@@ -160,11 +160,11 @@ function describeLockouts(
   return [
     ...refusing.map(
       (keyword) =>
-        `This run logs in as ${login.user}, and ${keyword} would refuse that on the host as it is. If it does, the change is undone and the step fails.`,
+        `This run logs in as ${login.user}, and ${keyword} would block that login in the host's current state. If the login fails after the change, the change is rolled back and the step fails.`,
     ),
     ...(isMoving
       ? [
-          `This run logs in on port ${port}, and sshd moves to ${ports.join(", ")}. The run follows it, or undoes the change if it cannot. The next run needs the new port in its ssh block.`,
+          `This run logs in on port ${port}, but sshd will listen on ${ports.join(", ")} instead. The run will switch to the new port, or roll back the change if it cannot connect. Set the new port in the ssh block before the next run.`,
         ]
       : []),
   ];

@@ -18,7 +18,7 @@ export function sshdTrial(file: string, before: ConfigFiles, after: ConfigFiles)
   const ifIncluding = (step: Script) => (before.get(mainFile) === after.get(mainFile) ? [] : [step]);
   return {
     do: "trial",
-    purpose: "change the settings of sshd",
+    purpose: "change the sshd settings",
     ports: listeningPorts(after),
     change: lines([
       functions,

@@ -20,7 +20,7 @@ export const renderedFrom = [...ruleSettings, "content"] as const;
 /** sudo continues a line after a backslash, even if blanks follow it. */
 const badLine = (text: string): string | undefined =>
   text.trim() === "" || hasLineBreak(text) || /\p{Cc}|\\ *$/u.test(text)
-    ? "must be one line that is not empty and does not end in a backslash"
+    ? "must be a single non-empty line that does not end in a backslash"
     : undefined;
 
 /**
@@ -37,13 +37,13 @@ const badCommand = (command: string, show: Show): string | undefined =>
   badRegexpArguments(command) ??
   (/^!?(\/|sudoedit |[A-Z][A-Z0-9_]*$)/.test(command)
     ? undefined
-    : `must be "ALL", an alias, or start with the program's absolute path${show(`, unlike ${JSON.stringify(command)}`)}`);
+    : `must be "ALL" or an alias, or start with the absolute path of a program${show(`, but it is ${JSON.stringify(command)}`)}`);
 
 /** A comma outside of quotes starts another option, such as `!authenticate`. */
 const badDefault = (text: string): string | undefined =>
   badLine(text) ??
   (text.replace(/\\.|"(?:\\.|[^\\"])*"/g, "").includes(",")
-    ? "must be one option. Use an element for each option, and double quotes around a value with a comma"
+    ? "must be a single option. Use a separate element for each option, and put double quotes around a value that contains a comma"
     : undefined);
 
 const nonEmptyList = (description: string, check: typeof badCommand) =>
@@ -60,43 +60,50 @@ export const sudoersSettings = {
     required: true,
     identity: true,
     description:
-      "Name of the file. Files are read in the order of their names, and the last rule that matches counts.",
+      "The name of the file in `/etc/sudoers.d`. sudo reads the files in lexical order, and the last matching rule wins.",
     check: (name) =>
       /^\w[\w@-]*$/.test(name)
         ? undefined
-        : 'must have only letters, digits, "_" and "-": sudo skips files with a "." in their name',
+        : 'must contain only letters, digits, "_", "@" and "-", because sudo skips files with a "." in their name',
   }),
-  users: nonEmptyList("Who may run the commands: names of users, and `%name` for groups.", badLine),
+  users: nonEmptyList("The users who may run the commands. Use `%name` for a group.", badLine),
   commands: nonEmptyList(
-    "`ALL`, or programs by absolute path, with the arguments that are allowed. Commas, colons and the like are escaped; `*` is a wildcard.",
+    "The commands that the users may run. Each element is `ALL`, or the absolute path of a program followed by the allowed arguments. Special characters such as commas and colons are escaped automatically, and `*` is a wildcard.",
     badCommand,
   ),
   run_as: string({
     optional: true,
     default: "root",
-    description: "As whom: `postgres`, `ALL`, or with a group `ALL:ALL`. Default `root`.",
+    description:
+      "The user that the commands may be run as, such as `postgres` or `ALL`. To also specify a group, use a value such as `ALL:ALL`. Defaults to `root`.",
     check: (text) =>
-      /^[\w%#!.,:@$ -]+$/.test(text) ? undefined : 'must be users, or "USERS:GROUPS", without parentheses',
+      /^[\w%#!.,:@$ -]+$/.test(text)
+        ? undefined
+        : 'must be a list of users or "USERS:GROUPS", without parentheses',
   }),
   nopasswd: bool({
     optional: true,
     default: false,
-    description: "Whether sudo asks for no password. Default false.",
+    description: "Whether the users can run the commands without entering a password. Defaults to `false`.",
   }),
   setenv: bool({
     optional: true,
     default: false,
-    description: "Whether the users may keep or set environment variables. Default false.",
+    description: "Whether the users may preserve or set environment variables. Defaults to `false`.",
   }),
   defaults: nonEmptyList(
-    "`Defaults` for the `users`, or without those for everybody, with one option in each element: `!requiretty`.",
+    "The sudo `Defaults` options, one per element, such as `!requiretty`. They apply to `users`, or to all users if `users` is omitted.",
     badDefault,
   ),
   content: string({
     optional: true,
-    description: "The whole file in the syntax of sudoers(5), instead of the settings above.",
+    description:
+      "The complete content of the file in sudoers(5) syntax. It cannot be combined with the settings that build a rule, such as `users` and `commands`.",
   }),
-  state: { ...presence("the file is removed, whoever wrote it."), inheritsHostValue: true } as const,
+  state: {
+    ...presence("the file is removed, even if Conn3x did not create it."),
+    inheritsHostValue: true,
+  } as const,
   rendered: renderedText(renderedFrom),
   on_remove: onRemove,
 };

@@ -110,7 +110,7 @@ fi`;
 export const sudoersKind = defineStep({
   name: "sudoers",
   description:
-    "A file in `/etc/sudoers.d`, with mode `0440`, that `visudo` checks before it takes effect: one rule made of the settings, or any `content`. A plan warns when the run's own right to sudo may be lost.",
+    "Manages a file in `/etc/sudoers.d`. The file contains either one rule that is built from the settings, or arbitrary `content`. It has mode `0440` and is validated with `visudo` before it takes effect. The plan warns if the change could remove the sudo access that Conn3x itself uses.",
   example: `step "reload_web" {
   sudoers {
     name     = "reload-web"
@@ -197,8 +197,8 @@ function checkSudoers({ config, isSet }: ValidateRequest<SudoersSettings>): Prob
         obstacle(
           attribute,
           "conflicting-settings",
-          "Settings exclude each other",
-          `Only one of content and ${attribute} may be set.`,
+          "Conflicting settings",
+          `The settings "content" and "${attribute}" cannot be used together. Remove one of them.`,
         ),
       );
   if (config.commands === null ? config.defaults !== null : config.users !== null) return [];
@@ -207,8 +207,8 @@ function checkSudoers({ config, isSet }: ValidateRequest<SudoersSettings>): Prob
     obstacle(
       attribute,
       "missing-argument",
-      `Missing ${attribute}`,
-      "Set users and commands, or defaults, or content.",
+      "Missing required setting",
+      `The setting "${attribute}" is missing. A sudoers step requires both "users" and "commands", or "defaults", or "content".`,
     ),
   ];
 }
@@ -231,16 +231,16 @@ function checkSudoersPlan({
           warningAt(
             "name",
             "sudoers-rule-ineffective",
-            "The rule has no effect",
-            'The host\'s /etc/sudoers lacks the line "@includedir /etc/sudoers.d".',
+            "Sudoers rule has no effect",
+            'The file /etc/sudoers on the host does not contain the line "@includedir /etc/sudoers.d", so sudo ignores this rule. Add that line in an earlier step.',
           ),
         ]),
     ...objections.map((objection) =>
       lastingObstacle(
         "name",
         "sudoers-rule-rejected",
-        "visudo refuses the rule",
-        `${pathOf(planned)}:${objection}`,
+        "Invalid sudoers rule",
+        `visudo rejected ${pathOf(planned)}:${objection}`,
       ),
     ),
     ...ownRule,
@@ -266,14 +266,15 @@ function ownRuleWarning(
   )
     return [];
   const loss = {
-    none: "no longer allows that. Unless another rule does",
-    denied: "forbids the shell that it needs, or sets noexec. Unless a later rule overrides it",
-    "with password": "will ask for a password, which the run does not have. Unless a later rule overrides it",
+    none: "will no longer allow that. Unless another rule allows it",
+    denied: "will forbid the shell that Conn3x needs, or set noexec. Unless a later rule overrides it",
+    "with password":
+      "will require a password, which is not configured for this run. Unless a later rule overrides it",
   }[after];
   return [
     lockoutWarning(
       "name",
-      `This run uses sudo as ${login.user}, and ${pathOf(planned)} ${loss}, later steps and runs fail.`,
+      `This run uses sudo as ${login.user}, but ${pathOf(planned)} ${loss}, later steps and runs will fail.`,
     ),
   ];
 }

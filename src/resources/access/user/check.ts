@@ -28,8 +28,8 @@ export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts
   const { database, user, process } = facts;
   const fields = changedFields(planned, facts);
   if (user?.isLocal === false && (wantsAbsent(planned) || hasAny(fields))) {
-    const detail = `${user.name} comes from a directory service, and is changed there. Only its local groups can be set here.`;
-    return obstacle("name", "user-not-local", "The user is not local", detail);
+    const detail = `The user ${user.name} comes from a directory service and must be changed there. Conn3x can only manage its membership in local groups.`;
+    return obstacle("name", "user-not-local", "User is not a local account", detail);
   }
   const holder =
     fields.uid === undefined || wantsAbsent(planned) ? undefined : userWithId(database, fields.uid);
@@ -37,14 +37,16 @@ export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts
     return obstacle(
       "uid",
       "uid-in-use",
-      "The uid is taken",
-      `On the host the user ${holder.name} has the uid ${holder.uid}. Choose another.`,
+      "UID is already in use",
+      `The user ${holder.name} already has the UID ${holder.uid} on the host. Choose a different UID.`,
     );
   if (process === undefined || !needsNoProcesses(planned, facts)) return undefined;
   const attribute = wantsAbsent(planned) ? "name" : fields.uid === undefined ? "home" : "uid";
-  const change = wantsAbsent(planned) ? "be deleted" : `get another ${attribute}`;
-  const detail = `${planned.name} cannot ${change} while it has processes, such as ${process}. Stop them in an earlier step.`;
-  return obstacle(attribute, "user-in-use", "The user is in use", detail);
+  const change = { name: "delete", home: "change the home directory of", uid: "change the UID of" }[
+    attribute
+  ];
+  const detail = `Conn3x cannot ${change} the user ${planned.name} while it has running processes, such as ${process}. Stop them in an earlier step.`;
+  return obstacle(attribute, "user-in-use", "User has running processes", detail);
 }
 
 export function findMissingGroup(
@@ -55,8 +57,13 @@ export function findMissingGroup(
     (name) => !database.groups.has(name),
   );
   if (missing === undefined || wantsAbsent(planned)) return undefined;
-  const advice = didYouMean(missing, database.groups.keys()) || " Let an earlier step make it.";
-  return obstacle("groups", "unknown-group", "No such group", `The host has no group ${missing}.${advice}`);
+  const advice = didYouMean(missing, database.groups.keys()) || " Create it in an earlier step.";
+  return obstacle(
+    "groups",
+    "unknown-group",
+    "Group not found",
+    `The group ${missing} does not exist on the host.${advice}`,
+  );
 }
 
 export function checkUserPlan({
@@ -84,8 +91,8 @@ function missingShell(
 ): readonly Diagnostic[] {
   const { shell } = changedFields(planned, facts);
   if (!facts.lacksShell || shell === undefined || wantsAbsent(planned) || context?.others) return [];
-  const detail = `The host has no program ${shell}, so nobody can log in as ${planned.name}.${didYouMean(shell, facts.shells)}`;
-  return [warningAt("shell", "login-shell-not-found", "No such shell", detail)];
+  const detail = `The shell ${shell} is missing or not executable on the host, so ${planned.name} will not be able to log in.${didYouMean(shell, facts.shells)}`;
+  return [warningAt("shell", "login-shell-not-found", "Login shell not found", detail)];
 }
 
 function ownLoginWarnings(
@@ -102,24 +109,28 @@ function ownLoginWarnings(
     [
       "groups",
       leaving.length > 0,
-      `who leaves ${leaving.join(", ")}: what sudo or sshd allow these groups no longer applies to the user. With append = true it keeps the groups that the step does not name`,
+      `and this step removes that user from ${leaving.join(", ")}. The user will lose any sudo or SSH access that is granted through those groups. To keep the groups that the step does not list, set append = true`,
     ],
     [
       "shell",
       shell !== undefined && (facts.lacksShell || /\/(nologin|false|true)$/.test(shell)),
-      `and ${shell} runs no commands on the host as it is`,
+      `but the new shell ${shell} is missing on the host or does not run commands`,
     ],
-    ["expires", hasPassed(expiryDay(definite(planned.expires) ?? "never")), "whose account expires"],
-    ["locked", usesPassword && planned.locked === true, "and uses the password that is locked"],
+    [
+      "expires",
+      hasPassed(expiryDay(definite(planned.expires) ?? "never")),
+      "and this step expires that account",
+    ],
+    ["locked", usesPassword && planned.locked === true, "and this step locks the password that the run uses"],
     [
       "locked",
       !usesPassword && facts.sshdLacksPam === true,
-      "and sshd does not use PAM, so it also refuses the keys of a locked account",
+      "and this step locks that account. Because sshd does not use PAM, it also rejects the keys of a locked account",
     ],
     [
       "password_hash",
       usesPassword && hash !== undefined && hash !== facts.shadow?.hash,
-      "and uses the password that is replaced",
+      "and this step replaces the password that the run uses",
     ],
   ];
   return losses
@@ -132,22 +143,20 @@ export function describeSideEffects(planned: Planned<UserSettings>, facts: UserF
   if (user === undefined) return [];
   if (wantsAbsent(planned))
     return [
-      planned.remove_home === true ? `removes ${user.home} with all that is in it` : `leaves ${user.home}`,
+      planned.remove_home === true ? `removes ${user.home} and all of its contents` : `keeps ${user.home}`,
     ];
   const { uid, home } = changedFields(planned, facts);
   // A plan shows only the new list where the step had none before.
   const { leaving } = changedGroups(planned, facts);
   return [
-    ...(leaving.length === 0 ? [] : [`takes the user out of ${leaving.join(", ")}`]),
+    ...(leaving.length === 0 ? [] : [`removes the user from ${leaving.join(", ")}`]),
     ...(uid === undefined
       ? []
-      : [`gives the files in its home to the new uid; those elsewhere keep ${user.uid}`]),
+      : [
+          `transfers the files in the home directory to the new UID, while other files keep the UID ${user.uid}`,
+        ]),
     ...(home === undefined
       ? []
-      : [
-          planned.move_home === true
-            ? `moves ${user.home}`
-            : `leaves ${user.home} where it is (see move_home)`,
-        ]),
+      : [planned.move_home === true ? `moves ${user.home}` : `does not move ${user.home} (see move_home)`]),
   ];
 }

@@ -105,7 +105,7 @@ export const userFacts: FactQuery<UserFacts, UserSubject, Planned<UserSettings>>
       if (shadow !== "nothing" && sections.has("unreadable"))
         return {
           state: "unreadable",
-          why: "has settings in /etc/shadow, which only root may read: set become = true",
+          why: "has settings in /etc/shadow, which only root can read. Set become = true",
         };
       const lacksShell = shell !== null && lacking.includes(shell);
       return {

@@ -5,7 +5,7 @@
 import { type Script, script, simplePath, type User, walk } from "../../framework/index.ts";
 
 const reason =
-  "is not accepted as a home: other users can create or replace it, or add files such as .profile to it. Choose a path in a directory that only root can write to. If you trust those users, create the home in an earlier step and set allow_shared_home = true.";
+  "is not safe as a home directory, because other users can create or replace it, or add files such as .profile to it. Choose a path in a directory that only root can write to. If you trust those users, create the directory in an earlier step and set allow_shared_home = true.";
 
 /**
  * Returns a script that fails unless only root and the account decide which directory is at `home`. The home need not exist.
@@ -39,7 +39,7 @@ export const requireUnsharedHome = ({ name, home, uid }: User, onlyIfOwned: bool
   while IFS=: read -r c3x_other x x x x c3x_home x || [ -n "$c3x_other" ]; do
     [ "$c3x_other" != ${name} ] && [ -d "$c3x_home" ] || continue
     case $c3x_home in ${simplePath(home).replace(/\/$/, "")}/*) ;; *) [ "$c3x_home" -ef ${home} ] || continue ;; esac
-    printf '%s %s. %s\n' ${`The home ${home} cannot be moved or deleted, because it is or contains the home of`} "$c3x_other" \
+    printf '%s %s. %s\n' ${`The home directory ${home} cannot be moved or deleted, because it is or contains the home directory of`} "$c3x_other" \
       'Change that account first, or unset move_home and remove_home.' >&2
     exit 1
   done </etc/passwd

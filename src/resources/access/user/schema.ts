@@ -51,28 +51,33 @@ const badPath = (path: string, show: Show): string | undefined => printablePath(
 export type UserSettings = typeof userSettings;
 
 export const userSettings = {
-  name: string({ required: true, identity: true, description: "Login name.", check: badAccountName }),
+  name: string({
+    required: true,
+    identity: true,
+    description: "The login name of the user.",
+    check: badAccountName,
+  }),
   state: {
-    ...presence("the account is deleted, and its other settings do not count."),
+    ...presence("the account is deleted, and the settings that describe it are ignored."),
     inheritsHostValue: true,
   } as const,
   uid: number({
     ...managed,
     computed: true,
     description:
-      "Its number. Unset: the host picks one. It cannot change while the user has processes, and files outside the home keep the old one.",
+      "The numeric user ID (UID). If omitted, the host assigns one. The UID cannot be changed while the user has running processes. When it changes, files outside the home directory keep the old UID.",
     check: badAccountId,
   }),
   group: string({
     ...managed,
     description:
-      "Name of the primary group, which must exist. Unset: a new user gets the group of its own name, created if need be.",
+      "The name of the primary group, which must already exist. If omitted, a new user is assigned the group with the same name as the user, which is created if necessary.",
     check: badAccountName,
   }),
   groups: stringList({
     ...managed,
     description:
-      "Supplementary groups, which must exist. The user is removed from all others, unless `append` is set.",
+      "The supplementary groups of the user, which must already exist. The user is removed from all other supplementary groups unless `append` is set.",
     check: each(badAccountName),
     equivalent: sameSet,
   }),
@@ -80,56 +85,65 @@ export const userSettings = {
     optional: true,
     default: false,
     description:
-      "Whether the user may be in more groups than `groups` names. A group that is taken off the list is still left. Default false.",
+      "Whether to keep the user in groups that `groups` does not list. If you remove a group from `groups`, the user is still removed from that group. Defaults to `false`.",
   }),
-  comment: string({ ...managed, description: "Full name or description: the GECOS field.", check: badField }),
+  comment: string({
+    ...managed,
+    description: "The full name or description of the user, which is stored in the GECOS field.",
+    check: badField,
+  }),
   home: string({
     ...managed,
     computed: true,
-    description: "Home directory. Unset: the host's default. It cannot change while the user has processes.",
+    description:
+      "The path of the home directory. If omitted, the host's default is used. It cannot be changed while the user has running processes.",
     check: badPath,
     equivalent: (a, b) => simplePath(a) === simplePath(b),
   }),
-  shell: string({ ...managed, description: "Absolute path of the login shell.", check: badPath }),
+  shell: string({ ...managed, description: "The absolute path of the login shell.", check: badPath }),
   password_hash: string({
     ...managed,
     sensitive: true,
     writeOnly: "password_intact",
     description:
-      "The password as crypt(5) hashes it (`openssl passwd -6`), or `*` for none. It is in no plan, state or process list; with other engines it needs OpenTofu or Terraform 1.11. Unset: a new user has no password and can log in by key. To set only a first password, name it in `drift.ignore`.",
+      "The password hash in crypt(5) format, as printed by `openssl passwd -6`, or `*` for no password. The hash never appears in a plan, the state or the process list. With an external engine, this setting requires OpenTofu or Terraform 1.11 or newer. If omitted, a new user has no password but can log in with an SSH key. To set only the initial password, list this setting in `drift.ignore`.",
     check: (hash) =>
       /^(\*|\$\w+(\$[\w./=,+-]*){2,})$/.test(hash)
         ? undefined
-        : 'must be a hash as "openssl passwd -6" prints it, without a line end, or "*"; never the password itself',
+        : 'must be "*" or a hash from "openssl passwd -6" without a trailing newline, not a plain-text password',
   }),
   password_intact: bool({
     computed: true,
     observed: true,
     follows: ["password_hash"],
-    description: "Whether the account still has the `password_hash` that was written. Null without one.",
+    description:
+      "Whether the account still has the `password_hash` that Conn3x set. It is null if `password_hash` is not set.",
   }),
   locked: bool({
     ...managed,
     description:
-      "Whether the password is locked, as by `passwd -l`. Where sshd uses PAM, keys still work: `expires` stops those as well.",
+      "Whether the password is locked, as with `passwd -l`. If sshd uses PAM, the user can still log in with an SSH key. Use `expires` to block key logins as well.",
   }),
   expires: string({
     ...managed,
-    description: "The first day, in UTC, on which nobody can log in to it: `2030-12-31`, or `never`.",
+    description:
+      "The date in UTC from which the account can no longer log in, such as `2030-12-31`, or `never`.",
     check: badExpiry,
   }),
-  system: choice("Whether a new user gets a number from the system's range. Default false."),
+  system: choice(
+    "Whether a new user is assigned a UID from the range for system accounts. Defaults to `false`.",
+  ),
   create_home: choice(
-    "Whether a new user's home is created, from `/etc/skel`. Default: unless `system` is set.",
+    "Whether to create the home directory of a new user from `/etc/skel`. Defaults to `true` unless `system` is set.",
   ),
   move_home: choice(
-    "Whether the old home is moved when `home` changes. Without `usermod`, as on Alpine, it must stay on the same file system. With `usermod`, a mount point in the home is an error. So is a home that another account uses. Default false.",
+    "Whether to move the existing home directory when `home` changes. On hosts without `usermod`, such as Alpine, the new path must be on the same file system. On hosts with `usermod`, the move fails if the directory contains a mount point. The move always fails if another account uses the directory. Defaults to `false`.",
   ),
   allow_shared_home: choice(
-    "Whether the home, also a new user's default one, may be a path that other users can create, replace or write to, such as one in `/var/tmp` or in another user's directory. Those users can then run code as this user. Such a `home` is never created, moved or deleted. Default false.",
+    "Whether to allow a home directory that other users can create, replace or write to, such as a path in `/var/tmp` or in another user's directory. This also applies to the default home directory of a new user. Those users can then run code as this user. Conn3x never creates, moves or deletes such a directory. Defaults to `false`.",
   ),
   remove_home: choice(
-    "Whether the home is deleted with the account. A mount point or another account's home in it is an error. Default false.",
+    "Whether to delete the home directory together with the account. The deletion fails if the directory contains a mount point or the home directory of another account. Defaults to `false`.",
   ),
   on_remove: onRemoveUnused("the account is deleted"),
 };

@@ -39,7 +39,7 @@ import { expiryText, type UserSettings, userSettings } from "./schema.ts";
 export const userKind = defineStep({
   name: "user",
   description:
-    "A user account, with shadow-utils or on BusyBox. What is not set is left as the host has it. Of a user of a directory service only `groups` can be changed. When the user that the run logs in as changes, later steps get a new login.",
+    "Manages a user account. Both shadow-utils and BusyBox hosts are supported. Settings that you omit keep their current values on the host. For a user that comes from a directory service, only `groups` can be changed. If the step changes the user that Conn3x logs in as, Conn3x logs in again for the later steps.",
   example: `step "alice" {
   user {
     name   = "alice"

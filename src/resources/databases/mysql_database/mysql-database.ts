@@ -60,13 +60,20 @@ const textRule = (description: string) =>
 type DatabaseSettings = typeof databaseSettings;
 
 const databaseSettings = {
-  name: string({ required: true, identity: true, description: "Its name.", check: badMysqlName(64) }),
+  name: string({
+    required: true,
+    identity: true,
+    description: "The name of the database.",
+    check: badMysqlName(64),
+  }),
   character_set: textRule(
-    "Default for new tables, such as `utf8mb4`; existing ones are not converted. Unset: the server's choice.",
+    "The default character set for new tables, such as `utf8mb4`. Existing tables are not converted. If omitted, the server chooses the character set.",
   ),
-  collation: textRule("Default for new tables, such as `utf8mb4_unicode_ci`. Unset: the server's choice."),
+  collation: textRule(
+    "The default collation for new tables, such as `utf8mb4_unicode_ci`. If omitted, the server chooses the collation.",
+  ),
   state: droppableState(
-    "the database is dropped with all of its data, whoever made it. The server's own databases are refused.",
+    "the database is dropped with all of its data, even if Conn3x did not create it. System databases cannot be dropped.",
   ),
   ...mysqlLogin,
   on_remove: onRemoveUnused("the database is dropped with all of its data"),
@@ -108,7 +115,7 @@ SELECT 'case', @@lower_case_table_names;`,
 
 export const mysqlDatabaseKind = defineStep({
   name: "mysql_database",
-  description: "A database of MySQL or MariaDB.",
+  description: "Manages a MySQL or MariaDB database.",
   example: `step "wiki_database" {
   mysql_database {
     name      = "wiki"

@@ -32,7 +32,7 @@ const accountName = ({ user, host }: Pick<Planned<GrantSettings>, "user" | "host
 export const mysqlGrantKind = defineStep({
   name: "mysql_grant",
   description:
-    "The privileges of one MySQL or MariaDB account on the server, a database or a table. Imported as `USER[@HOST]/DATABASE/TABLE`, with `*` for all.",
+    "Manages the privileges of one MySQL or MariaDB account on the whole server, a database or a table. The import ID is `USER[@HOST]/DATABASE/TABLE`, where `*` stands for all databases or tables.",
   example: `step "wiki_access" {
   mysql_grant {
     user       = "www-data"
@@ -47,8 +47,8 @@ export const mysqlGrantKind = defineStep({
           obstacle(
             "table",
             "table-requires-database",
-            "Table without a database",
-            "A table is in one database: name that, or remove table.",
+            "Table requires a database",
+            'The setting "table" cannot be used with database = "*". Set "database" to the database that contains the table, or remove "table".',
           ),
         ]
       : [],
@@ -78,7 +78,7 @@ export const mysqlGrantKind = defineStep({
   apply: ({ desired, facts }) => changePrivileges(desired, facts),
   delete: ({ prior, facts }) => changePrivileges({ ...prior, privileges: [], grant_option: false }, facts),
   import: {
-    format: "USER@HOST/DATABASE/TABLE, with * for all",
+    format: "USER@HOST/DATABASE/TABLE, with * for all databases or tables",
     parse({ id }) {
       // The id is split from its end, because a host may have a netmask after a slash.
       const [, who = "", database = "", table = ""] = /^\/(.*)\/(.*)\/(.*)$/.exec(id) ?? [];

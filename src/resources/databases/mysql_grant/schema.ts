@@ -11,7 +11,7 @@ export const grantSettings = {
   user: string({
     required: true,
     identity: true,
-    description: "User name of the account.",
+    description: "The user name of the account that receives the privileges.",
     check: badMysqlName(128),
   }),
   host: accountHost,
@@ -19,14 +19,14 @@ export const grantSettings = {
     required: true,
     identity: true,
     description:
-      "The database, or `*` for the whole server. Without `table` it is a pattern, as in GRANT: `_` and `%` are wildcards unless a backslash precedes them.",
+      "The name of the database, or `*` for the whole server. If `table` is omitted, the name is a pattern as in `GRANT`, where `_` and `%` are wildcards unless they are escaped with a backslash.",
     check: badMysqlName(64),
   }),
   table: string({
     optional: true,
     identity: true,
     default: "*",
-    description: "One table. Default `*`: all of the database.",
+    description: "The name of the table. Defaults to `*`, which grants the privileges on the whole database.",
     check: badMysqlName(64),
   }),
   ...privilegeSettings,

@@ -36,7 +36,7 @@ type Account = Planned<AccountSettings>;
 export const mysqlUserKind = defineStep({
   name: "mysql_user",
   description:
-    "An account of MySQL or MariaDB. What is not set stays as it is; privileges are the matter of `mysql_grant`. A new one needs a `password`, a `plugin` that takes none, or `locked`. Imported as `NAME[@HOST]`.",
+    "Manages a MySQL or MariaDB account. Settings that you omit keep their current values on the server. Use `mysql_grant` to manage privileges. A new account requires a `password`, a `plugin` that does not use a password, or `locked = true`. The import ID is `NAME[@HOST]`.",
   example: `step "wiki_user" {
   mysql_user {
     name             = "www-data"
@@ -51,8 +51,8 @@ export const mysqlUserKind = defineStep({
           obstacle(
             "name",
             "anonymous-database-account",
-            "Anonymous account",
-            'An empty name matches every user. Give a name, or set state = "absent".',
+            "Anonymous account is not allowed",
+            'An account with an empty name matches every user. Set "name" to a user name, or set state = "absent" to drop the anonymous account.',
           ),
         ]
       : [],
@@ -119,12 +119,13 @@ function checkAccount(settings: Account, facts: UserFacts): readonly Diagnostic[
   );
   if (unknown.length > 0) return unknown;
   if (typeof settings.password === "string" && !takesPassword(pluginOf(settings, facts))) {
-    const detail = "The account's plugin takes no password. Set plugin to one that does, or remove password.";
+    const detail =
+      'The authentication plugin of this account does not use a password. Set "plugin" to a password-based plugin, or remove "password".';
     return [lastingObstacle("password", "password-ignored", "Password would be ignored", detail)];
   }
   if (opensToAll(settings, facts)) {
     const detail =
-      "Anybody could log in as it. Set password, a plugin that takes none (unix_socket, auth_socket), or locked = true.";
+      'Any client could log in to this account without a password. Set "password", use a plugin that does not need one (unix_socket or auth_socket), or set locked = true.';
     return [
       lastingObstacle("password", "account-without-password", "Account would have no password", detail),
     ];

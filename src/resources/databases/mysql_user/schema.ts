@@ -14,27 +14,32 @@ export const accountSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Its user name. Empty for an anonymous account, which can only be `absent`.",
+    description:
+      "The user name of the account. An empty name refers to an anonymous account, and is only allowed if `state` is `absent`.",
     check: (name) => (name === "" ? undefined : badMysqlName(128)(name)),
   }),
   host: accountHost,
   ...passwordSettings(
-    "Its password. MariaDB receives only its hash if the plugin is `mysql_native_password` or `ed25519` and no validation plugin requires the password; otherwise the plan warns that the server may log it.",
+    "The password of the account. MariaDB receives only a hash if the plugin is `mysql_native_password` or `ed25519` and no validation plugin requires the plain-text password. Otherwise the plan warns that MariaDB may log the password.",
   ),
   plugin: string({
     ...keptUnlessSet,
     description:
-      "How it authenticates: `caching_sha2_password`, `unix_socket`, `ed25519`, …. Default for a new one: the server's.",
+      "The authentication plugin, such as `caching_sha2_password`, `unix_socket` or `ed25519`. If omitted, a new account uses the server's default plugin.",
     check: badName(64),
   }),
-  locked: bool({ ...keptUnlessSet, description: "Whether it is refused at login." }),
-  require_tls: bool({ ...keptUnlessSet, description: "Whether it must connect with TLS." }),
+  locked: bool({
+    ...keptUnlessSet,
+    description: "Whether the account is locked, which prevents it from logging in.",
+  }),
+  require_tls: bool({ ...keptUnlessSet, description: "Whether the account must connect with TLS." }),
   connection_limit: number({
     ...keptUnlessSet,
-    description: "Most connections at a time; 0 for the server's limit.",
+    description:
+      "The maximum number of simultaneous connections for the account. Use 0 to apply the server's limit.",
     check: badCount(0),
   }),
-  state: droppableState("the account of this `name` and `host` is dropped."),
+  state: droppableState("the account with this `name` and `host` is dropped."),
   ...mysqlLogin,
   on_remove: onRemoveUnused("the account is dropped"),
 };

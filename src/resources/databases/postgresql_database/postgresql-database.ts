@@ -66,7 +66,7 @@ type Subject = Pick<Stored<DatabaseSettings>, (typeof querySettings)[number]>;
 export const postgresqlDatabaseKind = defineStep({
   name: "postgresql_database",
   description:
-    "A database of PostgreSQL. It is never dropped in order to change it: an encoding or a locale that differs is an error.",
+    "Manages a PostgreSQL database. Conn3x never drops a database in order to change it, so an existing database with a different encoding or locale is an error.",
   example: `step "shop_database" {
   postgresql_database {
     name       = "shop"
@@ -141,7 +141,7 @@ function checkDatabase(
         name,
         "in-place-update-unsupported",
         "Database cannot be changed in place",
-        `Its ${name} is ${fixed[name]}, and PostgreSQL cannot change that. Set ${name} to that, or restore a dump into a new database.`,
+        `The ${name} of the existing database is ${fixed[name]}, and PostgreSQL cannot change it. Set "${name}" to that value, or restore a dump into a new database.`,
       ),
     ),
   ];

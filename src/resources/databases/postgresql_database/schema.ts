@@ -24,43 +24,47 @@ export const databaseSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Its name, with letter case as written.",
+    description: "The name of the database. It is case-sensitive.",
     check: badIdentifier,
   }),
   owner: string({
     ...keptUnlessSet,
-    description: "The role that owns it. Default for a new one: the login.",
+    description:
+      "The role that owns the database. If omitted, a new database is owned by the role that Conn3x logs in as.",
     check: badIdentifier,
   }),
   encoding: string({
     ...atCreation,
     equivalent,
-    description: "Its encoding, such as `UTF8`. Default: the template's.",
+    description:
+      "The character encoding of the database, such as `UTF8`. Defaults to the encoding of the template.",
   }),
   locale: string({
     ...atCreation,
     equivalent,
-    description: "Its `LC_COLLATE` and `LC_CTYPE`, such as `C.UTF-8`. Default: the template's.",
+    description:
+      "The locale for `LC_COLLATE` and `LC_CTYPE`, such as `C.UTF-8`. Defaults to the locale of the template.",
   }),
   template: string({
     ...atCreation,
     description:
-      "The database that a new one is a copy of. Default: `template0` with `encoding` or `locale`, else `template1`.",
+      "The template from which a new database is created. Defaults to `template0` if `encoding` or `locale` is set, and to `template1` otherwise.",
   }),
   connection_limit: number({
     ...keptUnlessSet,
-    description: "Most connections at a time; -1 for any number.",
+    description: "The maximum number of concurrent connections to the database. Use -1 for no limit.",
     check: badCount(-1),
   }),
   extensions: stringList({
     optional: true,
     observed: true,
-    description: "Extensions that it must have, with those that they need. None is ever dropped.",
+    description:
+      "The extensions to install in the database, together with their dependencies. Conn3x never drops an extension.",
     equivalent: sameSet,
     check: (names) => names.map(badIdentifier).find(Boolean),
   }),
   state: droppableState(
-    "the database is dropped with all of its data, whoever made it. The server's own databases are refused.",
+    "the database is dropped with all of its data, even if Conn3x did not create it. System databases cannot be dropped.",
   ),
   ...postgresqlLogin,
   on_remove: onRemoveUnused("the database is dropped with all of its data"),

@@ -65,7 +65,7 @@ type Grant = Pick<Subject, (typeof identity)[number]>;
 export const postgresqlGrantKind = defineStep({
   name: "postgresql_grant",
   description:
-    "The privileges of one PostgreSQL role on a database, or on something in it. Objects that the role owns are left alone, and so is what a third role has passed on to it. Imported as `ROLE/DATABASE/ON[/SCHEMA[/OBJECT]]`.",
+    "Manages the privileges of one PostgreSQL role on a database or on objects in it. The step does not affect objects that the role owns, or privileges that were granted by a role other than the object's owner. The import ID is `ROLE/DATABASE/ON[/SCHEMA[/OBJECT]]`.",
   example: `step "reporting_reads" {
   for_each = toset(["all_tables", "future_tables"])
   postgresql_grant {
@@ -185,8 +185,8 @@ function checkObjects(grant: Planned<GrantSettings>, facts: GrantFacts): readonl
       obstacle(
         "database",
         "database-connection-not-allowed",
-        "Database cannot be entered",
-        "It does not accept connections.",
+        "Database does not accept connections",
+        "Conn3x must connect to the database to manage its privileges, but the database does not accept connections. Enable them with ALTER DATABASE … ALLOW_CONNECTIONS true.",
       ),
     ];
   return unknownPrivileges(wantedPrivileges(grant, facts), facts.all);

@@ -19,25 +19,38 @@ const name = { identity: true, check: badIdentifier } as const;
 export type GrantSettings = typeof grantSettings;
 
 export const grantSettings = {
-  role: string({ ...name, required: true, description: "Who holds them; `PUBLIC` for everybody." }),
-  database: string({ ...name, required: true, description: "The database." }),
+  role: string({
+    ...name,
+    required: true,
+    description: "The role that receives the privileges, or `PUBLIC` for all roles.",
+  }),
+  database: string({
+    ...name,
+    required: true,
+    description: "The name of the database that the privileges apply to.",
+  }),
   on: oneOf(Object.keys(targets) as TargetName[], {
     required: true,
     identity: true,
     description:
-      "`database`, `schema`, one `table` or `sequence`; `all_tables`, `all_sequences` or `all_functions` in the schema, where a new one without the privileges is drift; or `future_tables`, `future_sequences` or `future_functions` for default privileges. Views count as tables.",
+      "The type of object that the privileges apply to. Use `database`, `schema`, `table` or `sequence` for a single object. Use `all_tables`, `all_sequences` or `all_functions` for all such objects in the schema, in which case a new object without the privileges is reported as drift. Use `future_tables`, `future_sequences` or `future_functions` to set default privileges. Views are treated as tables.",
   }),
   schema: string({
     ...name,
     optional: true,
     default: "public",
-    description: "The schema. Default `public`.",
+    description: "The name of the schema that the privileges apply to. Defaults to `public`.",
   }),
-  object: string({ ...name, optional: true, description: "Name of the one table or sequence." }),
+  object: string({
+    ...name,
+    optional: true,
+    description: "The name of the table or sequence. Required if `on` is `table` or `sequence`.",
+  }),
   creator: string({
     ...name,
     optional: true,
-    description: "The role whose future objects are meant. Default: the owner of the database.",
+    description:
+      "The role whose future objects the default privileges apply to. Defaults to the owner of the database.",
   }),
   ...privilegeSettings,
   ...postgresqlLogin,
@@ -57,8 +70,8 @@ export function checkGrant({ config, isSet }: ValidateRequest<GrantSettings>): r
       obstacle(
         "object",
         "missing-argument",
-        "Missing object",
-        "A grant on one object needs its name in object.",
+        "Missing required setting",
+        'The setting "object" is required for a grant on a single table or sequence. Set it to the name of that table or sequence.',
       ),
     ];
   return (["schema", "object", "creator"] as const)
@@ -68,7 +81,7 @@ export function checkGrant({ config, isSet }: ValidateRequest<GrantSettings>): r
         setting,
         "inapplicable-setting",
         "Setting does not apply",
-        `${setting} means nothing with this value of on. Remove it, or change on.`,
+        `The setting "${setting}" has no effect with this value of "on". Remove it, or change "on".`,
       ),
     );
 }

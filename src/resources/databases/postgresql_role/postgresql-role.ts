@@ -56,7 +56,7 @@ type Subject = Pick<Stored<RoleSettings>, (typeof querySettings)[number]>;
 export const postgresqlRoleKind = defineStep({
   name: "postgresql_role",
   description:
-    "A role of PostgreSQL: a user or a group. What is not set stays as it is, and is PostgreSQL's default for a new role.",
+    "Manages a PostgreSQL role, which can act as a user or a group. Settings that you omit keep their current values, or use PostgreSQL's defaults for a new role.",
   example: `step "shop_role" {
   postgresql_role {
     name      = "shop"
@@ -114,7 +114,7 @@ const selfDemotion = lastingObstacle(
   "superuser",
   lockOut.code,
   lockOut.summary,
-  "This step logs in as the role that it changes, and only a superuser can undo superuser = false. Name another superuser in login_user.",
+  "This step logs in as the role that it changes, and only a superuser can undo superuser = false. Set login_user to a different superuser.",
 );
 
 const endsLogin = ({ login, password, login_password: current }: Planned<RoleSettings>): boolean =>

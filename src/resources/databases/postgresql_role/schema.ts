@@ -41,56 +41,67 @@ export const roleSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "Its name, with letter case as written.",
+    description: "The name of the role. It is case-sensitive.",
     check: badIdentifier,
   }),
   ...passwordSettings(
-    "The password, or its hash (`SCRAM-SHA-256$…`, `md5…`). Only a hash is sent to the host.",
+    "The password of the role, or its hash (`SCRAM-SHA-256$…` or `md5…`). Only a hash is sent to the host.",
     badPassword,
   ),
   login: bool({
     ...keptUnlessSet,
-    description: "Whether it may log in. A new role may if it has a `password`.",
+    description:
+      "Whether the role can log in. If omitted, a new role can log in only if it has a `password`.",
   }),
-  superuser: bool({ ...keptUnlessSet, description: "Whether it may do everything." }),
-  create_database: bool({ ...keptUnlessSet, description: "Whether it may create databases." }),
-  create_role: bool({ ...keptUnlessSet, description: "Whether it may create roles." }),
-  replication: bool({ ...keptUnlessSet, description: "Whether it may connect for replication." }),
-  bypass_rls: bool({ ...keptUnlessSet, description: "Whether row-level security does not apply to it." }),
+  superuser: bool({
+    ...keptUnlessSet,
+    description: "Whether the role is a superuser, which bypasses all permission checks.",
+  }),
+  create_database: bool({ ...keptUnlessSet, description: "Whether the role can create databases." }),
+  create_role: bool({ ...keptUnlessSet, description: "Whether the role can create other roles." }),
+  replication: bool({ ...keptUnlessSet, description: "Whether the role can open replication connections." }),
+  bypass_rls: bool({
+    ...keptUnlessSet,
+    description: "Whether the role bypasses row-level security policies.",
+  }),
   inherit: bool({
     ...keptUnlessSet,
-    description: "Whether it has the privileges of `member_of` without `SET ROLE`.",
+    description:
+      "Whether the role inherits the privileges of the roles in `member_of` without using `SET ROLE`.",
   }),
   connection_limit: number({
     ...keptUnlessSet,
-    description: "Most connections at a time; -1 for any number.",
+    description: "The maximum number of concurrent connections for the role. Use -1 for no limit.",
     check: badCount(-1),
   }),
   valid_until: string({
     ...keptUnlessSet,
-    description: "When its password expires: a date (midnight UTC), a time as in RFC 3339, or `infinity`.",
+    description:
+      "The time at which the role's password expires. It can be a date (meaning midnight UTC), an RFC 3339 timestamp, or `infinity`.",
     equivalent: (a, b) => Date.parse(a) === Date.parse(b),
     check: (text) =>
       text === "infinity" || isTime(text)
         ? undefined
-        : "must be like 2030-01-31, 2030-01-31T12:00:00Z or infinity",
+        : 'must be a date such as "2030-01-31", a timestamp such as "2030-01-31T12:00:00Z", or "infinity"',
   }),
   member_of: stringList({
     ...keptUnlessSet,
-    description: "Exactly the roles that it is a member of.",
+    description:
+      "The complete list of roles that this role is a member of. Any other memberships are revoked.",
     equivalent: sameNames,
     check: (names) => names.map(badIdentifier).find(Boolean),
   }),
   settings: stringMap({
     ...keptUnlessSet,
-    description: 'Exactly the defaults of its sessions in all databases: `{ search_path = "app, public" }`.',
+    description:
+      'The role\'s session defaults for all databases, such as `{ search_path = "app, public" }`. Any defaults that are not listed are reset.',
     equivalent: (a, b) => sameNames(assignments(a), assignments(b)),
     check: (settings) =>
       Object.keys(settings).every((name) => /^\w+(?:\.\w+)*$/.test(name))
         ? undefined
-        : "must have names of parameters as its keys",
+        : "must have PostgreSQL parameter names as its keys",
   }),
-  state: droppableState("the role is dropped, which fails while it owns anything."),
+  state: droppableState("the role is dropped. This fails if the role still owns any objects."),
   ...postgresqlLogin,
-  on_remove: onRemoveUnused("the role is dropped, which fails while it owns anything"),
+  on_remove: onRemoveUnused("the role is dropped, which fails if it still owns any objects"),
 };

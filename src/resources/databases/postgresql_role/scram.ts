@@ -33,5 +33,5 @@ export function isHashOf(stored: string, password: string): boolean {
 /** Some clients rewrite such passwords before hashing (SASLprep, RFC 4013) and some do not: no verifier fits all. */
 export const badPassword = (password: string): string | undefined =>
   password.normalize("NFKC") !== password || /[\p{Default_Ignorable_Code_Point}\u1680\u1806]/u.test(password)
-    ? "must not have invisible characters, or compatibility characters such as ligatures: clients disagree on how to hash them"
+    ? "must not contain invisible characters or compatibility characters such as ligatures, because clients hash them inconsistently"
     : undefined;

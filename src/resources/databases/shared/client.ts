@@ -67,7 +67,7 @@ export const queryFacts = <C, F, Q extends Login & Plain, O>(
     const groups = byServer(subjects);
     const sections = stdout.toString("utf8").split(new RegExp(`(?<=^|\\n)${endRow}\\n`));
     if (sections.length !== 2 * groups.length + groups.flat().length + 1)
-      throw new AnswerError("could not be read: the server did not answer every query");
+      throw new AnswerError("could not be read: the server did not return a result for every query");
     let next = 0;
     const rows = () => sections[next++]!.split("\n").slice(0, -1);
     const found = new Map<Q | null, Found<F & ServerIdentity>>([[null, notKnownYet]]);
@@ -103,6 +103,6 @@ export const execute = (
 export const requireServerSocket = (
   socket: string,
 ): Script => script`${checkServerSocket(socket)} 2>/dev/null || {
-  printf '%s\n' ${`the socket ${socket} is missing or an ordinary user controls its path, and any user could have created it. Start the server, or move its socket to a directory that only the server can write to`} >&2
+  printf '%s\n' ${`the socket ${socket} is missing or an unprivileged user controls its path, so any user could impersonate the server. Start the server, or move its socket to a directory that only the server can write to`} >&2
   exit 1
 }`;

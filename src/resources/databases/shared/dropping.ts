@@ -62,8 +62,8 @@ export const protectSystemDatabase = (systemNames: RegExp, name: string): readon
         lastingObstacle(
           "name",
           "system-database",
-          "System database",
-          "The server or its clients need this database: it is not dropped.",
+          "Cannot drop a system database",
+          'The server or its clients depend on this database, so Conn3x will not drop it. To stop managing the database, remove the step with on_remove = "keep".',
         ),
       ]
     : [];

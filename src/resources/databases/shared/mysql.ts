@@ -8,8 +8,8 @@ import { requireServerSocket } from "./client.ts";
 import { badName, loginSettings } from "./settings.ts";
 
 export const mysqlLogin = loginSettings({
-  host: "Address of the server as seen from the host, or the path of its socket. Default: the local socket.",
-  user: "Account to log in as. Default: as the acting user's `~/.my.cnf` says, else that user: `root` with `become`.",
+  host: "The address of the database server as seen from the host, or the path of its Unix socket. Defaults to the local socket.",
+  user: "The database account to log in as. Defaults to the account in the effective user's `~/.my.cnf`, or otherwise to the name of the effective user, which is `root` with `become`.",
 });
 
 export const identifier = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
@@ -38,7 +38,7 @@ export const accountHost = string({
   identity: true,
   default: "localhost",
   description:
-    "Where the account connects from: a name, an address, or a pattern such as `10.0.%`. Default `localhost`.",
+    "The host that the account connects from, as a name, an address or a pattern such as `10.0.%`. Defaults to `localhost`.",
   equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
   check: badMysqlName(255),
 });
@@ -73,7 +73,7 @@ export const mysql: Client = (login, sql, purpose) => {
   return script`(
 if command -v mariadb >/dev/null 2>&1; then set -- mariadb
 elif command -v mysql >/dev/null 2>&1; then set -- mysql
-else echo 'the host has neither mysql nor mariadb: install one in an earlier step' >&2; exit 127
+else echo 'neither mysql nor mariadb is installed. Install a client in an earlier step' >&2; exit 127
 fi
 ${isSocket ? requireServerSocket(host!) : raw("")}
 ${typeof password === "string" ? withPassword(password) : raw("")}

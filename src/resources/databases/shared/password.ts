@@ -8,14 +8,15 @@ export const passwordSettings = (description: string, check?: (password: string)
     optional: true,
     sensitive: true,
     writeOnly: "password_intact",
-    description: `${description} It is in no plan or state, and may be ephemeral. Unset: it stays as it is.`,
+    description: `${description} The password is never stored in a plan or the state, and can be an ephemeral value. If omitted, the current password is left unchanged.`,
     check: (password) => (password === "" ? "must not be empty" : check?.(password)),
   }),
   password_intact: bool({
     computed: true,
     observed: true,
     follows: ["password"],
-    description: "Whether the password is still the one that was set. Null without `password`.",
+    description:
+      "Whether the account still has the password that Conn3x set. It is null if `password` is not set.",
   }),
 });
 

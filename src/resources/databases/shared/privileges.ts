@@ -19,20 +19,21 @@ export const privilegeSettings = {
     required: true,
     observed: true,
     description:
-      'Exactly what is held there, such as `["SELECT", "INSERT"]` or `["ALL"]`: others are revoked, and `[]` revokes all.',
+      'The complete list of privileges to grant, such as `["SELECT", "INSERT"]` or `["ALL"]`. Any other privileges on the same object are revoked, so `[]` revokes all of them.',
     equivalent: (a, b) => sameSet(a.map(spelled), b.map(spelled)),
     // They stand in SQL without quotes.
     check: (privileges) =>
       privileges.every((privilege) => /^\w+(?: \w+)*$/.test(privilege))
         ? undefined
-        : "must have one privilege in each element, without commas or columns",
+        : "must have one privilege per element, without commas or column lists",
   }),
   grant_option: bool({
     optional: true,
     observed: true,
     default: false,
     inheritsHostValue: true,
-    description: "Whether they may be passed on to others. Default false.",
+    description:
+      "Whether the grantee can grant these privileges to others (`WITH GRANT OPTION`). Defaults to `false`.",
   }),
 };
 
@@ -60,9 +61,9 @@ export const unknownPrivileges = (wanted: readonly string[], all: readonly strin
       "privileges",
       "unknown-privilege",
       "Unknown privilege",
-      `privileges: ${name} cannot be granted on this. ${suggestion(name, all)}`,
+      `The privilege ${name} cannot be granted on this type of object. ${suggestion(name, all)}`,
     ),
-    withoutValues: `One of the privileges cannot be granted on this. ${suggestion("", all)}`,
+    withoutValues: `One of the privileges cannot be granted on this type of object. ${suggestion("", all)}`,
   }));
 
 export const without = (names: readonly string[], others: readonly string[]): readonly string[] =>

@@ -7,8 +7,8 @@ import { type Client, queryFacts, requireServerSocket } from "./client.ts";
 import { badName, type Login, loginSettings, type ServerIdentity } from "./settings.ts";
 
 export const postgresqlLogin = loginSettings({
-  host: "Address of the server as seen from the host, or the directory of its socket. Default: the local socket.",
-  user: "Role to log in as. Default: with `become`, `psql` runs as the host's user `postgres`; without, as the acting user.",
+  host: "The address of the database server as seen from the host, or the directory that contains its Unix socket. Defaults to the local socket.",
+  user: "The role to log in as. If omitted, `psql` runs as the operating system user `postgres` when the effective user is root, as it is with `become`. Otherwise it runs as the effective user.",
 });
 
 /** Longer names are cut off without an error (NAMEDATALEN), and would never be found again. */
@@ -51,7 +51,7 @@ export const psql: Client = (login, sql, purpose) => {
     .filter((host) => host.startsWith("/"))
     .map((directory) => `${directory}/.s.PGSQL.${login.login_port ?? 5432}`);
   return script`(
-command -v psql >/dev/null 2>&1 || { echo 'the host has no psql: install PostgreSQL in an earlier step' >&2; exit 127; }
+command -v psql >/dev/null 2>&1 || { echo 'psql is not installed. Install PostgreSQL in an earlier step' >&2; exit 127; }
 ${lines([...sockets.map(requireServerSocket), ...variables])}
 c3x_sql=${sql}
 ${login.login_user === null ? asPostgresIfRoot : asActingUser}
@@ -107,6 +107,6 @@ function membersOf(rows: readonly string[]): object {
   try {
     return Object.assign({}, ...rows.map((row) => JSON.parse(row)));
   } catch (cause) {
-    throw new AnswerError("could not be read: psql printed something else than was asked", { cause });
+    throw new AnswerError("could not be read: psql returned unexpected output", { cause });
   }
 }

@@ -37,7 +37,7 @@ export const loginSettings = (description: { readonly host: string; readonly use
   login_host: string({ optional: true, description: description.host, check: badName(255) }),
   login_port: number({
     optional: true,
-    description: "Port of the server. Default: the client's.",
+    description: "The port of the database server. If omitted, the client's default port is used.",
     check: badCount(1, 65535),
   }),
   login_user: string({
@@ -51,7 +51,7 @@ export const loginSettings = (description: { readonly host: string; readonly use
     hostEffect: false,
     sensitive: true,
     description:
-      "Password of `login_user`. It is in the state, since a refresh needs it; one in the acting user's `~/.pgpass` or `~/.my.cnf` on the host is not.",
+      "The password of `login_user`. It is stored in the state, because a refresh needs it. To keep it out of the state, put it in the effective user's `~/.pgpass` or `~/.my.cnf` on the host instead.",
   }),
 });
 
@@ -59,7 +59,7 @@ export const lockOut = lastingObstacle(
   "login_user",
   "database-lockout",
   "Step would lock itself out",
-  "This step logs in as the account that it changes, and could not log in afterwards. Name another account in login_user.",
+  "This step logs in as the account that it changes, and would not be able to log in after the change. Set login_user to a different account.",
 );
 
 /** The declarations that {@link loginSettings} returns. */

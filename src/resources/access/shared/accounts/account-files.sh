@@ -7,7 +7,7 @@
 c3x_edit() (
   file=/etc/$1
   [ -e "$file" ] || exit 0
-  (umask 077; set -C; : >"$file+") || { echo "$file cannot be locked. If nobody else is changing it, remove $file+" >&2; exit 1; }
+  (umask 077; set -C; : >"$file+") || { echo "$file cannot be locked. If no other process is editing it, remove $file+" >&2; exit 1; }
   trap 'rm -f "$file+"' EXIT
   c3x_clone_file "$file" "$file+" || exit
   edited=$(printf '%s\n' "$3" | awk -F: -v OFS=: -v name="$2" "NR == 1 { value = \$0; next } $4" - "$file" && echo .)

@@ -87,7 +87,7 @@ function addUser(user: NewUser, database: Database): Script {
 const besideHome = (home: string, parents: boolean, work: Script): Script => script`( set +e
 ${goToHolder(home, false, parents)}
 ${into}
-[ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that others than root can change'
+[ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that users other than root can change'
 ${work}
 )`;
 
@@ -115,7 +115,7 @@ const requireSameFileSystem = (
   home: string,
 ): Script => script`c3x_file_system() { stat -c %d "$1" && { grep ^mnt_id: /proc/self/fdinfo/0 <"$1" 2>/dev/null || :; }; }
 [ "$(c3x_file_system .)" = "$(c3x_file_system ${home})" ] ||
-  c3x_refuse ${`is on another file system than ${home}, and only usermod can copy a home safely. Install the package shadow in an earlier step, or move the home by hand while its user cannot log in`}`;
+  c3x_refuse ${`is on a different file system than ${home}, and only usermod can copy a home directory safely. Install the package shadow in an earlier step, or move the directory manually while the user cannot log in`}`;
 
 /**
  * Gives the user's files in the home to the new uid. The user can log in meanwhile and put another owner's file in the place of a
@@ -130,7 +130,7 @@ chown ${newUid} .`;
 
 function changeUser(user: User, { uid, gid, comment, home, shell }: UserFields, movesHome: boolean): Script {
   const moved = { ...user, home: home ?? user.home };
-  const move = script`[ ! -e "./$c3x_name" ] || c3x_refuse 'exists already'
+  const move = script`[ ! -e "./$c3x_name" ] || c3x_refuse 'already exists'
 ${requireSameFileSystem(user.home)}
 mv ${user.home} "./$c3x_name"`;
   return lines([

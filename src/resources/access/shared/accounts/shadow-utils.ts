@@ -28,7 +28,7 @@ const options = ({ uid, gid, comment, home, shell }: UserFields): readonly strin
 /** The tools create, move, give away and delete a home by its name, and follow links above it. */
 const checkHome = (home: string): Script => script`( set +e
 ${walk}
-${requireTrustedLocation(home, "is in a directory that other users can change, so usermod, useradd and userdel could be redirected. Create, move or delete this home by hand, and turn off create_home, move_home or remove_home")}
+${requireTrustedLocation(home, "is in a directory that other users can change, so usermod, useradd and userdel could be redirected to another path. Create, move or delete this home directory manually, and turn off create_home, move_home or remove_home")}
 ) || exit`;
 
 /** `userdel -r`, and `usermod -m` across file systems, also empty every file system that is mounted in the home. */
@@ -38,7 +38,7 @@ const requireNoMounts = (
 ${mounts}
 found=$(c3x_print_mounts "$PWD")
 [ -n "$found" ] || exit 0
-printf '%s\n' ${`The home ${home} cannot be moved or deleted, because it contains these mount points:`} "$found" 'Unmount them first.' >&2
+printf '%s\n' ${`The home directory ${home} cannot be moved or deleted, because it contains these mount points:`} "$found" 'Unmount them first.' >&2
 exit 1
 ) || exit`;
 

@@ -32,16 +32,17 @@ export const valuesOf = (text: string): readonly string[] =>
     .filter((line) => line !== "");
 
 export function badKeyword(name: string, show: Show): string | undefined {
-  if (/^(host|match|include)$/i.test(name)) return "must not be Host, Match or Include, which are no options";
+  if (/^(host|match|include)$/i.test(name))
+    return "must not be Host, Match or Include, because those keywords are not options";
   return /^[A-Za-z]\w*$/.test(name)
     ? undefined
-    : `must be one keyword of letters and digits${show(`, not ${JSON.stringify(name)}`)}`;
+    : `must be a single keyword made of letters and digits${show(`, not ${JSON.stringify(name)}`)}`;
 }
 
 export function badValue(text: string): string | undefined {
   const values = valuesOf(text);
   if (values.length === 0) return "must not be empty";
-  return values.some(hasLineBreak) ? "must separate its lines by line feeds only" : undefined;
+  return values.some(hasLineBreak) ? "must use only line feeds to separate lines" : undefined;
 }
 
 /**

@@ -50,13 +50,12 @@ export const hasControlCharacter = (line: string): boolean => /(?!\t)[\p{Cc}\p{Z
 
 /** For a setting with public keys. It quotes nothing: the text may be a private key. */
 export function badKeys(text: string): string | undefined {
-  if (text.includes("PRIVATE KEY"))
-    return "is a private key. Use the public one, from the file that ends in .pub";
+  if (text.includes("PRIVATE KEY")) return "is a private key. Use the public key from the matching .pub file";
   const control = text.split(/\r?\n|\r$/).findIndex(hasControlCharacter);
   if (control >= 0)
     return `must not contain control characters, but line ${control + 1} has one. Separate keys with newlines`;
   const wrong = text.split("\n").findIndex((line) => !isBlank(line) && parseKeyLine(line) === undefined);
   if (wrong >= 0)
-    return `must have a whole public key such as "ssh-ed25519 AAAA…" on each line, and line ${wrong + 1} has none. For a key in a file use file("….pub")`;
-  return parseKeyLines(text).length === 0 ? "must have at least one public key" : undefined;
+    return `must have a complete public key such as "ssh-ed25519 AAAA…" on each line, but line ${wrong + 1} does not. To read a key from a file, use file("….pub")`;
+  return parseKeyLines(text).length === 0 ? "must contain at least one public key" : undefined;
 }

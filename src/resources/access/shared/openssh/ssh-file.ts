@@ -69,14 +69,14 @@ export const locationSettings = (name: string, system: string) => ({
     optional: true,
     identity: true,
     oneOf: "file",
-    description: `The user in whose \`~/.ssh/${name}\` it is. Unset: it is in \`${system}\`, for all users.`,
+    description: `The user whose \`~/.ssh/${name}\` file is edited. If neither \`user\` nor \`path\` is set, the system-wide file \`${system}\` is edited.`,
     check: badAccountName,
   }),
   path: string({
     optional: true,
     identity: true,
     oneOf: "file",
-    description: "Absolute path of another file.",
+    description: "The absolute path of the file to edit instead of the default file.",
     check: printablePath,
     occupies: fileUnlessAbsent(),
   }),
@@ -165,8 +165,8 @@ export function editSshFile(
   const content = joinLines(edit(facts.lines));
   if (content.equals(facts.content ?? Buffer.alloc(0))) return [];
   if (path === undefined) {
-    const detail = `${location} cannot be written: the host has no such user, or its home does not exist. Let an earlier step create both.`;
-    return [asRefusal({ code: "home-directory-not-found", summary: "No home directory", detail })];
+    const detail = `The file ${location} cannot be written, because the user or its home directory does not exist on the host. Create both in an earlier step.`;
+    return [asRefusal({ code: "home-directory-not-found", summary: "Home directory not found", detail })];
   }
   if (facts.content !== undefined)
     return writeRemainder(facts, content, { path, follow: true, directoryOwner: account?.owner }, fileMade);
@@ -182,7 +182,7 @@ const createDirectory = (file: string, owner: string): Operation => ({
   do: "script",
   script: script`${goToHolder(file, false, true)}
 if [ "$c3x_created" -gt 0 ] && [ "$c3x_owner" = ${owner} ]; then chmod 0700 .; fi`,
-  purpose: `create the directory of ${file}`,
+  purpose: `create the parent directory of ${file}`,
   own: false,
 });
 
