@@ -146,7 +146,7 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
       "-auto-approve",
       "-step=sshd",
     );
-    expect(output).toMatch(/undone/);
+    expect(output).toMatch(/rolled\s+back/);
     await check({ "sshd -T | grep 'allowusers deploy'": "allowusers deploy" });
   });
 

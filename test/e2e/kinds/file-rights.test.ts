@@ -155,7 +155,7 @@ setpriv --reuid $user --regid $user --clear-groups test -$right ${path} && print
   test("a program that a user can replace gets none", async () => {
     await sh("install -o plain /bin/cat /srv/theirs");
     expect(problem(await apply("capabilities", { path: "/srv/theirs", capabilities: ["setuid"] }))).toContain(
-      "others than root",
+      "users other than root",
     );
     expect(await sh("getcap /srv/theirs")).toBe("");
   });

@@ -110,7 +110,7 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
       "nft 'table inet theirs { chain input { type filter hook input priority 0; policy drop; ip protocol tcp accept; }; }'",
     );
     expect(await planProblems(kind, { backend: "nftables", port: "80" })).toMatchObject([
-      { detail: expect.stringContaining("table inet theirs drops") },
+      { detail: expect.stringContaining("table inet theirs on the host drops") },
     ]);
     const settings = { backend: "nftables", port: "2201", action: "reject" };
     const stored = await made(kind, settings);

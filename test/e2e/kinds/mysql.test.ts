@@ -184,7 +184,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
 
   test.each<[string, PlainObject, string]>([
     ["user", { name: "root" }, "Step would lock itself out"],
-    ["database", { name: "sys" }, "System database"],
+    ["database", { name: "sys" }, "Cannot drop a system database"],
   ])("a removal does not drop the %s %j", async (kind, settings, summary) => {
     const stored = await made(`mysql_${kind}`, { ...settings, on_remove: "delete" });
     expect((await driver(`mysql_${kind}`).apply(stored, undefined)).diagnostics).toMatchObject([{ summary }]);
@@ -195,18 +195,26 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
   test.each<[string, PlainObject, string]>([
     ["database", { name: "a", collation: "utf8mb4_unicode_cj" }, 'Did you mean "utf8mb4_unicode_ci"?'],
     ["database", { name: "a", ...admin, login_password: "wrong-word" }, "Access denied"],
-    ["database", { name: "mysql", state: "absent" }, "it is not dropped"],
-    ["user", { name: "root", state: "absent" }, "could not log in afterwards"],
-    ["user", { name: "a" }, "Anybody could log in"],
-    ["user", { name: "a", plugin: "unix_socket", password: "some-word" }, "takes no password"],
-    ["user", { name: "admin", password: "new-word", ...admin }, "could not log in afterwards"],
-    ["user", { name: "root", locked: true }, "could not log in afterwards"],
-    ["user", { name: "root", require_tls: true }, "could not log in afterwards"],
-    ["user", { name: "admin", plugin: "unix_socket", ...admin }, "could not log in afterwards"],
+    ["database", { name: "mysql", state: "absent" }, "Conn3x will not drop it"],
+    ["user", { name: "root", state: "absent" }, "would not be able to log in after the change"],
+    ["user", { name: "a" }, "Any client could log in"],
+    ["user", { name: "a", plugin: "unix_socket", password: "some-word" }, "does not use a password"],
+    [
+      "user",
+      { name: "admin", password: "new-word", ...admin },
+      "would not be able to log in after the change",
+    ],
+    ["user", { name: "root", locked: true }, "would not be able to log in after the change"],
+    ["user", { name: "root", require_tls: true }, "would not be able to log in after the change"],
+    [
+      "user",
+      { name: "admin", plugin: "unix_socket", ...admin },
+      "would not be able to log in after the change",
+    ],
     [
       "user",
       { name: "admin", plugin: "unix_socket", ...admin, login_port: null },
-      "could not log in afterwards",
+      "would not be able to log in after the change",
     ],
     ["grant", { user: "admn", database: "a", privileges: ["SELECT"] }, 'Did you mean "admin@localhost"?'],
     ["grant", { user: "admin", database: "a", privileges: ["RELOAD"] }, "RELOAD cannot be granted on this"],

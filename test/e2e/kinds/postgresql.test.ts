@@ -56,7 +56,7 @@ describeLab("PostgreSQL", () => {
   });
 
   test.each([
-    ["database", "System database"],
+    ["database", "Cannot drop a system database"],
     ["role", "Step would lock itself out"],
   ])("the %s postgres cannot be absent", async (kind, summary) => {
     expect(await planProblems(`postgresql_${kind}`, { name: "postgres", state: "absent" })).toMatchObject([
@@ -167,10 +167,10 @@ describeLab("PostgreSQL", () => {
   const grant = { role: "pg_monitor", database: "postgres", on: "schema", privileges: ["USAGE"] };
   test.each<[string, PlainObject, string]>([
     ["role", { name: "a", member_of: ["pg_monitr"] }, 'Did you mean "pg_monitor"?'],
-    ["role", { name: "postgres", login: false }, "could not log in afterwards"],
+    ["role", { name: "postgres", login: false }, "would not be able to log in after the change"],
     ["database", { name: "a", owner: "postgre" }, 'Did you mean "postgres"?'],
     ["database", { name: "a", extensions: ["pg_crypto"] }, 'Did you mean "pgcrypto"?'],
-    ["database", { name: "postgres", encoding: "LATIN2" }, "PostgreSQL cannot change that"],
+    ["database", { name: "postgres", encoding: "LATIN2" }, "PostgreSQL cannot change it"],
     ["grant", { ...grant, schema: "pubic" }, 'Did you mean "public"?'],
     ["grant", { ...grant, on: "table", schema: "pg_catalog", object: "pg_clas" }, 'Did you mean "pg_class"?'],
     ["grant", { ...grant, privileges: ["SELECT"] }, "Valid choices are: CREATE, USAGE."],

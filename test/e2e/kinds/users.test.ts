@@ -82,7 +82,7 @@ for tool in awk cp mv rm find stat chown sync grep xargs; do ln -s /bin/busybox 
         on_remove: "delete",
       };
       const changed = await made("user", second, created);
-      expect(changed.decision.besides).toContain("takes the user out of crew");
+      expect(changed.decision.besides).toContain("removes the user from crew");
       expect(
         await sh("grep ^ann: /etc/shadow | cut -d: -f2,8; id -nG ann; stat -c %u /srv/ann /srv/ann/.profile"),
       ).toBe("!$6$salt$first:\nann adm\n4002\n4002");
@@ -99,7 +99,7 @@ for tool in awk cp mv rm find stat chown sync grep xargs; do ln -s /bin/busybox 
         { name: "crew", gid: 4005, members: ["ann", "plain"], on_remove: "delete" },
         group,
       );
-      expect(renumbered.decision.besides).toEqual(["files keep the old gid 4000"]);
+      expect(renumbered.decision.besides).toEqual(["leaves existing files with the old GID 4000"]);
       expect(await sh("grpck -r && pwck -rq && grep ^crew: /etc/group")).toBe("crew:x:4005:ann,plain");
 
       expect((await driver("user").apply(renewed, undefined)).diagnostics).toEqual([]);
@@ -118,9 +118,11 @@ mount --bind /srv/bound /mnt/bound; install -d -o plain /srv/let`);
         const mover = { name: "nomad", move_home: true };
         await made("user", mover);
         for (const home of ["/mnt/other/nomad", "/mnt/bound/nomad"])
-          expect(problem(await apply("user", { ...mover, home }))).toContain("another file system");
+          expect(problem(await apply("user", { ...mover, home }))).toContain("a different file system");
         await sh("mv /home/nomad /srv/let; sed -i s,/home/nomad,/srv/let/nomad, /etc/passwd");
-        expect(problem(await apply("user", { ...mover, home: "/home/nomad" }))).toContain("others than root");
+        expect(problem(await apply("user", { ...mover, home: "/home/nomad" }))).toContain(
+          "users other than root",
+        );
         expect(await sh("ls -d /srv/let/nomad/.profile; find /mnt/other /mnt/bound -mindepth 1")).toBe(
           "/srv/let/nomad/.profile",
         );
@@ -153,7 +155,7 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
       for (const settings of attempts) {
         const text = problem(await apply("user", { name: "lodger", ...settings }));
         expect(await sh("ls /srv/share; grep ^lodger: /etc/passwd | cut -d: -f6")).toBe("data\n/home/lodger");
-        expect(text).toMatch(/Unmount|another file system/);
+        expect(text).toMatch(/Unmount|a different file system/);
       }
     });
 
@@ -171,7 +173,7 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
     test("a default home that another user prepared is refused", async ({ onTestFinished }) => {
       onTestFinished(async () => void (await sh("chmod 755 /home; rm -rf /home/early")));
       await sh("chmod 1777 /home; install -d -o plain /home/early");
-      expect(problem(await apply("user", { name: "early" }))).toContain("/home/early is not accepted");
+      expect(problem(await apply("user", { name: "early" }))).toContain("/home/early is not safe");
       await made("user", { name: "early", allow_shared_home: true });
       await made("user", { name: "early", state: "absent" });
     });
@@ -186,7 +188,9 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
       );
       const absent = { state: "absent", remove_home: true };
       for (const settings of [{ home: "/home/moved", move_home: true }, absent]) {
-        expect(problem(await apply("user", { name: "landlord", ...settings }))).toContain("home of tenant");
+        expect(problem(await apply("user", { name: "landlord", ...settings }))).toContain(
+          "home directory of tenant",
+        );
         await sh(`[ -e ${home}/data ]`);
       }
       await sh("sed -i /^tenant:/d /etc/passwd; chown -R landlord /home/landlord");
@@ -214,13 +218,13 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
     [
       "user",
       { name: "deploy", uid: 5000 },
-      /deploy cannot get another uid while it has processes, such as \d+ \(/,
+      /cannot change the UID of the user deploy while it has running processes, such as \d+ \(/,
     ],
-    ["user", { name: "deploy", state: "absent" }, /deploy cannot be deleted while/],
-    ["user", { name: "new", uid: 1001 }, /the user plain has the uid 1001/],
+    ["user", { name: "deploy", state: "absent" }, /cannot delete the user deploy while/],
+    ["user", { name: "new", uid: 1001 }, /The user plain already has the UID 1001/],
     ["user", { name: "new", groups: ["suod"] }, /no group suod. Did you mean "sudo"/],
     ["user", { name: "new", shell: "/bin/bsah" }, /Did you mean "\/bin\/bash"/],
-    ["group", { name: "new", gid: 4 }, /the group adm has the gid 4/],
+    ["group", { name: "new", gid: 4 }, /The group adm already has the GID 4/],
     ["group", { name: "plain", state: "absent" }, /plain is the primary group of plain/],
     ["authorized_key", { user: "plian", key: one }, /Did you mean "plain"/],
     ["sudoers", { name: "new", content: "plain ALL=(" }, /sudoers.d\/new:1:.*syntax error/],
@@ -244,7 +248,9 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
       { name: "tenant", state: "absent", remove_home: true },
     ];
     for (const settings of changes)
-      expect(problem(await apply("user", settings))).toMatch(/others than root can change|other users can/);
+      expect(problem(await apply("user", settings))).toMatch(
+        /users other than root can change|other users can/,
+      );
     await made("user", { name: "guest", home: "/srv/new/guest" });
     expect(await sh("ls /srv/homes; stat -c %U /srv/new/guest")).toBe("tenant\nguest");
   });
@@ -346,7 +352,7 @@ END`);
     const fingerprint = await sh(`ssh-keygen -lf ${file} | cut -d' ' -f2`);
     const exclusive = { user: "kim", key: one, exclusive: true };
     expect(await planProblems("authorized_key", exclusive)).toMatchObject([
-      { summary: "Removes the key of another step" },
+      { summary: "Step removes a key that another step manages" },
     ]);
     expect((await made("authorized_key", exclusive)).decision.besides).toEqual([
       `removes the key ${fingerprint} "old"`,

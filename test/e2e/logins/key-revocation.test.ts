@@ -91,7 +91,7 @@ done | xargs`);
     await sh(`echo AuthorizedKeysFile .ssh/authorized_keys /etc/ssh/keys/all /etc/ssh/keys/%u >${dropIn}`);
     onTestFinished(async () => void (await sh(`rm ${dropIn}`)));
     const shared = { user, key: keys.a, path: "/etc/ssh/keys/all" };
-    expect(await planned("authorized_key", shared)).toContain("log in as root");
+    expect(await planned("authorized_key", shared)).toContain("log in as those users, including root");
     for (const other of [{ user: "root" }, { path: "/etc/ssh/keys/kim" }, { state: "absent" }])
       expect(await planned("authorized_key", { ...shared, ...other })).toBe("");
   });

@@ -126,7 +126,7 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     [{ AllowUsers: "nobody" }, "ssh2", "would lock Conn3x out"],
     [{ AllowUsers: "nobody" }, "openssh", "would lock Conn3x out"],
     [{ ForceCommand: "/bin/true" }, "ssh2", "would lock Conn3x out"],
-    [{ ListenAddress: "192.0.2.1" }, "ssh2", "could not change the settings"],
+    [{ ListenAddress: "192.0.2.1" }, "ssh2", "could not change the sshd settings"],
     [{ AuthorizedKeysCommand: "/bin/true" }, "ssh2", "without AuthorizedKeysCommandUser"],
   ])("sshd with %j is put back (%s)", async (settings, transport, reason) => {
     const before = await sh(sshdFiles);
@@ -191,7 +191,7 @@ sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_co
   test("under a socket unit settings are tried as well, and a port that it ignores is refused", async () => {
     await sh("systemctl disable --now ssh.service && systemctl enable --now ssh.socket");
     expect(await planProblems("sshd", { name: "a", settings: { Port: "2222" } })).toMatchObject([
-      { severity: "error", summary: "The setting would have no effect" },
+      { severity: "error", summary: "SSH server setting would have no effect" },
     ]);
     expect(problem(await apply("sshd", { name: "a", settings: { DenyUsers: "deploy" } }))).toContain(
       "The change was rolled back.",

@@ -93,7 +93,7 @@ describeLab("certificate", () => {
 
   test("in a user's directory no key is made that could not be used", async () => {
     const theirs = { ...named("theirs"), path: "/home/plain/tls.crt", key_path: "/home/plain/tls.key" };
-    expect(await fails("certificate", theirs)).toContain("set key_owner");
+    expect(await fails("certificate", theirs)).toContain("Set key_owner");
     await settled("certificate", { ...theirs, key_owner: "plain" });
   });
 
@@ -119,7 +119,7 @@ openssl req ${options} -newkey ed25519 -nodes -keyout /run/forged.key -subj /CN=
 
   test("a plan refuses to write over a key", async () => {
     expect(await planned("certificate", { ...named("x"), path: "/etc/ssh/ssh_host_ed25519_key" })).toContain(
-      "File holds a private key",
+      "File contains a private key",
     );
   });
 

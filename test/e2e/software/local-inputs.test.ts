@@ -198,7 +198,7 @@ PATH=/opt/$$:$PATH sh -c ${script`${check.text}`.text} && echo accepted || echo 
     await sh(`printf '#!/bin/sh\ntouch /run/connected; exit 1\n' >/usr/local/bin/${client}; chmod +x /usr/local/bin/${client}
 rm -f /run/connected; ln -sf /var/tmp/mysql.sock /run; install -o plain ${socket === "/var/tmp/pg" ? "-d" : "/dev/null"} ${socket}`);
     const settings = { name: "shop", login_host: host, login_user: "admin", login_password: "admin-word" };
-    expect(await refusal(kind, settings)).toContain("any user could have created it");
+    expect(await refusal(kind, settings)).toContain("any user could impersonate the server");
     await sh(`[ ! -e /run/connected ]; chown mail ${socket}`);
     await refusal(kind, settings);
     await sh("[ -e /run/connected ]");

@@ -37,7 +37,7 @@ test("reports a missing key as drift", () => {
 
 test("generates a missing key before it issues the certificate", () => {
   expect(certificateKind.operate(object(), present(facts()))).toMatchObject([
-    { purpose: "generate the key /ssl/a.key" },
+    { purpose: "generate the private key /ssl/a.key" },
     { purpose: "issue /ssl/a.crt" },
   ]);
 });

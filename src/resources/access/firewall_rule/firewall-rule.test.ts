@@ -69,7 +69,7 @@ test("firewalld: a zone's ports are rules, and an unknown zone gets the nearest 
 test("firewalld: permanent rules that cannot be listed do not count as removed", () => {
   const standIns = script`systemctl() { :; }; firewall-cmd() { [ "$1" != --permanent ] && echo public; }`;
   const stdout = execFileSync("bash", { input: askSections(standIns, firewalld.ask([""], false)).text });
-  expect(firewalld.parse(parseSections(stdout), "")).toContain("ends with status 1");
+  expect(firewalld.parse(parseSections(stdout), "")).toContain("exited with status 1");
 });
 
 test.each([

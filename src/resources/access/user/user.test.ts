@@ -26,9 +26,9 @@ test.each<[PlainObject, string[]]>([
   [{ uid: 1000, home: "/home/ann", shell: "/bin/zsh" }, ["usermod -s /bin/zsh -- ann"]],
   [{ comment: "" }, ["usermod -c '' -- ann"]],
   [{ password_hash: "$6$a$b" }, ["printf '%s:%s\\n' ann '$6$a$b' | chpasswd -e"]],
-  [{ groups: ["wheel"] }, ["No such group"]],
+  [{ groups: ["wheel"] }, ["Group not found"]],
   [{ name: "remote", groups: ["adm"] }, ["gpasswd -a remote adm >/dev/null"]],
-  [{ name: "remote", shell: "/bin/zsh" }, ["The user is not local"]],
+  [{ name: "remote", shell: "/bin/zsh" }, ["User is not a local account"]],
 ])("%j", (settings, expected) => expect(commands(settings)).toEqual(expected));
 
 test("an answer that is cut off does not mean that the user is gone", () => {

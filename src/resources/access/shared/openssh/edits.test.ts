@@ -29,7 +29,7 @@ test.each([
 
 test("a private key is refused, and not repeated", () => {
   expect(badKeys("-----BEGIN OPENSSH PRIVATE KEY-----\nsecret")).toBe(
-    "is a private key. Use the public one, from the file that ends in .pub",
+    "is a private key. Use the public key from the matching .pub file",
   );
 });
 
